@@ -11,11 +11,11 @@ use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_single_leader::recovering::Side;
 
-/// All promises of certification.
+/// All guarantees of certification.
 pub const PROMISES: &[Promise<Certification>] = &[
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
-        "where the log makes progress, and shows committed entries only",
+        "where the log makes progress, and replicas apply only committed entries",
         |policy, under| policy.certifies(under) && policy.log.promises_progress(under),
     ),
     Promise::new(
@@ -28,19 +28,19 @@ pub const PROMISES: &[Promise<Certification>] = &[
             COUNTERS_SHOW_NO_MORE_THAN_ASKED,
             Property::guarantee(Guarantee::SnapshotIsolation),
         ],
-        "where the log keeps what is committed, and shows nothing else",
+        "where the log never loses a committed entry, and replicas apply only committed entries",
         Certification::certifies,
     ),
     Promise::new(
         &[NO_WRITE_SKEW, NO_READ_ONLY_ANOMALY, Property::guarantee(Guarantee::Serializable)],
-        "where reads are certified, too",
+        "where the conflict check also covers the keys that a transaction has read",
         |policy, under| {
             policy.certifies(under) && policy.certificate == Certificate::ReadsAndWrites
         },
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where snapshots are taken behind a barrier, and reads of the log are linearizable",
+        "where transactions wait for a read barrier before taking their snapshot, and reads of the log are linearizable",
         |policy, under| {
             policy.certifies(under)
                 && policy.snapshot == SnapshotRule::Barrier

@@ -13,29 +13,33 @@ use holdfast_cluster::judging::{Converging, Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, expect_that};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
-/// All promises of convergent replication.
+/// All guarantees of convergent replication.
 pub const PROMISES: &[Promise<Convergent>] = &[
-    Promise::new(&[MAKES_PROGRESS], "where disks remember or are doubted", Convergent::remembers),
+    Promise::new(
+        &[MAKES_PROGRESS],
+        "where no disk loses synced data undetected",
+        Convergent::remembers,
+    ),
     Promise::new(
         &[REPLICAS_RECOVER],
-        "where merging does not depend on the order of arrival, and no relaying replica is lost",
+        "where merging does not depend on the order of arrival, and no replica that relays updates is lost",
         |policy, under| {
             policy.merges(under) && (under.lost() == 0 || policy.topology == Topology::AllToAll)
         },
     ),
     Promise::new(
         &[EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER],
-        "where merging does not depend on the order of arrival, and disks remember or are doubted",
+        "where merging does not depend on the order of arrival, and no disk loses synced data undetected",
         Convergent::merges,
     ),
     Promise::new(
         &[COUNTERS_SHOW_NO_MORE_THAN_ASKED],
-        "where merging does not depend on the order of arrival, and a request goes to one replica",
+        "where merging does not depend on the order of arrival, and each request goes to only one replica",
         |policy, under| policy.merges(under) && !under.retries_elsewhere(),
     ),
     Promise::new(
         &[NO_WRITE_GIVES_WAY_UNSEEN, LATER_WRITES_WIN],
-        "where keys are registers that keep all concurrent writes, and no disk is lost or forgets",
+        "where keys are registers that keep all concurrent writes, and no disk is destroyed or loses synced data",
         |policy, under| {
             policy.merges(under)
                 && policy.register == RegisterRule::KeepAll
@@ -46,36 +50,36 @@ pub const PROMISES: &[Promise<Convergent>] = &[
     ),
     Promise::new(
         &[NO_ADDITION_IS_REMOVED_UNSEEN, NO_RESURRECTION, INSERTIONS_STAND_WHERE_ASKED],
-        "where merging does not depend on the order of arrival, and no disk forgets",
+        "where merging does not depend on the order of arrival, and no disk loses synced data",
         |policy, under| policy.merges(under) && under.disks_remember(),
     ),
     Promise::new(
         &[NO_INTERLEAVING_FORWARDS],
-        "where runs of text stay together",
+        "where the text type keeps characters that were typed in a row together",
         |policy, under| policy.merges(under) && policy.text == TextRule::RunsTogether,
     ),
     Promise::new(
         &[STOCK_IS_NEVER_OVERDRAWN],
-        "with escrow, where no disk forgets",
+        "with escrow, where no disk loses synced data",
         |policy, under| {
             policy.merges(under) && policy.limit == Limit::Escrow && under.disks_remember()
         },
     ),
     Promise::new(
         &[CAUSES_COME_FIRST],
-        "with causal delivery, where no disk forgets",
+        "with causal delivery, where no disk loses synced data",
         |policy, under| {
             policy.remembers(under) && policy.delivery == Delivery::Causal && under.disks_remember()
         },
     ),
     Promise::new(
         &[NAMES_ARE_UNIQUE, NOTHING_APPLIED_IS_FORGOTTEN],
-        "where no disk forgets",
+        "where no disk loses synced data",
         |policy, under| policy.remembers(under) && under.disks_remember(),
     ),
     Promise::new(
         &[STEPS_ARE_PROVED],
-        "with the settings of the theorem, where no disk forgets",
+        "with the settings that the theorem assumes, where no disk loses synced data",
         |policy, under| {
             policy.steps_as_proved(under.asks(Convergent::edits_text)) && under.disks_remember()
         },
@@ -96,7 +100,7 @@ pub const PROMISES: &[Promise<Convergent>] = &[
         .in_the_table(),
     Promise::new(
         &[STEPS_ARE_RIGHT],
-        "among two replicas or more, where disks remember or are doubted",
+        "with two or more replicas, where no disk loses synced data undetected",
         |policy, under| policy.remembers(under) && policy.replicas > 1,
     )
     .in_the_table(),
@@ -137,7 +141,7 @@ impl Recovering for Convergent {
     // The key of the scripts may hold a counter, a set or a text.
     const KEY: &'static str = "calm";
 
-    /// A replica in doubt waits for all others.
+    /// A recovering replica waits for all other replicas.
     fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
         let is_trusted = |id| view.replica(id).is_some_and(|replica| !Self::is_in_doubt(replica));
         replicas.len() == view.ids().count()

@@ -11,11 +11,11 @@ use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-/// All promises of home regions.
+/// All guarantees of home regions.
 pub const PROMISES: &[Promise<HomeRegion>] = &[
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER, EQUAL_UPDATES_MEAN_EQUAL_STORES],
-        "where disks remember or are doubted",
+        "where no disk loses synced data undetected",
         HomeRegion::remembers,
     ),
     Promise::new(
@@ -27,28 +27,28 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
             HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED,
         ],
-        "where no region takes over from a silent one, and no disk is lost or forgets",
+        "where no region takes over keys from a silent region, and no disk is destroyed or loses synced data",
         HomeRegion::keeps_homes,
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where each key has one home, and reads go there",
+        "where each key has one home, and reads are served by that home",
         |policy, under| policy.keeps_homes(under) && policy.read == ReadRule::Home,
     ),
     Promise::new(
         &[SNAPSHOTS_ARE_COMPLETE, WHAT_SOMEBODY_LACKS_IS_KEPT, NOTHING_APPLIED_IS_FORGOTTEN],
-        "where no disk is lost or forgets",
+        "where no disk is destroyed or loses synced data",
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
     // Otherwise entries of a region also arrive through others.
     Promise::new(
         &[WHOEVER_IS_HEARD_IS_NOT_SUSPECTED],
-        "among two regions, where no disk forgets",
+        "with two regions, where no disk loses synced data",
         |policy, under| !policy.relays() && under.disks_remember(),
     ),
     Promise::new(
         &[STEPS_ARE_PROVED],
-        "among two regions or more, of which none takes over, where no disk forgets",
+        "with two or more regions, where none takes over keys from a silent region and no disk loses synced data",
         |policy, under| policy.steps_as_proved() && under.disks_remember(),
     ),
     Promise::always(&[
@@ -64,7 +64,7 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
     .in_the_table(),
     Promise::new(
         &[STEPS_ARE_RIGHT],
-        "among two regions or more, where disks remember or are doubted",
+        "with two or more regions, where no disk loses synced data undetected",
         |policy, under| policy.remembers(under) && policy.replicas > 1,
     )
     .in_the_table(),

@@ -11,20 +11,20 @@ use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-/// All promises of locking.
+/// All guarantees of locking.
 pub const PROMISES: &[Promise<Locking>] = &[
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
-        "where deadlocks are avoided or end, and disks remember or are doubted",
+        "where deadlocks are prevented or time out, and no disk loses synced data undetected",
         |policy, under| {
             policy.remembers(under)
                 && (policy.conflict != Conflict::Wait || policy.life != LockLife::UntilReleased)
         },
     ),
-    // An older copy may hold a promise that has ended, and so may a replica that an abort has not reached.
+    // A restored disk may still be prepared for a finished transaction, and so may a replica that an abort has not reached.
     Promise::new(
         &[ONE_PROMISE_A_KEY],
-        "where locks do not expire, and no disk forgets",
+        "where locks do not expire, and no disk loses synced data",
         |policy, under| {
             policy.remembers(under)
                 && under.disks_remember()
@@ -33,17 +33,17 @@ pub const PROMISES: &[Promise<Locking>] = &[
     ),
     Promise::new(
         &[COUNTERS_SHOW_NO_MORE_THAN_ASKED],
-        "where disks remember or are doubted",
+        "where no disk loses synced data undetected",
         Locking::remembers,
     ),
     Promise::new(
         &[EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, GRANTS_ONLY_GROW, DISKS_HOLD_WHAT_IS_APPLIED],
-        "where no disk is lost or forgets",
+        "where no disk is destroyed or loses synced data",
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where reads respect locks, and disks remember or are doubted",
+        "where reads respect locks, and no disk loses synced data undetected",
         |policy, under| policy.remembers(under) && policy.read == ReadRule::Respectful,
     ),
     Promise::new(
@@ -74,11 +74,15 @@ pub const PROMISES: &[Promise<Locking>] = &[
     .in_the_table(),
     Promise::new(
         &[STEPS_ARE_PROVED],
-        "with all safeguards, where no disk forgets",
+        "with all safeguards, where no disk loses synced data",
         |policy, under| policy.safeguards == Safeguards::ALL && under.disks_remember(),
     ),
-    Promise::new(&[STEPS_ARE_RIGHT], "where disks remember or are doubted", Locking::remembers)
-        .in_the_table(),
+    Promise::new(
+        &[STEPS_ARE_RIGHT],
+        "where no disk loses synced data undetected",
+        Locking::remembers,
+    )
+    .in_the_table(),
 ];
 
 impl Locking {

@@ -90,7 +90,7 @@ impl Duties<'_> {
             (self.is.leads() || disk.written.as_deref() == Some(&it.durable))
                 && (it.sync == SyncPolicy::Lazy || disk.synced == disk.written)
         });
-        demand(is_sent && is_armed && is_written, "do what its log does")
+        demand(is_sent && is_armed && is_written, "behave as its embedded log replica does")
     }
 
     /// Whether the leader's log has the request, or may refuse it.
@@ -117,10 +117,10 @@ impl Duties<'_> {
         let may_refuse = !self.is.leads()
             || is_superseded
             || self.step.protocol.log.read != single_leader::ReadRule::ReadIndex;
-        demand(end.is_some() || waits || may_refuse, "tell where its log ends")?;
+        demand(end.is_some() || waits || may_refuse, "report where its log ends")?;
         demand(
             end.is_none_or(|end| end <= self.copies[1].durable.log.last_position()),
-            "tell an end within its log",
+            "report an end position that is within its log",
         )
     }
 
@@ -150,7 +150,7 @@ impl Duties<'_> {
         let is_transaction = matches!(asked.operation, Operation::Transact { .. })
             || Timed::of(&asked.operation).is_some();
         if asked.operation.key().is_none() && !is_transaction {
-            return demand(is_refused, "refuse what is no transaction");
+            return demand(is_refused, "refuse a request that is not a transaction");
         } else if store.answered(author.client).is_some_and(|last| last.request >= author.request) {
             return demand(
                 !self.is.pending.contains_key(&author) || reply.is_none(),
@@ -227,7 +227,10 @@ impl Duties<'_> {
                     )
                 },
             );
-        demand(compared == needed, "have exactly its keys compared")?;
+        demand(
+            compared == needed,
+            "submit exactly the keys that the conflict check has to compare",
+        )?;
         let conditions = if let Operation::Transact { unchanged, .. } = operation {
             &unchanged[..]
         } else {

@@ -82,7 +82,10 @@ impl Narrate for Certification {
         }
         for author in after.asked.keys() {
             if before.is_none_or(|before| !before.asked.contains_key(author)) {
-                told.push(format!("lets {} wait for what is in the log", requested(*author)));
+                told.push(format!(
+                    "holds back {} until the log has been applied far enough",
+                    requested(*author)
+                ));
             }
         }
         told
@@ -101,7 +104,7 @@ impl Narrate for Certification {
             !memories(view).any(|durable| leads_to(durable, *id, record.outcome()))
         })?;
         let update = named(&update.operation);
-        let what = format!("Lost: {update} was acknowledged, and no replica remembers it");
+        let what = format!("Lost: {update} was acknowledged, and no replica has it");
         let why = "every replica that had them lost what it had not synced";
         Some(Violation { what, why: Some(why.to_owned()) })
     }

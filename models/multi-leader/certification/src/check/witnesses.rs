@@ -25,7 +25,7 @@ properties! { for Certification;
         view.running().any(|(id, replica)| id != FIRST_LEADER && replica.leads())
     });
 
-    /// A replica is in doubt whether its disk has forgotten something.
+    /// A replica is recovering, because its disk may have lost synced data.
     pub const A_REPLICA_IS_IN_DOUBT = witness("a-replica-is-in-doubt", |view| {
         view.running().any(|(_, replica)| replica.copy().is_some_and(|copy| copy.doubt.is_some()))
     });

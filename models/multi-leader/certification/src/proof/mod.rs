@@ -66,34 +66,34 @@ pub const FIRST_COMMITTER_WINS: Theorem = Theorem {
                     },
                 }
             }),
-            action("answer: {0} tells a client that {1} committed", |(n, t)| Step {
+            action("answer: {0} reports to a client that {1} committed", |(n, t)| Step {
                 when: s.committed(n, t),
                 then: s.clone(),
             })
             .obliged(),
-            action("refuse: {0} tells a client that {1} was beaten", |(n, t)| Step {
-                when: s.certified(n, t) & !s.committed(n, t),
-                then: s.clone(),
-            })
+            action(
+                "refuse: {0} reports to a client that {1} aborted because of a conflict",
+                |(n, t)| Step { when: s.certified(n, t) & !s.committed(n, t), then: s.clone() },
+            )
             .obliged(),
         ];
         let axioms = vec![total_order(until)];
         System::from(Protocol { axioms, actions, statements })
-            .leaving_out(&["messages and crashes, which are those of the log", "reads"])
+            .leaving_out(&["messages and crashes, which the replicated log handles", "reads"])
     },
 };
 
 fn statements(s: &Decisions) -> Statements {
     vec![
         (
-            "of two concurrent transactions that conflict, one commits",
+            "of two concurrent transactions that conflict, at most one commits",
             forall(|(n, t, u)| {
                 let concurrent = before(u, t) & !seen(u, t) & conflict(u, t);
                 !(concurrent & s.committed(n, t) & s.committed(n, u))
             }),
         ),
         (
-            "replicas decide alike",
+            "all replicas reach the same decision about a transaction",
             forall(|(n, m, t)| {
                 implies(
                     s.certified(n, t) & s.certified(m, t) & s.committed(n, t),
@@ -102,15 +102,15 @@ fn statements(s: &Decisions) -> Statements {
             }),
         ),
         (
-            "replicas certify in the order of the log",
+            "replicas certify transactions in log order",
             forall(|(n, t, u)| implies(s.certified(n, t) & before(u, t), s.certified(n, u))),
         ),
         (
-            "replicas commit what they certified",
+            "replicas commit only transactions that they have certified",
             forall(|(n, t)| implies(s.committed(n, t), s.certified(n, t))),
         ),
         (
-            "a transaction that does not commit was beaten",
+            "a transaction aborts only if it conflicts with one that committed first",
             forall(|(n, t)| {
                 let beaten =
                     exists(|u| before(u, t) & !seen(u, t) & conflict(u, t) & s.committed(n, u));

@@ -55,7 +55,7 @@ impl Certification {
             }
         }
         if store != is.exposed {
-            return Err("its store is not the one that its log yields".to_owned());
+            return Err("its store differs from the result of applying its log".to_owned());
         }
         let pending = step.before.process.as_ref().map(|it| &it.replica.pending);
         for (client, reply) in step.replies {
@@ -116,10 +116,7 @@ impl Turn<'_> {
         let commits = decision.is_some_and(|it| it.outcome != BEATEN);
         // The theorem knows a transaction's effect only as its decision.
         if written().any(|key| (after.written(key) == position) != commits) {
-            return Err(format!(
-                "its store has other writes than the decision at {} says",
-                position.0
-            ));
+            return Err(format!("its stored writes do not match the decision at {}", position.0));
         }
         if decision.is_none() {
             // A repeated request is not certified again.

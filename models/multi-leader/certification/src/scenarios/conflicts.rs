@@ -83,13 +83,13 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
         holds STEPS_ARE_PROVED, SERIALIZABLE, NO_WRITE_SKEW;
 
     "one-on-call-watches-the-other" [B09]
-        "Does write skew occur if each transaction requires the other key to be unchanged?"
+        "Does write skew occur if each of two transactions requires the key that the other writes to be unchanged?"
         write_sets(2), QUIET, ON_CALL_AND_WATCHING;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_TRANSACTION_IS_ABORTED;
         holds STEPS_ARE_PROVED, WATCHED_REGISTERS_ARE_UNCHANGED, SERIALIZABLE, DECISIONS_AGREE;
 
     "both-on-call-watch-in-vain" [B09]
-        "Does a transaction commit although a key has changed that it requires unchanged, without a conflict check?"
+        "Without a conflict check, does a transaction commit although a key that it requires to be unchanged has changed?"
         without(Safeguard::FirstCommitterWins, write_sets(2)), QUIET, ON_CALL_AND_WATCHING;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated WATCHED_REGISTERS_ARE_UNCHANGED 5;
@@ -120,7 +120,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "certified-addition-repeated"
-        "Is an addition counted once if its client retries and the log does not recognise requests?"
+        "Is an addition counted once if its client retries and the log does not deduplicate requests?"
         forgetful(), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 4;
@@ -132,13 +132,13 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
         holds SERIALIZABLE;
 
     "two-open-one-certified-packet" [D04]
-        "Does only one of two clients take a value if they ask different replicas?"
+        "If two clients try to take (read and delete) the same value at different replicas, does only one get it?"
         write_sets(2), QUIET, TWO_OPEN;
         reached EVERY_CLIENT_IS_DONE, A_TRANSACTION_IS_ABORTED;
         holds SERIALIZABLE, LINEARIZABLE;
 
     "two-registers-at-once" [B05]
-        "Are two transactions atomic that each write two keys and share one?"
+        "Are two transactions atomic if each writes two keys and they have one key in common?"
         write_sets(2), QUIET,
         &[
             client(&[transact(&[], &[("x", "1"), ("z", "1")], 0)]),
@@ -172,7 +172,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
         holds LINEARIZABLE;
 
     "second-of-two-writes-conflicts"
-        "Is one of two transactions aborted that have only their second written register in common?"
+        "Is one of two transactions aborted if they conflict only on the second key that they write?"
         write_sets(2), QUIET,
         &[
             client(&[transact(&["z"], &[("x", "1"), ("z", "1")], 0)]),

@@ -61,7 +61,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
         holds STEPS_ARE_PROVED, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, DECISIONS_AGREE;
 
     "leader-crashes-after-two-began-together"
-        "Is a transaction lost if the leader crashes after two were appended together?"
+        "Is a transaction lost if the leader crashes after it has appended two transactions together?"
         beginning_together(), QUIET.with_crashes(1),
         &[client(&[read("x", 0)]), client(&[add("n", 1, 0)]), client(&[add("m", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
@@ -88,27 +88,28 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
             EVERY_REQUEST_IS_ANSWERED;
 
     "disk-of-the-leader-is-replaced"
-        "Do replicas decide alike if the leader's disk is replaced and it keeps leading?"
+        "Do replicas reach the same decisions if the leader's disk is replaced and it remains leader?"
         write_sets(2), QUIET.with_amnesias(1).with_repeats(1),
         &[client(&[add("n", 1, 1), add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated QUIET_MEANS_AGREED 6;
 
     "disk-of-the-leader-returns-to-an-older-copy"
-        "Do replicas decide alike if the leader's disk returns to an older copy and it keeps leading?"
+        "Do replicas reach the same decisions if the leader's disk is restored from a backup and it remains leader?"
         write_sets(2), QUIET.with_older_copies(1).with_repeats(1),
         &[client(&[add("n", 1, 1), add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated QUIET_MEANS_AGREED 7;
 
     "disk-of-a-voter-returns-to-an-older-copy"
-        "Is an acknowledged transaction lost if the disk of one of three replicas returns to an older copy?"
+        "Is an acknowledged transaction lost if the disk of one of three replicas is restored from a backup?"
         rejoining(Rejoin::Trusted), A_VOTER_FORGETS, &[client(&[add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
         violated ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED 12;
 
     "voter-returns-in-doubt"
-        "Is an acknowledged transaction lost if a replica with an older copy of its disk neither votes nor acknowledges until a new entry is committed without it?"
+        "Is an acknowledged transaction lost if a replica restored from a backup neither votes nor acknowledges until a new \
+         entry is committed without it?"
         rejoining(Rejoin::InDoubt), A_VOTER_FORGETS, &[client(&[add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS, A_REPLICA_IS_IN_DOUBT;
         holds ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, DECISIONS_AGREE;

@@ -39,7 +39,7 @@ const CLOCKS_DIFFER: &[Client] = &[client(&[
 
 pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadlines";
     "late-deletion-is-certified"
-        "Is an extended deadline lost if a replica whose clock is ahead deletes the key unless it has changed?"
+        "Is an extended TTL lost if a replica with a fast clock deletes the expired key only on condition that it has not changed?"
         barrier(), ONE_IS_AHEAD, EXTEND_AND_READ;
         reached A_KEY_EXPIRES, A_TRANSACTION_IS_ABORTED;
         holds DECISIONS_AGREE, PARTS_FIT_TOGETHER, EXTENDED_KEYS_STAY;
@@ -51,7 +51,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadl
         holds DECISIONS_AGREE, PARTS_FIT_TOGETHER, KEYS_LAST_THEIR_TTL;
 
     "late-deletion-is-unconditional"
-        "Is an extended deadline lost if a replica whose clock is ahead deletes the key in any case?"
+        "Is an extended TTL lost if a replica with a fast clock deletes the expired key unconditionally?"
         without(Safeguard::FirstCommitterWins, barrier()), ONE_IS_AHEAD, EXTEND_AND_READ;
         reached A_KEY_EXPIRES;
         holds DECISIONS_AGREE;

@@ -72,26 +72,26 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
 
     "barrier-asks-whoever-led-before" [B08]
-        "Does a barrier cover every acknowledged write if the replica asks a former leader?"
+        "Does a read barrier cover every acknowledged write if the replica asks a former leader where the log ends?"
         behind_a_barrier(ReadRule::ReadIndex), suspected(1, 0),
         &[client(&[write("x", "1", 1), read("x", 2)])];
         reached ANOTHER_LEADS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "barrier-asks-whether-the-leader-leads" [B08]
-        "Does a barrier cover every acknowledged write at a deposed leader that confirms its leadership?"
+        "Does a read barrier cover every acknowledged write at a deposed leader that first checks whether it still leads?"
         behind_a_barrier(ReadRule::ReadIndex), suspected(1, 1), RETURNING_WRITER;
         reached ANOTHER_LEADS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE, PARTS_FIT_TOGETHER;
 
     "barrier-believes-the-leader" [B08]
-        "Does a barrier cover every acknowledged write at a deposed leader that does not confirm its leadership?"
+        "Does a read barrier cover every acknowledged write at a deposed leader that does not check whether it still leads?"
         behind_a_barrier(ReadRule::LeaderLocal), suspected(1, 1), RETURNING_WRITER;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 14;
 
     "leader-has-waited-for-nobody"
-        "Do replicas decide alike after a failover if the log is replicated asynchronously?"
+        "Do replicas reach the same decisions after a failover if the log is replicated asynchronously?"
         Certification::over(SingleLeader { election: Election::Anyone, ..write_sets(2).log }),
         suspected(1, 1), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;

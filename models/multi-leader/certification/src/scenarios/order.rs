@@ -34,14 +34,14 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
         holds SNAPSHOT_ISOLATION, NO_LONG_FORK;
 
     "everybody-sees-their-own-first" [B12]
-        "Do all readers see two transactions in the same order if replicas show their own before certification?"
+        "Do all readers see two transactions in the same order if each replica shows its own transactions before they are certified?"
         showing_their_own(), QUIET, TWO_WRITE_TWO_LOOK;
         reached EVERY_CLIENT_IS_DONE;
         holds PARALLEL_SNAPSHOT_ISOLATION;
         violated SNAPSHOT_ISOLATION 10, NO_LONG_FORK 10;
 
     "own-is-seen-and-does-not-count" [B12]
-        "Can a reader see a transaction that is aborted later, if replicas show their own before certification?"
+        "Can a reader see a transaction that later aborts, if each replica shows its own transactions before they are certified?"
         showing_their_own(), QUIET, TWO_MEET_ONE_LOOKS;
         reached A_TRANSACTION_IS_ABORTED;
         holds DECISIONS_AGREE;
@@ -78,20 +78,20 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
             EVERY_REQUEST_IS_ANSWERED 2;
 
     "end-of-the-order-is-asked-again"
-        "Is a read behind a barrier answered if a message is lost?"
+        "Is a read that waits for a read barrier answered if a message is lost?"
         barrier(), ONE_IS_LOST, &[client(&[read("n", 1)])];
         reached A_READ_IS_ANSWERED;
         holds EVERY_REQUEST_IS_ANSWERED;
 
     "end-of-the-order-is-an-old-one"
-        "Is a read behind a barrier linearizable if an old answer arrives again?"
+        "Is a read that waits for a read barrier linearizable if an old reply from the leader arrives again?"
         barrier(), Environment::CALM,
         &[client(&[write("x", "1", 0)]), client(&[read("x", 1), read("x", 1)])];
         reached A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "order-behind-a-partition"
-        "Do all replicas decide alike if a partition comes and clients give up?"
+        "Do all replicas reach the same decisions if the network partitions and clients time out?"
         write_sets(2), QUIET.with_partitions(1).with_give_ups(1).splitting(&[(0, 1), (1, 0)]),
         TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TRANSACTION_IS_ABORTED;
@@ -99,7 +99,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Order";
             ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
 
     "client-goes-on-elsewhere"
-        "Does a replica stop submitting a transaction that its client gave up and continued elsewhere?"
+        "Does a replica stop submitting a transaction after its client has timed out and moved on to another replica?"
         write_sets(2), QUIET.with_give_ups(1).with_retries(1),
         &[client(&[add("n", 1, 1), add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;

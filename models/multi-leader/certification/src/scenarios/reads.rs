@@ -50,7 +50,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Reads";
         holds LINEARIZABLE;
 
     "old-value-is-written-again"
-        "Does a client see its last write if it writes a value that its replica still had?"
+        "Does a client see its last write if it writes the same value that its replica's stale copy still holds?"
         write_sets(2), QUIET,
         &[client(&[write("x", "1", 0), write("x", "2", 0), write("x", "1", 1), read("x", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TRANSACTION_IS_ABORTED;
@@ -64,37 +64,37 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Reads";
         violated READ_YOUR_WRITES 6, LINEARIZABLE 6;
 
     "barrier-before-reading" [B08]
-        "Does a client see its own write at another replica if reads wait behind a barrier?"
+        "Does a client see its own write at another replica if reads wait for a read barrier?"
         barrier(), UNORDERED, MOVING_WRITER;
         reached A_READ_FINDS_A_VALUE;
         holds READ_YOUR_WRITES, LINEARIZABLE, EVERY_REQUEST_IS_ANSWERED;
 
     "reader-moves-behind-a-barrier" [B08]
-        "Can a reader see a write and then miss it at another replica if reads wait behind a barrier?"
+        "Can a reader see a write and then miss it at another replica if reads wait for a read barrier?"
         barrier(), QUIET, WRITE_AND_READ_TWICE;
         reached A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "writer-waits-for-everybody" [B08]
-        "Does a client see its own write at another replica if writes wait until all have applied them?"
+        "Does a client see its own write at another replica if writes wait until all replicas have applied them?"
         applied_everywhere(), QUIET, RETURNING_WRITER;
         reached A_READ_FINDS_A_VALUE;
         holds READ_YOUR_WRITES, LINEARIZABLE;
 
     "writer-asks-again-and-waits-for-everybody" [B08]
-        "Does a client see its own retried write at another replica if writes wait until all have applied them?"
+        "Does a client see its own retried write at another replica if writes wait until all replicas have applied them?"
         applied_everywhere(), QUIET.with_retries(1), MOVING_WRITER;
         reached A_READ_FINDS_A_VALUE;
         holds READ_YOUR_WRITES, LINEARIZABLE;
 
     "reader-moves-while-the-writer-waits" [B08]
-        "Can a reader see a write and then miss it at another replica if writes wait until all have applied them?"
+        "Can a reader see a write and then miss it at another replica if writes wait until all replicas have applied them?"
         applied_everywhere(), QUIET, RETURNING_READER;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 9, SEQUENTIAL 9;
 
     "red-packet-before-it-is-applied" [D01]
-        "Does a reader at another replica see a committed transaction that the writer told it about?"
+        "Does a reader at another replica see a committed transaction after hearing of it from the writer?"
         write_sets(2), QUIET, PACKET;
         reached A_READ_FINDS_A_VALUE;
         violated NOTIFIED 7;
@@ -106,26 +106,26 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Reads";
         holds EVERY_REQUEST_IS_ANSWERED, NOTIFIED;
 
     "red-packet-certified-everywhere" [D03]
-        "Does a reader at another replica see a transaction that is acknowledged once all have applied it?"
+        "Does a reader at another replica see a transaction that is acknowledged only after all replicas have applied it?"
         applied_everywhere(), QUIET, PACKET;
         reached A_READ_FINDS_A_VALUE;
         holds NOTIFIED;
 
     "red-packet-behind-a-barrier" [D03]
-        "Does a reader behind a barrier see a transaction that the writer told it about?"
+        "Does a reader that waits for a read barrier see a transaction after hearing of it from the writer?"
         barrier(), QUIET, PACKET;
         reached A_READ_FINDS_A_VALUE;
         holds NOTIFIED;
 
     "reader-moves-with-its-place" [B08]
-        "Can a reader with a token see a write and then miss it at another replica?"
+        "Can a reader with a session token see a write and then miss it at another replica?"
         write_sets(2), QUIET,
         &[client(&[write("x", "1", 0)]), client_with_token(&[read("x", 0), read("x", 1)])];
         reached A_READ_FINDS_A_VALUE;
         holds MONOTONIC_READS, EVERY_REQUEST_IS_ANSWERED;
 
     "comparison-behind-a-barrier" [B08]
-        "Does a compare-and-set behind a barrier see every acknowledged write?"
+        "Does a compare-and-set that waits for a read barrier see every acknowledged write?"
         barrier(), QUIET, &[client(&[write("x", "1", 0), compare_and_set("x", Some("1"), "2", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds LINEARIZABLE;

@@ -88,7 +88,7 @@ impl Cast {
                 .filter(|it| it.dot.replica == id)
                 .last();
             past.push((
-                own.expect("each request of a past makes an update").clone(),
+                own.expect("each request in the assumed cluster history makes an update").clone(),
                 replica.durable.told(),
             ));
         }
@@ -117,7 +117,7 @@ impl Cast {
                 Cause::Blindly(ask) => {
                     format!("{} blindly at replica {maker}{after}", ask.operation())
                 }
-                Cause::Wanted => format!("a right from replica {maker}{after}"),
+                Cause::Wanted => format!("an escrow right from replica {maker}{after}"),
             }
         };
         format!(

@@ -37,22 +37,22 @@ impl Narrate for Convergent {
             Message::Have(dots) => format!("I have {dots}"),
             Message::State(told) => format!("complete state: {}", told.delivered),
             Message::Want(want) => {
-                format!("I lack the right to take {} from {}", want.lacking, want.key)
+                format!("I lack the escrow right to take {} from {}", want.lacking, want.key)
             }
             Message::Recover { told: None, .. } => {
-                "my disk may have forgotten updates: what do you have?".to_owned()
+                "my disk may have lost updates: send me your state".to_owned()
             }
             Message::Recover { told: Some(told), .. } => {
-                format!("together we have {}", told.delivered)
+                format!("our merged state is {}", told.delivered)
             }
             Message::Recovered { told: Some(told), .. } => format!("I have {}", told.delivered),
-            Message::Recovered { told: None, .. } => "I have that, too".to_owned(),
+            Message::Recovered { told: None, .. } => "I have stored the merged state".to_owned(),
         }
     }
 
     fn timeout(timer: Timer) -> String {
         match timer {
-            Timer::Gossip => "sends which updates it has".to_owned(),
+            Timer::Gossip => "reports which updates it has".to_owned(),
         }
     }
 
@@ -170,8 +170,8 @@ fn change(event: &Event) -> String {
         Change::Replace { value, beside } => {
             let beside = beside.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
             match value {
-                Some(value) => format!("write {key} = {value} beside {beside}"),
-                None => format!("delete {key} but for {beside}"),
+                Some(value) => format!("write {key} = {value}, keeping the siblings {beside}"),
+                None => format!("delete {key} except for {beside}"),
             }
         }
         Change::Erase(name) => format!("erase {name} from {key}"),

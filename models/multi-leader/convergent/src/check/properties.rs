@@ -188,11 +188,11 @@ properties! { for Convergent;
                 && expect_that(events_fit, "each kept update is applied, and stored under its own dot")
                 && expect_that(replica.waiting.keys().all(|dot| !is_applied(*dot)), "no buffered update is applied")
                 && expect_that(cells_fit, "the stored values come from applied updates")
-                && expect_that(removals_fit, "`removed` holds what the rule for sets needs")
+                && expect_that(removals_fit, "`removed` holds the removals that the configured set type needs")
         })
     });
 
-    /// A replica never forgets an update that it has applied, not even in a crash.
+    /// A replica never loses an update that it has applied, not even in a crash.
     pub const NOTHING_APPLIED_IS_FORGOTTEN = transition(
         "nothing-applied-is-forgotten",
         |before, after| {

@@ -15,26 +15,31 @@ pub(super) fn all(safeguards: &Safeguards) -> Vec<Action> {
     let s = &Stores::before();
     vec![
         action("start: nothing was received", |()| Step { when: TRUE, then: Stores::empty() }),
-        action("make: {0} makes {1} as {2}, for {3}", |(n, u, x, q)| Step {
-            when: named(u, x)
-                & owns(n, x)
-                & !s.used(n, x)
-                & serves(u, q)
-                & forall(|i| implies(s.contains(n, i) & means(q, i), takes_away(u, i)))
-                & forall(|i| implies(s.contains(n, i) & takes_away(u, i), means(q, i)))
-                & forall(|y| implies(s.applied(n, y), past(u, y)))
-                & forall(|y| implies(waits(u) & past(u, y) | removes(u, y), s.applied(n, y))),
-            then: Stores {
-                used: s.used.with((n, x)),
-                made: s.made.with(u),
-                saw: s.saw.or(|(v, y)| v.is(u) & s.applied(n, y)),
-                done: s.done.with((q, x)),
-                ..s.clone()
+        action(
+            "make: {0} creates the update {1} with the id {2}, for the reply {3}",
+            |(n, u, x, q)| Step {
+                when: named(u, x)
+                    & owns(n, x)
+                    & !s.used(n, x)
+                    & serves(u, q)
+                    & forall(|i| implies(s.contains(n, i) & means(q, i), takes_away(u, i)))
+                    & forall(|i| implies(s.contains(n, i) & takes_away(u, i), means(q, i)))
+                    & forall(|y| implies(s.applied(n, y), past(u, y)))
+                    & forall(|y| implies(waits(u) & past(u, y) | removes(u, y), s.applied(n, y))),
+                then: Stores {
+                    used: s.used.with((n, x)),
+                    made: s.made.with(u),
+                    saw: s.saw.or(|(v, y)| v.is(u) & s.applied(n, y)),
+                    done: s.done.with((q, x)),
+                    ..s.clone()
+                },
             },
-        }),
-        action("receive: {0} receives {1} as {2}", |arguments| receive(s, safeguards, arguments))
-            .obliged(),
-        action("acknowledge: {0} acknowledges {2} with {1}", |(n, q, x)| Step {
+        ),
+        action("receive: {0} receives the update {1} with the id {2}", |arguments| {
+            receive(s, safeguards, arguments)
+        })
+        .obliged(),
+        action("acknowledge: {0} acknowledges update {2} with reply {1}", |(n, q, x)| Step {
             when: s.done(q, x) & s.applied(n, x),
             then: Stores { acknowledged: s.acknowledged.with((n, q, x)), ..s.clone() },
         }),

@@ -74,16 +74,17 @@ fn takes_away(update: Update, item: Item) -> Formula {
 }
 
 const LEFT_OUT: &[&str] = &[
-    "recovery, beyond the theorem merging-recovery",
-    "that updates arrive",
+    "recovery, except as far as the theorem merging-recovery covers it",
+    "whether updates ever arrive",
     "totals of counters",
-    "the order of texts",
+    "the order of characters in texts",
 ];
 
 /// The theorem.
 pub const CONVERGENCE: Theorem = Theorem {
     name: "convergence",
-    sentence: "Replicas that have received the same updates hold the same, whatever the order in which they arrived. An acknowledged sibling or element stays until an update that had seen it takes it away.",
+    sentence: "Replicas that have received the same updates hold the same data, in whatever order the updates arrived. An acknowledged \
+     sibling or element stays until an update that had seen it removes it.",
     system: |safeguards| {
         System::from(Protocol {
             axioms: axioms(safeguards),

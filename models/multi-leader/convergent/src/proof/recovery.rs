@@ -21,15 +21,15 @@ fn maker(update: Update) -> Replica {
 }
 
 state! {
-    /// Updates, and the last recovery. Answers with an earlier nonce are ignored, so a new doubt clears them.
+    /// Updates, and the last recovery. Answers with an earlier nonce are ignored, so a new recovery clears them.
     pub struct Merging {
         /// {replica} has {update}
         has(replica: Replica, update: Update),
         /// {update} is on its way from {sender} to {receiver}
         sent(sender: Replica, receiver: Replica, update: Update),
-        /// {replica} is in doubt
+        /// {replica} is recovering
         doubts(replica: Replica),
-        /// {replica} has answered the one in doubt
+        /// {replica} has answered the recovering replica
         answered(replica: Replica),
         /// the answer of {replica} has {update}
         told(replica: Replica, update: Update),
@@ -37,9 +37,9 @@ state! {
         merged(replica: Replica),
         /// {replica} has taken the shared state
         took(replica: Replica),
-        /// another replica had {update} when the last disk forgot
+        /// another replica had {update} when a disk last lost data
         survived(update: Update),
-        /// the name {update} was given while a replica had another update of that name
+        /// the id of {update} was assigned while a replica had another update with that id
         reused(update: Update),
     }
 }
@@ -47,13 +47,14 @@ state! {
 /// The theorem.
 pub(crate) const MERGING_RECOVERY: Theorem = Theorem {
     name: "merging-recovery",
-    sentence: "When a doubt ends, all replicas have every update that another one had kept, and no name of a kept update is given again.",
+    sentence: "When a replica finishes its recovery, all replicas have every update that any other replica had kept, and the id of a \
+     kept update is never reused.",
     system: |safeguards| {
         let s = &Merging::before();
         let actions = [replication(s, safeguards), recovery(s, safeguards)].concat();
         System::from(Protocol { axioms: vec![], actions, statements }).leaving_out(&[
-            "two replicas in doubt at a time",
-            "a disk that forgets and is not doubted",
+            "two replicas that recover at the same time",
+            "a disk that loses synced data undetected",
         ])
     },
 };
@@ -90,7 +91,7 @@ fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
         |n, holds: &dyn Fn(Replica) -> Formula| forall(|m: Replica| m.is(n) | holds(m));
     vec![
         // An older copy is a blank disk that receives again what it had.
-        action("forget: {0} loses its disk, and doubts", |n| Step {
+        action("forget: {0} loses its disk, and starts to recover", |n| Step {
             when: safeguards.demand("one-doubt-at-a-time", all_others(n, &|m| !s.doubts(m))),
             then: Merging {
                 has: s.has.and(|(m, _)| !m.is(n)),
@@ -115,7 +116,7 @@ fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
                 ..s.clone()
             },
         }),
-        action("merge: {0} merges the answer of {1}", |(n, m)| Step {
+        action("merge: {0} merges the state that {1} answered with", |(n, m)| Step {
             when: s.doubts(n) & s.answered(m),
             then: Merging {
                 has: s.has.or(|(other, u)| other.is(n) & s.told(m, u)),
@@ -132,7 +133,7 @@ fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
                 ..s.clone()
             },
         }),
-        action("rejoin: {0} ends its doubt", |n| Step {
+        action("rejoin: {0} finishes its recovery", |n| Step {
             when: s.doubts(n) & all_others(n, &|m| s.merged(m) & s.took(m)),
             then: Merging { doubts: s.doubts.and(|m| !m.is(n)), ..s.clone() },
         }),
@@ -140,42 +141,45 @@ fn recovery(s: &Merging, safeguards: &Safeguards) -> Vec<Action> {
 }
 
 fn statements(s: &Merging) -> Statements {
-    // Its own state or an answer will bring the update to the replica in doubt.
+    // Its own state or an answer will bring the update to the recovering replica.
     let is_due =
         |r, u| exists(|m: Replica| !m.is(r) & (s.told(m, u) | s.has(m, u) & !s.answered(m)));
     vec![
         (
-            "once no replica is in doubt, each has every update that survived the last loss",
+            "once no replica is recovering, every replica has every update that survived the last loss of a disk",
             forall(|(n, u)| implies(s.survived(u), s.has(n, u) | exists(|r| s.doubts(r)))),
         ),
-        ("no name of a kept update is given again", forall(|u| !s.reused(u))),
+        ("the id of a kept update is never reused", forall(|u| !s.reused(u))),
         (
-            "a replica without doubt has each of its updates that exists anywhere",
+            "a replica that is not recovering has each of its own updates that exists anywhere",
             forall(|(n, m, u)| {
                 let is_there = s.has(n, u) | s.sent(n, m, u) | s.told(n, u);
                 implies(is_there, s.has(maker(u), u) | s.doubts(maker(u)))
             }),
         ),
-        ("one replica is in doubt", forall(|(n, m)| implies(s.doubts(n) & s.doubts(m), n.is(m)))),
         (
-            "what survived will be in an answer",
+            "at most one replica is recovering",
+            forall(|(n, m)| implies(s.doubts(n) & s.doubts(m), n.is(m))),
+        ),
+        (
+            "every update that survived the loss of a disk is or will be in an answer to the recovering replica",
             forall(|(r, u)| implies(s.doubts(r) & s.survived(u), is_due(r, u))),
         ),
         (
-            "so will the updates of the replica in doubt that others have",
+            "if any replica has an update that the recovering replica made, the recovering replica has it or will get it in an answer",
             forall(|u| {
                 let (r, is_held) = (maker(u), exists(|n| s.has(n, u)));
                 implies(s.doubts(r) & is_held, s.has(r, u) | is_due(r, u))
             }),
         ),
         (
-            "a sender has what it sent, unless the receiver has not heard of its doubt",
+            "a sender has every update that it sent, unless it is recovering and the receiver has not answered it yet",
             forall(|(n, m, u)| {
                 implies(s.sent(n, m, u), !n.is(m) & (s.has(n, u) | s.doubts(n) & !s.answered(m)))
             }),
         ),
         (
-            "answers are true, merged and shared",
+            "an answer contains only updates that its sender has, and replicas that merged the answer or the shared state have them too",
             forall(|(r, n, m, u)| {
                 let is_merged = implies(s.merged(m), s.has(r, u));
                 let is_shared = implies(s.took(n), s.has(n, u));
@@ -186,7 +190,7 @@ fn statements(s: &Merging) -> Statements {
             }),
         ),
         (
-            "the state is shared after all answers",
+            "the recovering replica shares its state only after it has merged all answers",
             forall(|(r, n, m)| {
                 implies(s.merged(m), s.answered(m))
                     & implies(

@@ -24,7 +24,7 @@ fn of_replicas(s: &Stores) -> Statements {
     let is_gone = |n, i| exists(|v| s.received(n, v) & takes_away(v, i));
     vec![
         (
-            "replicas with the same updates show the same winners",
+            "replicas that have the same updates show the same winning values",
             forall(|(n, m, i, slot)| {
                 implies(same(n, m) & s.shows(n, i) & at(i, slot), s.shows(m, i))
             }),
@@ -34,28 +34,28 @@ fn of_replicas(s: &Stores) -> Statements {
             forall(|(n, m, i)| implies(same(n, m) & s.contains(n, i), s.contains(m, i))),
         ),
         (
-            "a sibling or element stays until an update takes it away",
+            "a sibling or element stays until an update removes it",
             forall(|(n, u, i)| {
                 implies(s.received(n, u) & adds(u, i), s.contains(n, i) | is_gone(n, i))
             }),
         ),
         (
-            "an update takes away only what its replica had seen",
+            "an update removes only siblings and elements that its replica had seen",
             forall(|(u, i)| implies(s.made(u) & takes_away(u, i), s.saw(u, origin(i)))),
         ),
         (
-            "what was taken away does not return",
+            "a removed sibling or element never reappears",
             forall(|(n, u, i)| implies(s.received(n, u) & takes_away(u, i), !s.contains(n, i))),
         ),
         (
-            "with causal delivery, a replica has all that its updates had seen",
+            "with causal delivery, a replica that has an update also has that update's causal past",
             forall(|(n, u, y)| {
                 let is_cause = s.saw(u, y) | past(u, y);
                 implies(s.received(n, u) & waits(u) & is_cause, s.applied(n, y))
             }),
         ),
         (
-            "every update has its own name",
+            "every update has a unique id",
             forall(|(u, v, x)| implies(s.made(u) & s.made(v) & named(u, x) & named(v, x), u.is(v))),
         ),
     ]
@@ -72,13 +72,13 @@ fn of_clients(s: &Stores) -> Statements {
             }),
         ),
         (
-            "a read finds every sibling and element that its replica had received, unless it was taken away",
+            "a read finds every sibling and element that its replica had received, unless it was removed",
             forall(|(q, u, i)| {
                 implies(s.follows(q, u) & adds(u, i) & about(q, i), s.found(q, i) | is_gone(q, i))
             }),
         ),
         (
-            "a read returns values that were written, and that its replica had not seen taken away",
+            "a read returns only values that were written, and whose removal its replica had not seen",
             forall(|(q, x)| {
                 implies(s.answered(q) & lists(q, x), exists(|i| s.found(q, i) & has(i, x)))
             }) & forall(|(q, i)| {
@@ -100,49 +100,49 @@ pub(super) fn reasons(s: &Stores) -> Statements {
             }),
         ),
         (
-            "a slot shows the winner of what was received",
+            "a slot (a place for one value) shows the winner among the values that the replica has received for it",
             forall(|(n, slot, i, u, j)| {
                 let competes = s.received(n, u) & writes(u, j) & at(j, slot);
                 implies(s.shows(n, i) & at(i, slot) & competes, loses(j, i))
             }),
         ),
         (
-            "a slot that was written shows an item",
+            "a slot that was written shows a value",
             forall(|(n, slot)| {
                 let is_written = exists(|(u, i)| s.received(n, u) & writes(u, i) & at(i, slot));
                 implies(is_written, exists(|i| s.shows(n, i) & at(i, slot)))
             }),
         ),
         (
-            "a removal is remembered until its addition arrives",
+            "a replica keeps a removal until the matching addition arrives",
             forall(|(n, u, y)| {
                 implies(s.received(n, u) & removes(u, y), s.removed(n, y) | s.applied(n, y))
             }),
         ),
         (
-            "what is removed was removed by an update that was received",
+            "a replica records an item as removed only if it has received an update that removes it",
             forall(|(n, y)| implies(s.removed(n, y), exists(|u| s.received(n, u) & removes(u, y)))),
         ),
         (
-            "a replica has received the updates whose names it has applied, and no others",
+            "a replica has received exactly the updates whose ids it records as applied",
             forall(|(n, u, x)| {
                 implies(s.received(n, u), s.made(u) & implies(named(u, x), s.applied(n, x)))
                     & implies(s.made(u) & named(u, x) & s.applied(n, x), s.received(n, u))
             }),
         ),
         (
-            "a replica knows which names it has given",
+            "a replica knows which update ids it has assigned",
             forall(|(n, m, u, x)| {
                 let is_given = s.made(u) & named(u, x) | s.applied(m, x);
                 implies(owns(n, x) & is_given, s.used(n, x))
             }),
         ),
         (
-            "the past of an update has all that its replica had applied",
+            "the causal past of an update contains everything that its replica had applied",
             forall(|(u, y)| implies(s.saw(u, y), past(u, y))),
         ),
         (
-            "a request that is done has an update",
+            "every completed request has an update",
             forall(|(q, x)| {
                 implies(s.done(q, x), exists(|u| s.made(u) & serves(u, q) & named(u, x)))
             }),

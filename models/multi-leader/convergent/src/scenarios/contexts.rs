@@ -24,9 +24,10 @@ const TYPES: &[Step] = &[insert("t", 0, "x", 0)];
 const MERGES: &[Step] = &[write("x", "1", 0), read("x", 0), write("x", "3", 0)];
 const MERGES_ELSEWHERE: &[Step] = &[write("x", "2", 1), read("x", 1), write("x", "4", 1)];
 
-pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know of";
+pub(super) const SECTION: Section<Convergent> = scenarios! { "Causal context from clients";
     "replicas-stand-for-their-clients"
-        "Does a write replace versions that its client never saw, if the replica's knowledge counts as the client's?"
+        "Does a write replace versions that its client never saw, if the replica assumes that the client has seen all of the \
+         replica's versions?"
         Convergent::keeping_all(2), CALM, &[client(LOOKS), client(WRITES)];
         reached EVERYBODY_HAS_EVERYTHING;
         holds NO_WRITE_GIVES_WAY_UNSEEN;
@@ -49,13 +50,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
         violated STEPS_ARE_PROVED 11, SIBLINGS_ARE_CONCURRENT 11;
 
     "client-ahead-is-refused"
-        "Does a replica refuse a client that has seen writes the replica lacks?"
+        "Does a replica refuse a client that has seen writes that the replica lacks?"
         Convergent::keeping_all(2), ONCE, WITH_CONTEXTS;
         reached A_CLIENT_IS_AHEAD, EVERYBODY_HAS_EVERYTHING;
         holds NO_WRITE_GIVES_WAY_UNSHOWN, SIBLINGS_ARE_CONCURRENT;
 
     "client-ahead-is-taken"
-        "Are siblings concurrent if a replica accepts writes from clients that have seen more than it has?"
+        "Are siblings really concurrent if a replica accepts writes from clients that have seen more than it has?"
         without(Safeguard::ClientsAheadRefused, Convergent::keeping_all(2)), ONCE, WITH_CONTEXTS;
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
@@ -69,7 +70,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_WRITE_GIVES_WAY_UNSEEN, SIBLINGS_ARE_CONCURRENT;
 
     "nothing-is-taken-later"
-        "Can a retried \"take\" remove a value after its client was told that there was none?"
+        "Can a retried \"take\" (read and delete) remove a value after its client was told that there was none?"
         Convergent::keeping_all(2), CALM, &[client_with_context(TAKES), client_with_context(PUTS)];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_HAS_EVERYTHING;
         holds STEPS_ARE_PROVED, NO_WRITE_GIVES_WAY_UNSHOWN, DISKS_HOLD_WHAT_IS_APPLIED,
@@ -122,7 +123,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "What clients know 
         holds NOTHING_IS_ERASED_UNSEEN;
 
     "erased-as-its-client-read-it"
-        "Can a client erase what it has read?"
+        "Can a client erase the characters that it has read?"
         Convergent::keeping_all(2), ONCE,
         &[
             client(&[insert("t", 0, "a", 0), insert("t", 1, "b", 0)]),

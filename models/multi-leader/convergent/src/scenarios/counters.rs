@@ -18,7 +18,7 @@ const TWICE_AT_ONE: &[Client] = &[client(&[add("n", 1, 0), add("n", 1, 0)])];
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
     "sums-per-replica" [B27]
-        "Does a counter include every addition if each replica keeps its own sum?"
+        "Does a counter include every addition if it keeps a separate sum for each replica?"
         counting(CounterRule::PerReplica), CALM,
         &[client(&[add("n", 1, 0), add("n", -2, 1)]), client(&[add("n", 4, 1)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
@@ -60,7 +60,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
             NOTHING_KNOWN_IS_DONE_AGAIN;
 
     "request-repeated" [B25]
-        "Is an addition counted once if its client retries and replicas do not recognise requests?"
+        "Is an addition counted once if its client retries and replicas do not deduplicate requests?"
         without(Safeguard::RequestsRecognised, counting(CounterRule::PerReplica)),
         ONCE.with_retries(1), &[client(&[add("n", 1, 0)])];
         reached EVERY_CLIENT_IS_DONE;
@@ -81,7 +81,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "larger-total-wins" [B28]
-        "Does a counter include every addition if the larger of two totals wins?"
+        "Does a counter include every addition if merging keeps the larger of two totals?"
         by_states(CounterRule::LargerTotal), CALM, TWO_ADDITIONS;
         reached EVERYBODY_HAS_EVERYTHING;
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 6, QUIET_MEANS_COUNTED 8;
@@ -99,19 +99,19 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         violated NAMES_ARE_UNIQUE 8, QUIET_MEANS_COUNTED 10, NOTHING_APPLIED_IS_FORGOTTEN 3;
 
     "counter-returns-to-an-older-copy"
-        "Does a counter include every addition if a disk returns to an older copy?"
+        "Does a counter include every addition if a disk is restored from a backup?"
         counting(CounterRule::PerReplica), ONCE.with_older_copies(1), TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NAMES_ARE_UNIQUE 9, QUIET_MEANS_COUNTED 11, NOTHING_APPLIED_IS_FORGOTTEN 4;
 
     "state-tells-whose-requests" [B25]
-        "Does a replica recognise a retried request that it knows from another replica's state?"
+        "Does a replica recognise a retried request if it learned of the original only by merging another replica's state?"
         by_states(CounterRule::PerReplica), ONCE.with_retries(1), ADD_ANYWHERE;
         reached EVERYBODY_HAS_EVERYTHING;
         holds REQUESTS_ARE_KNOWN_WITH_THEIR_UPDATES;
 
     "counted-by-a-lost-replica"
-        "Does a counter include an acknowledged addition if the replica that took it crashes for good before that arrives elsewhere?"
+        "Does a counter include an acknowledged addition if the replica that accepted it crashes for good before replicating it?"
         counting(CounterRule::PerReplica),
         CALM.with_permanent_crashes(1).with_losses(1).repeating(), &[client(&[add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
@@ -119,34 +119,34 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         violated QUIET_MEANS_COUNTED 5;
 
     "counter-recovers-from-an-older-copy"
-        "Does a counter include every addition if a replica whose disk returned to an older copy first asks the others?"
+        "Does a counter include every addition if a replica restored from a backup first recovers from the other replicas?"
         Convergent::keeping_all(2), FORGETFUL, TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds NAMES_ARE_UNIQUE, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
             QUIET_MEANS_COUNTED, QUIET_MEANS_AGREED;
 
     "two-of-three-recover-together"
-        "Do three replicas agree on a counter if two of them return to older copies at the same time?"
+        "Do three replicas agree on a counter if two of them are restored from backups at the same time?"
         Convergent::keeping_all(3), FORGETFUL.with_older_copies(2).sparing(&[2]), TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
         holds NAMES_ARE_UNIQUE, EQUAL_UPDATES_MEAN_EQUAL_STORES, REPLICAS_RECOVER;
 
     "counter-trusts-an-older-copy"
-        "May a replica whose disk returned to an older copy take updates at once?"
+        "Is it safe for a replica that was restored from a backup to accept updates at once?"
         without(Safeguard::LostUpdatesRecovered, Convergent::keeping_all(2)), FORGETFUL,
         TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NAMES_ARE_UNIQUE 9, QUIET_MEANS_COUNTED 9;
 
     "addition-is-answered-again"
-        "Is a client answered that retries its addition because the first answer was lost?"
+        "Does a client get an answer if it retries an addition because the first answer was lost?"
         counting(CounterRule::PerReplica), CALM.with_losses(1).retrying(),
         &[client(&[add("n", 1, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, Property::EVERY_REQUEST_IS_ANSWERED;
 
     "counter-recovers-although-a-message-is-lost"
-        "Does a convergent replica in doubt ask again if its question or the answer is lost?"
+        "Does a recovering convergent replica ask for its peers' states again if its request or the answer is lost?"
         Convergent::keeping_all(2), CALM.with_older_copies(1).with_losses(1).repeating(), &[];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;

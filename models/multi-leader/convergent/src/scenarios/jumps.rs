@@ -10,14 +10,14 @@ const TWICE: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Clocks that are set back";
     "clock-set-back-loses"
-        "Does a write that replaces another survive if its replica's clock was set back between them?"
+        "Does a write win over the write that it replaces if the replica's clock was set back between the two?"
         last_writer(Clock::Wall, Ties::HigherReplica), SET_BACK, TWICE;
         reached EVERYBODY_HAS_EVERYTHING;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
         violated LATER_WRITES_WIN 7;
 
     "hybrid-clock-set-back"
-        "Does a write that replaces another survive a clock that was set back, and a restart, with hybrid clocks?"
+        "With hybrid clocks, does a write win over the write that it replaces if the clock was set back and the replica restarted?"
         last_writer(Clock::Hybrid, Ties::HigherReplica), SET_BACK.with_crashes(1), TWICE;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NOTHING_APPLIED_IS_FORGOTTEN, LATER_WRITES_WIN;

@@ -46,8 +46,11 @@ pub static SECTIONS: &[Section<Convergent>] = &[
 
 /// Known facts about multi-leader replication that no scenario decides, and why.
 pub const LEFT_OUT: &[(&str, &str)] = &[
-    ("B51", "Edits here name what they are about, and none is transformed."),
-    ("B55", "No replica leaves a ring, so the maker of an update is there to end its round."),
+    ("B51", "Edits refer to characters by id, so there is no operational transformation."),
+    (
+        "B55",
+        "No replica leaves a ring, so the replica that made an update is always there to stop it after one round.",
+    ),
 ];
 
 const LINEARIZABLE: Property<Convergent> = Property::guarantee(Guarantee::Linearizable);

@@ -30,7 +30,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
         violated CAUSES_COME_FIRST 9;
 
     "applied-in-the-order-of-each-replica" [B52]
-        "Can a replica show an effect without its cause if only each replica's order is kept?"
+        "Can a replica show an effect without its cause if only the updates of each single replica are applied in order?"
         delivering(Delivery::Fifo), CALM, CAUSE_AND_EFFECT;
         reached EVERYBODY_HAS_EVERYTHING;
         violated CAUSES_COME_FIRST 9;
@@ -56,21 +56,21 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
         violated QUIET_MEANS_AGREED 7, REPLICAS_AGREE_IN_THE_END 7;
 
     "star-without-its-hub" [B56]
-        "Does every update reach every running replica of a star if the hub is down?"
+        "Does every update reach every running replica in a star topology if the hub is down?"
         around(Topology::Star), without_replica(0),
         &[client(&[write("x", "1", 1)]), client(&[write("x", "2", 2)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated QUIET_MEANS_AGREED 6, REPLICAS_AGREE_IN_THE_END 6;
 
     "star" [B56]
-        "Does every update reach every replica of a star?"
+        "Does every update reach every replica in a star topology?"
         around(Topology::Star), CALM,
         &[client(&[write("x", "1", 1)]), client(&[write("x", "2", 2)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "everybody-to-everybody-without-one" [B54 B56]
-        "Does every update reach every running replica if all talk to all and one is down?"
+        "Does every update reach every running replica in an all-to-all topology if one replica is down?"
         around(Topology::AllToAll), without_replica(2), TWO_WRITES;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
@@ -82,7 +82,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
         holds QUIET_MEANS_AGREED;
 
     "nothing-goes-round-for-ever"
-        "Does an update on a ring come to rest if replicas do not recognise duplicates?"
+        "Does an update ever stop circulating on a ring if replicas do not recognise duplicates?"
         without(Safeguard::EventsAppliedOnce, around(Topology::Ring)), ONCE, ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds REPLICAS_AGREE_IN_THE_END;
@@ -109,7 +109,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
         holds PARTS_FIT_TOGETHER, QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "two-others-lack-an-update"
-        "Do replicas of a star converge if a message to one of two others is lost?"
+        "Do three replicas in a star topology converge if a message to one of the two receivers is lost?"
         around(Topology::Star), CALM.with_losses(1).repeating(), ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
@@ -147,7 +147,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Order and topology
         holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "maker-cannot-be-heard" [B53]
-        "Does a replica receive an update through others if it cannot reach the one that made it?"
+        "Does a replica receive an update through other replicas if it cannot reach the replica that made it?"
         Convergent::keeping_all(3), CALM.cutting(&[(0, 2)]).repeating(), ONE_WRITE;
         reached ALL_AGREE_AT_REST;
         holds REPLICAS_AGREE_IN_THE_END;

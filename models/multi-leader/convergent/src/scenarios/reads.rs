@@ -22,7 +22,7 @@ const QUESTION_AND_ANSWER: &[Client] = &[
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
     "one-client-one-replica"
-        "Does a replica answer its only client like a single store?"
+        "Does a replica with only one client behave like an unreplicated store?"
         Convergent::keeping_all(2), ONCE,
         &[client(&[
             write("x", "a", 0),
@@ -38,7 +38,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
         holds LINEARIZABLE, KEYS_HOLD_ONE_KIND;
 
     "one-set-one-client"
-        "Does a replica answer its only client's set operations like a single store?"
+        "Do the set operations of a replica's only client behave as in an unreplicated store?"
         Convergent::keeping_all(2), ORDERED,
         &[client(&[
             include("s", "b", 0), include("s", "a", 0), include("s", "b", 0), exclude("s", "b", 0),
@@ -48,7 +48,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
         holds STEPS_ARE_PROVED, LONE_CLIENTS_FIND_WHAT_THEY_LEFT, KEYS_HOLD_ONE_KIND;
 
     "one-text-one-client"
-        "Does a replica answer its only client's text edits like a single store?"
+        "Do the text edits of a replica's only client behave as in an unreplicated store?"
         Convergent::keeping_all(2), ORDERED,
         &[client(&[
             insert("t", 0, "b", 0), insert("t", 0, "a", 0), insert("t", 2, "c", 0),
@@ -72,14 +72,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
         violated KEYS_HOLD_ONE_KIND 5;
 
     "taken-once"
-        "Is a value gone after its client has taken it?"
+        "Is a value gone after a client has taken (read and deleted) it?"
         Convergent::keeping_all(2), ORDERED,
         &[client(&[write("x", "1", 0), take("x", 0), take("x", 0)])];
         reached EVERY_CLIENT_IS_DONE;
         holds LINEARIZABLE;
 
     "pinned-clients" [B53]
-        "Which guarantees do clients have that stay at one replica, with causal delivery?"
+        "With causal delivery, which guarantees does a client get if it stays at one replica?"
         Convergent::keeping_all(2), ONCE,
         &[client(&[write("x", "1", 0), read("y", 0)]), client(&[write("y", "1", 1), read("x", 1)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
@@ -100,27 +100,27 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Reads";
         violated MONOTONIC_WRITES 12;
 
     "answer-before-the-question" [D07]
-        "Can a third replica show a reply without what its author had read?"
+        "Can a third replica show a reply without the write that the reply's author had read?"
         Convergent { delivery: Delivery::Any, ..Convergent::keeping_all(3) }, ONCE,
         QUESTION_AND_ANSWER;
         reached A_READ_FINDS_A_VALUE;
         violated WRITES_FOLLOW_READS 15;
 
     "question-before-the-answer" [D07]
-        "Can a third replica show a reply without what its author had read, with causal delivery?"
+        "With causal delivery, can a third replica show a reply without the write that the reply's author had read?"
         Convergent::keeping_all(3), ONCE, QUESTION_AND_ANSWER;
         reached A_READ_FINDS_A_VALUE;
         holds WRITES_FOLLOW_READS, CAUSAL;
 
     "red-packet-at-another-leader" [D01]
-        "Does a reader at another leader see a write that the writer told it about?"
+        "Does a reader at another leader see a write after hearing of it from the writer?"
         Convergent::keeping_all(2), ONCE, PACKET;
         reached A_READ_FINDS_A_VALUE;
         holds CAUSAL;
         violated NOTIFIED 7;
 
     "red-packet-at-its-leader" [D03]
-        "Does a reader at the same leader see a write that the writer told it about?"
+        "Does a reader at the same leader see a write after hearing of it from the writer?"
         Convergent::keeping_all(2), ONCE,
         &[
             client(&[write("packet", "1", 0), Step::Tell(1)]),

@@ -23,14 +23,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
         violated EQUAL_UPDATES_MEAN_EQUAL_STORES 6;
 
     "equal-timestamps-by-arrival" [B18]
-        "Do replicas converge if the latest timestamp wins, and on a tie the last to arrive?"
+        "Do replicas converge if the latest timestamp wins, and ties go to the write that arrived last?"
         last_writer(Clock::Wall, Ties::LaterArrival), ticks(1, 1), TWO_WRITES;
         reached EVERYBODY_HAS_EVERYTHING;
         holds PARTS_FIT_TOGETHER;
         violated STEPS_ARE_PROVED 5, EQUAL_UPDATES_MEAN_EQUAL_STORES 6;
 
     "equal-timestamps-by-replica" [B19]
-        "Is a write lost if the latest wall-clock timestamp wins, and on a tie the higher replica id?"
+        "Is a write lost if the latest wall-clock timestamp wins, and ties go to the higher replica id?"
         last_writer(Clock::Wall, Ties::HigherReplica), ticks(3, 3), THREE_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST, TWO_UPDATES_ARE_CONCURRENT;
         holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
@@ -38,7 +38,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
         violated LATER_WRITES_WIN 5, NO_WRITE_GIVES_WAY_UNSEEN 5;
 
     "clock-behind-loses" [B20]
-        "Does a write survive that replaces another but was made by a slower clock?"
+        "Does a write win over the write that it replaces if its timestamp comes from a slower clock?"
         last_writer(Clock::Wall, Ties::HigherReplica), ticks(1, 1),
         &[client(&[write("x", "1", 0), write("x", "2", 1)])];
         reached EVERYBODY_HAS_EVERYTHING;
@@ -61,14 +61,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
             LATER_WRITES_WIN;
 
     "highest-replica-wins" [B23]
-        "Does a write that replaces another survive if the higher replica id always wins?"
+        "Does a write win over the write that it replaces if the higher replica id always wins?"
         ruled(RegisterRule::HighestReplica, 2), CALM, THREE_WRITES;
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
         violated LATER_WRITES_WIN 5;
 
     "only-the-winner-is-kept" [B24]
-        "Do replicas converge if they keep only the winner by version vector, and on a tie by replica id?"
+        "Do replicas converge if they keep one version, chosen by version vector and, for concurrent versions, by replica id?"
         ruled(RegisterRule::KeepWinner, 3), ONCE, THREE_WRITERS;
         reached EVERYBODY_HAS_EVERYTHING;
         holds PARTS_FIT_TOGETHER;
@@ -122,7 +122,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
             QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "one-condition-over-two-registers" [B58]
-        "Does one of two keys stay empty if each client checks the other key before it writes?"
+        "If two clients each write one of two keys after checking that the other key is empty, does one key stay empty?"
         last_writer(Clock::Lamport, Ties::HigherReplica), ONCE,
         &[client(&[read("y", 0), write("x", "1", 0)]), client(&[read("x", 1), write("y", "1", 1)])];
         reached ALL_AGREE_AT_REST;

@@ -44,13 +44,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
         violated STEPS_ARE_PROVED 6, EQUAL_UPDATES_MEAN_EQUAL_STORES 7;
 
     "removed-in-the-order-of-one-replica"
-        "Do sets converge if one replica adds and removes, and each link keeps its order?"
+        "Do sets converge if one replica adds and removes an element, and each link delivers in order?"
         Convergent { delivery: Delivery::Fifo, ..sets(SetRule::Additions) }, CALM, IN_AND_OUT;
         reached EVERYBODY_HAS_EVERYTHING, AN_UPDATE_WAITS;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "additions-removed-in-the-order-of-each-replica" [B35]
-        "Do sets converge if one replica removes what another added, and only each link keeps its order?"
+        "Do sets converge if one replica removes what another added, and links deliver in order but not causally?"
         Convergent { replicas: 3, delivery: Delivery::Fifo, ..sets(SetRule::Additions) }, CALM,
         OUT_ELSEWHERE;
         reached EVERYBODY_HAS_EVERYTHING;
@@ -64,7 +64,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
             QUIET_MEANS_AGREED, NO_RESURRECTION;
 
     "addition-against-a-removal" [B33]
-        "Does an element stay that one client adds again while another removes it?"
+        "Does an element stay in a set if one client adds it again while another removes it?"
         Convergent { set: SetRule::Additions, ..Convergent::keeping_all(2) }, CALM,
         IN_AND_OUT_AND_IN;
         reached EVERYBODY_HAS_EVERYTHING, AN_ADDITION_OUTLIVES_A_REMOVAL, ALL_AGREE_AT_REST;
@@ -72,7 +72,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
             QUIET_MEANS_INCLUDED, NO_ADDITION_IS_REMOVED_UNSEEN, NO_RESURRECTION;
 
     "elements-removed" [B38]
-        "Does an element stay that one client adds again, if a removal deletes the element however it was added?"
+        "Does an element that a client adds again stay in a set if a removal also deletes additions that it has not seen?"
         Convergent { set: SetRule::Elements, ..Convergent::keeping_all(2) }, CALM,
         IN_AND_OUT_AND_IN;
         reached EVERYBODY_HAS_EVERYTHING;
@@ -146,7 +146,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Sets";
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, NO_RESURRECTION;
 
     "included-on-both-sides-travels-as-state"
-        "Does an element stay that two replicas added, if they exchange states?"
+        "Does an element that two replicas added stay in a set if the replicas exchange states?"
         by_states(SetRule::Context), CALM,
         &[client(&[include("s", "a", 0)]), client(&[include("s", "a", 1)])];
         reached EVERYBODY_HAS_EVERYTHING, ALL_AGREE_AT_REST;

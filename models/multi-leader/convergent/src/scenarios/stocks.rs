@@ -51,7 +51,7 @@ const fn escrow_of_three() -> Convergent {
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Stocks";
     "stock-without-a-floor" [B31 D04]
-        "Is the last item sold once if each replica checks the stock it knows of?"
+        "Is the last item sold only once if each replica checks only its local copy of the stock?"
         limited(Limit::Checked), ONCE, TWO_CLAIMS;
         reached A_REPLICA_REFUSES;
         violated STOCK_IS_NEVER_OVERDRAWN 10;
@@ -64,7 +64,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Stocks";
         holds STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
 
     "rights-move-one-by-one" [B32]
-        "Does a replica without escrow rights receive one, and another once that is spent?"
+        "Does a replica without escrow rights receive one, and another after it has spent the first?"
         limited(Limit::Escrow), ONCE, ONE_BY_ONE;
         reached A_STOCK_IS_USED_UP;
         holds STOCK_IS_NEVER_OVERDRAWN;
@@ -116,7 +116,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Stocks";
         holds STOCK_IS_NEVER_OVERDRAWN;
 
     "put-back-into-an-overdrawn-stock" [B31]
-        "Is a returned item accepted by a stock that is overdrawn?"
+        "Does a stock that is already overdrawn accept a returned item?"
         limited(Limit::Checked), ONCE,
         &[client(&[add("n", 2, 0), add("n", -2, 0), add("n", 1, 0)]), client(&[add("n", -2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;

@@ -40,14 +40,14 @@ pub(super) const THREE_PEOPLE: &[Client] = &[
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
     "insertions-that-meet" [B45]
-        "Do texts converge if of two insertions at one place the later stands first?"
+        "Do texts converge if the later of two insertions at the same place comes first?"
         texts(TextRule::LaterFirst, 2), CALM, TWO_AT_THE_BEGINNING;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET, ALL_AGREE_AT_REST;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED;
 
     "insertions-at-their-neighbour" [B46]
-        "Do texts converge if each insertion stands right after its left neighbour?"
+        "Do texts converge if each insertion is placed directly after its left neighbour?"
         without(Safeguard::LaterInsertionsSkipped, texts(TextRule::LaterFirst, 2)), CALM,
         TWO_AT_THE_BEGINNING;
         reached EVERYBODY_HAS_EVERYTHING;
@@ -61,7 +61,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
             INSERTIONS_STAND_WHERE_ASKED;
 
     "erased-without-a-trace" [B47]
-        "Do texts converge if erased characters leave nothing behind?"
+        "Do texts converge if erased characters leave no tombstones?"
         without(Safeguard::ErasedElementsKept, texts(TextRule::LaterFirst, 2)), CALM,
         ERASED_AND_TYPED_AFTER;
         reached EVERYBODY_HAS_EVERYTHING;
@@ -81,14 +81,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
 
     "typed-between-two" [B45]
-        "Does a character stand between the two neighbours it was inserted between?"
+        "Does a character stay between the two neighbours that it was inserted between?"
         texts(TextRule::LaterFirst, 2), CALM, ONE_BETWEEN_TWO;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, INSERTIONS_STAND_WHERE_ASKED,
             NO_INTERLEAVING_FORWARDS;
 
     "names-that-are-not-ahead" [B45]
-        "Does a character stand where it was inserted if its name is not later than its neighbours' names?"
+        "Does a character stay where it was inserted if its id is not later than its neighbours' ids?"
         without(Safeguard::NamesAheadOfAllSeen, texts(TextRule::LaterFirst, 2)), CALM,
         ONE_BETWEEN_TWO;
         reached EVERYBODY_HAS_EVERYTHING;
@@ -96,14 +96,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Texts";
         violated INSERTIONS_STAND_WHERE_ASKED 9, NO_INTERLEAVING_FORWARDS 9;
 
     "typed-and-erased" [B45]
-        "Do characters stand where they were inserted if two clients type and one erases?"
+        "Do characters stay where they were inserted if two clients type and one erases?"
         texts(TextRule::LaterFirst, 2), ONCE, TYPED_AND_ERASED;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET, AN_ELEMENT_IS_ERASED;
         holds STEPS_ARE_PROVED, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
             ELEMENTS_STAND_IN_ONE_ORDER, INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS;
 
     "three-people-type" [B45]
-        "Do characters stand where they were inserted if three clients type at three replicas?"
+        "Do characters stay where they were inserted if three clients type at three replicas?"
         texts(TextRule::LaterFirst, 3), ONCE, THREE_PEOPLE;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,

@@ -20,13 +20,13 @@ const TWO_WORDS_BACKWARDS: &[Client] = &[
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Typing";
     "two-words-typed-forwards" [B50]
-        "Do two words typed forwards at one place stay whole under RGA?"
+        "Under RGA, do two words typed left to right at the same place avoid being interleaved?"
         texts(TextRule::LaterFirst, 2), ONCE, TWO_WORDS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds NO_INTERLEAVING_FORWARDS, EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "two-words-typed-backwards" [B50]
-        "Do two words typed backwards at one place stay whole under RGA?"
+        "Under RGA, do two words typed right to left at the same place avoid being interleaved?"
         texts(TextRule::LaterFirst, 2), ONCE, TWO_WORDS_BACKWARDS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds NO_INTERLEAVING_FORWARDS;
@@ -34,35 +34,35 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Typing";
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES;
 
     "two-words-kept-together" [B50]
-        "Do two words typed backwards at one place stay whole if insertions name both neighbours?"
+        "Do two words typed right to left at the same place avoid being interleaved if insertions name both neighbours?"
         texts(TextRule::RunsTogether, 2), ONCE, TWO_WORDS_BACKWARDS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS, NO_INTERLEAVING_BACKWARDS;
 
     "runs-together-forwards" [B50]
-        "Do two words typed forwards at one place stay whole if insertions name both neighbours?"
+        "Do two words typed left to right at the same place avoid being interleaved if insertions name both neighbours?"
         texts(TextRule::RunsTogether, 2), ONCE, TWO_WORDS;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS, NO_INTERLEAVING_BACKWARDS;
 
     "runs-together-typed-and-erased" [B50]
-        "Do two words stay whole if one author erases and insertions name both neighbours?"
+        "Do two words avoid being interleaved if one author also erases, and insertions name both neighbours?"
         texts(TextRule::RunsTogether, 2), ONCE, TYPED_AND_ERASED;
         reached EVERYBODY_HAS_EVERYTHING, AN_ELEMENT_IS_ERASED;
         holds PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS, NO_INTERLEAVING_BACKWARDS;
 
     "runs-together-by-three" [B50]
-        "Do three words typed at three replicas stay whole if insertions name both neighbours?"
+        "Do three words typed at three replicas avoid being interleaved if insertions name both neighbours?"
         texts(TextRule::RunsTogether, 3), ONCE, THREE_PEOPLE;
         reached EVERYBODY_HAS_EVERYTHING, TWO_INSERTIONS_MEET;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER,
             INSERTIONS_STAND_WHERE_ASKED, NO_INTERLEAVING_FORWARDS, NO_INTERLEAVING_BACKWARDS;
 
     "typed-before-what-two-erase" [B50]
-        "Does a word stay whole that is typed before a character that two clients erase?"
+        "Does a word stay in one piece if it is typed before a character that two clients erase?"
         texts(TextRule::RunsTogether, 2), ONCE,
         &[
             client(&[

@@ -31,7 +31,7 @@ impl Narrate for HomeRegion {
             }
             Message::Answer { client, reply } => format!("tell {client}: {}", reply.outcome),
             Message::Recover { told: None, .. } => {
-                "my disk may have forgotten entries: what do you have?".to_owned()
+                "my disk may have lost entries: send me your state".to_owned()
             }
             Message::Recovered { nonce: RELAY, told: Some(told) } => {
                 let each = told
@@ -40,10 +40,12 @@ impl Narrate for HomeRegion {
                     .map(|(region, count)| format!("{count} entries of {region}"));
                 format!("I have only {}", each.collect::<Vec<_>>().join(", "))
             }
-            Message::Recover { nonce: RELAY, told: Some(_) } => "I have more: take this".to_owned(),
-            Message::Recover { told: Some(_), .. } => "together we have this".to_owned(),
-            Message::Recovered { told: Some(_), .. } => "I have this".to_owned(),
-            Message::Recovered { told: None, .. } => "I have that, too".to_owned(),
+            Message::Recover { nonce: RELAY, told: Some(_) } => {
+                "I have more than you: here is my state".to_owned()
+            }
+            Message::Recover { told: Some(_), .. } => "here is our merged state".to_owned(),
+            Message::Recovered { told: Some(_), .. } => "here is my state".to_owned(),
+            Message::Recovered { told: None, .. } => "I have stored the merged state".to_owned(),
         }
     }
 
@@ -111,7 +113,7 @@ fn entry(entry: &Entry) -> String {
     match change {
         Change::Put { value: Some(value), .. } => format!("{number}: {key} = {value}"),
         Change::Put { value: None, .. } => format!("{number}: nothing at {key}"),
-        Change::Keep(_) => format!("{number}: {key} stays"),
+        Change::Keep(_) => format!("{number}: {key} is unchanged"),
         Change::Move { to, .. } => format!("{number}: {key} moves to {to} in {epoch}"),
     }
 }

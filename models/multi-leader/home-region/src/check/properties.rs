@@ -95,7 +95,7 @@ properties! { for HomeRegion;
         })
     });
 
-    /// A region keeps its decisions until every other region has them. One in doubt may have forgotten some.
+    /// A region keeps its decisions until every other region has them. A recovering region may have lost some.
     pub const WHAT_SOMEBODY_LACKS_IS_KEPT = invariant("what-somebody-lacks-is-kept", |view| {
         view.running().filter(|(_, replica)| replica.durable.doubt.is_none()).all(|(id, replica)| {
             view.running().all(|(_, other)| {
@@ -147,13 +147,13 @@ properties! { for HomeRegion;
             let records_fit = durable.records.iter().all(|(_, record)| {
                 record.versions.keys().all(|stamp| stamp.time <= durable.time && stamp.epoch <= record.epoch)
             });
-            expect_that(entries_fit, "each kept entry is applied, under its own number and not after the region's time")
+            expect_that(entries_fit, "each kept entry is applied, is stored under its own number, and is not later than the region's time")
                 && expect_that(records_fit, "no version is later than the region's time or its key's epoch")
                 && expect_that(notices_silence(view, id, replica), "a region has armed the timers that detect silence")
         })
     });
 
-    /// A replica never forgets an update that it has applied, not even in a crash.
+    /// A replica never loses an update that it has applied, not even in a crash.
     pub const NOTHING_APPLIED_IS_FORGOTTEN = transition(
         "nothing-applied-is-forgotten",
         |before, after| {
@@ -170,7 +170,7 @@ properties! { for HomeRegion;
         }
     );
 
-    /// No region stays in doubt.
+    /// Every recovering region eventually finishes its recovery.
     pub const DOUBTS_END = eventually("doubts-end", |view| {
         view.running().all(|(_, replica)| replica.durable.doubt.is_none())
     });

@@ -88,7 +88,7 @@ impl HomeRegion {
         let refinement = MADE.get_or_init(|| Refinement::of(&ONE_HOME, OWN)).as_ref()?;
         // A region that starts knows of no key.
         let Some(was) = durable(step.before) else { return Ok(()) };
-        let is = durable(step.after).ok_or("its disk has lost what was synced")?;
+        let is = durable(step.after).ok_or("its disk has lost synced data")?;
         let records = was.records.iter().chain(is.records.iter());
         let mut keys: BTreeSet<_> = records.map(|(key, _)| key).collect();
         keys.extend(Omitted::of(step, (was, is)).map(|it| it.key));

@@ -41,7 +41,7 @@ state! {
 /// The theorem.
 pub const ONE_HOME: Theorem = Theorem {
     name: "one-home",
-    sentence: "However often its home moves, a key has at most one, and that has every acknowledged write.",
+    sentence: "However often its home moves, a key has at most one home, and that home has every acknowledged write.",
     system: |safeguards| {
         let s = &Homes::before();
         let axioms = vec![
@@ -55,7 +55,7 @@ pub const ONE_HOME: Theorem = Theorem {
                 "taking over from a silent home",
                 "reads",
                 "repeated requests",
-                "recovery, beyond the theorem merging-recovery",
+                "recovery, except as far as the theorem merging-recovery covers it",
             ],
         )
     },
@@ -86,37 +86,45 @@ fn actions(s: &Homes, safeguards: &Safeguards) -> Vec<Action> {
                 written: none.written.with(nothing()),
             },
         }),
-        action("write: {0} writes {2} in {1}, and acknowledges it", |(n, t, v)| Step {
-            when: s.is_home(n, t) & !s.holds(n, v),
-            then: Homes { written: s.written.with(v), ..s.holding(n, v) },
+        action("write: {0} writes version {2} in epoch {1}, and acknowledges it", |(n, t, v)| {
+            Step {
+                when: s.is_home(n, t) & !s.holds(n, v),
+                then: Homes { written: s.written.with(v), ..s.holding(n, v) },
+            }
         })
         .obliged(),
-        action("hand over: {0} makes {3} the home of {2}, with {4}", |(n, t, u, m, v)| {
-            let is_fenced = safeguards.has("old-home-fenced");
-            let stepped_down = s.is_home.and(|(other, _)| !other.is(n));
-            Step {
-                when: s.is_home(n, t)
-                    & !until(u, t)
-                    & !n.is(m)
-                    & safeguards.demand("value-moves-along", is_latest(n, v)),
-                then: Homes {
-                    is_home: if is_fenced { stepped_down } else { s.is_home.clone() },
-                    moved: s.moved.or(|(x, to, w)| x.is(u) & to.is(m) & no_newer(v, w)),
-                    ..s.knowing(n, u)
-                },
-            }
-        }),
-        // An entry of another region, or its state.
-        action("learn: {0} learns that {2} is the home of {1}, and of {3}", |(n, t, m, v)| Step {
-            when: s.moved(t, m, v) & s.written(v),
-            then: Homes {
-                is_home: s
-                    .is_home
-                    .and(|(other, _)| !other.is(n) | s.knows(n, t))
-                    .or(|(other, u)| other.is(n) & u.is(t) & m.is(n) & !s.knows(n, t)),
-                ..s.holding(n, v).knowing(n, t)
+        action(
+            "hand over: {0} makes {3} the home for epoch {2}, and sends version {4} along",
+            |(n, t, u, m, v)| {
+                let is_fenced = safeguards.has("old-home-fenced");
+                let stepped_down = s.is_home.and(|(other, _)| !other.is(n));
+                Step {
+                    when: s.is_home(n, t)
+                        & !until(u, t)
+                        & !n.is(m)
+                        & safeguards.demand("value-moves-along", is_latest(n, v)),
+                    then: Homes {
+                        is_home: if is_fenced { stepped_down } else { s.is_home.clone() },
+                        moved: s.moved.or(|(x, to, w)| x.is(u) & to.is(m) & no_newer(v, w)),
+                        ..s.knowing(n, u)
+                    },
+                }
             },
-        })
+        ),
+        // An entry of another region, or its state.
+        action(
+            "learn: {0} learns that {2} is the home for epoch {1}, and receives version {3}",
+            |(n, t, m, v)| Step {
+                when: s.moved(t, m, v) & s.written(v),
+                then: Homes {
+                    is_home: s
+                        .is_home
+                        .and(|(other, _)| !other.is(n) | s.knows(n, t))
+                        .or(|(other, u)| other.is(n) & u.is(t) & m.is(n) & !s.knows(n, t)),
+                    ..s.holding(n, v).knowing(n, t)
+                },
+            },
+        )
         .obliged(),
     ]
 }
@@ -146,14 +154,14 @@ fn statements(s: &Homes) -> Statements {
             forall(|(t, n, m, v, w)| implies(s.moved(t, n, v) & s.moved(t, m, w), n.is(m))),
         ),
         (
-            "the home is in the last epoch, and every move has arrived",
+            "while a key has a home, that home is in the latest epoch, and every move has reached its new home",
             forall(|(n, t, u, m, v)| {
                 let is_past = until(u, t) & s.knows(m, u);
                 implies(s.is_home(n, t), s.knows(n, t) & implies(s.moved(u, m, v), is_past))
             }),
         ),
         (
-            "a move that its home has not heard of is the last, and carries every write",
+            "a move that has not reached its new home is the latest move, and carries every write",
             forall(|(t, n, v, u, m, w)| {
                 let is_past = until(u, t) & (u.is(t) | s.knows(m, u));
                 let is_last = implies(s.moved(u, m, w), is_past);
@@ -162,7 +170,7 @@ fn statements(s: &Homes) -> Statements {
             }),
         ),
         (
-            "a region has what is older than what it has",
+            "a region that knows an epoch or holds a version also has all earlier ones",
             forall(|(n, t, u, v, w)| {
                 implies(s.knows(n, t) & until(u, t), s.knows(n, u))
                     & implies(s.holds(n, v) & no_newer(w, v), s.holds(n, w))

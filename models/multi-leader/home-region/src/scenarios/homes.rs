@@ -19,7 +19,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
             DISKS_HOLD_WHAT_IS_APPLIED, PARTS_FIT_TOGETHER, LINEARIZABLE, ONE_HOME_AT_A_TIME;
 
     "two-open-one-packet" [D04]
-        "Does only one of two clients take a value if they ask in different regions?"
+        "If two clients try to take (read and delete) the same value in different regions, does only one get it?"
         HomeRegion::fixed(2), CALM,
         &[
             client(&[compare_and_set("packet", None, "1", 0)]),
@@ -45,7 +45,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "addition-repeated"
-        "Is an addition counted once if its client retries and homes do not recognise requests?"
+        "Is an addition counted once if its client retries and homes do not deduplicate requests?"
         without(Safeguard::RequestsRecognised, HomeRegion::fixed(2)), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 4;
@@ -66,7 +66,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
             HOMES_HAVE_THE_LATEST 5, THE_LATEST_HOME_HAS_THE_LATEST 5;
 
     "home-returns-to-an-older-copy"
-        "Does a home have the latest value if its disk returns to an older copy?"
+        "Does a home have the latest value if its disk is restored from a backup?"
         HomeRegion::fixed(2), CALM.with_older_copies(1).unnoticed(), &[client(&[add("n", 1, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NOTHING_APPLIED_IS_FORGOTTEN 4, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 6,
@@ -95,7 +95,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
         violated REPLICAS_AGREE_IN_THE_END 4;
 
     "entries-travel-one-at-a-time"
-        "Does a region that was away catch up if a message carries one entry?"
+        "Does a region catch up after an outage if each message carries only one entry?"
         HomeRegion { batch: 1, ..HomeRegion::fixed(2) }, CALM.with_losses(1).repeating(),
         &[client(&[add("n", 1, 1), add("n", 2, 1)])];
         reached ALL_AGREE_AT_REST;
@@ -114,13 +114,13 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
         violated EVERY_REQUEST_IS_ANSWERED 2;
 
     "home-recovers-from-an-older-copy"
-        "Are reads at the home linearizable if a home whose disk returned to an older copy first asks the others?"
+        "Are reads at the home linearizable if a home restored from a backup first recovers from the other regions?"
         reading(ReadRule::Home, 2), FORGETFUL, WRITE_TWICE_AND_READ;
         reached EVERY_CLIENT_IS_DONE, A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
 
     "home-trusts-an-older-copy"
-        "May a home whose disk returned to an older copy decide at once?"
+        "Is it safe for a home that was restored from a backup to accept updates at once?"
         without(Safeguard::LostEntriesRecovered, reading(ReadRule::Home, 2)), FORGETFUL,
         WRITE_TWICE_AND_READ;
         reached A_READ_FINDS_A_VALUE;

@@ -32,7 +32,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
         violated MONOTONIC_READS 11;
 
     "reader-moves-with-a-token"
-        "Can a reader with a token see a write in one region's snapshot and miss it in another's?"
+        "Can a reader with a session token see a write in one region's snapshot and miss it in another's?"
         reading(ReadRule::Snapshot, 2), ONCE,
         &[client(WRITERS[0]), client(WRITERS[1]), client_with_token(MOVING_READER)];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
@@ -83,7 +83,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
         holds READ_YOUR_WRITES;
 
     "deleted-and-read-elsewhere"
-        "Can a copy show a deleted value to a reader who saw the deletion at the home?"
+        "Can a region's local copy show a deleted value to a reader who saw the deletion at the home?"
         HomeRegion::fixed(2), ONCE,
         &[
             client(&[write("y", "1", 0), DELETE_Y]),
@@ -93,7 +93,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
         holds MONOTONIC_READS;
 
     "moment-waits-for-a-slow-region"
-        "Is a snapshot complete if a region is suspected but only slow?"
+        "Is a snapshot complete if a region is suspected to have failed but is only slow?"
         surviving(ReadRule::Snapshot), silent(&[], 1),
         &[
             client_with_token(&[write("x", "1", 1), write("y", "2", 0)]),
@@ -110,7 +110,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
         violated READ_YOUR_WRITES 7;
 
     "session-waits-for-a-region-that-is-gone"
-        "Is a snapshot read with a token answered after another region is gone for good?"
+        "Is a snapshot read with a session token answered after another region is gone for good?"
         surviving(ReadRule::Snapshot), GONE, &[client_with_token(WRITE_AND_READ)];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REGION_IS_BEHIND;
         unreachable A_READ_IS_ANSWERED;
@@ -123,7 +123,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moments";
         holds READ_YOUR_WRITES, LINEARIZABLE;
 
     "silent-home-is-asked"
-        "Does a reader get the latest value from a home that its region suspects?"
+        "Does a reader get the latest value from a home that the reader's region suspects to have failed?"
         surviving(ReadRule::Home), silent(&[], 0),
         &[client(&[write("x", "1", 1)]), client(&[read("x", 0)])];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_SUSPECTED;

@@ -20,7 +20,7 @@ const fn passing_on() -> HomeRegion {
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
     "home-follows-its-writers" [B17]
-        "Is a write lost or decided twice while a home moves to its writers?"
+        "Is a write lost or executed twice while a key's home moves to the region that writes it?"
         following(2), CALM, TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_AGREE_AT_REST, A_KEY_HAS_MOVED,
             A_KEY_IS_ON_THE_MOVE;
@@ -59,7 +59,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
         holds HOMES_HAVE_THE_LATEST, LINEARIZABLE, STEPS_ARE_PROVED;
 
     "moves-tell-no-value"
-        "Does a home have the latest value if moves do not carry it?"
+        "Does a key's new home have the latest value if the message that moves the key does not carry the value?"
         without(Safeguard::ValueMovesAlong, passing_on()), ONCE, TWO_COMPARE;
         reached A_KEY_HAS_MOVED;
         violated HOMES_HAVE_THE_LATEST 12, LINEARIZABLE 18, STEPS_ARE_PROVED 5;
@@ -73,20 +73,20 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Moving homes";
             NOTHING_APPLIED_IS_FORGOTTEN;
 
     "old-home-forgets-the-move"
-        "Does a key have one home if the disk of the old home returns to a copy from before the move?"
+        "Does a key have only one home if the old home is restored from a backup taken before the move?"
         following(2), ONCE.with_older_copies(1).unnoticed(),
         &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
         violated ONE_HOME_AT_A_TIME 7;
 
     "moving-home-loses-a-message" [B17]
-        "Does a home arrive if the message that moves it is lost?"
+        "Does a key reach its new home if the message that moves it is lost?"
         following(2), CALM.with_losses(1).retrying().repeating(), &[client(&[add("n", 1, 0)])];
         reached ALL_AGREE_AT_REST, A_KEY_HAS_MOVED, A_KEY_IS_ON_THE_MOVE;
         holds REPLICAS_AGREE_IN_THE_END, EVERY_REQUEST_IS_ANSWERED;
 
     "home-moves-among-three" [B17]
-        "Is an addition counted once if a third region asks for a home that is moving?"
+        "Is an addition counted once if a third region sends a request while the key's home is moving?"
         following(3), ONCE, &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_IS_ON_THE_MOVE;
         holds ONE_HOME_AT_A_TIME, HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,

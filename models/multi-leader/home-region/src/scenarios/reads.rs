@@ -41,20 +41,20 @@ const WRITER_OF_TWO_KEYS: &[Client] = &[
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Reads";
     "red-packet-in-another-region" [D01]
-        "Does a reader in another region see a write that the writer told it about?"
+        "Does a reader in another region see a write after hearing of it from the writer?"
         HomeRegion::fixed(2), ONCE, &[client(PACKET[0]), client(PACKET[1])];
         reached A_READ_FINDS_A_VALUE;
         holds CAUSAL;
         violated NOTIFIED 7;
 
     "red-packet-with-a-token" [D03]
-        "Does a reader in another region see a write if the writer passes its token on?"
+        "Does a reader in another region see a write if the writer passes its session token on?"
         HomeRegion::fixed(2), ONCE, &[client_with_token(PACKET[0]), client_with_token(PACKET[1])];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
         holds NOTIFIED, LINEARIZABLE;
 
     "red-packet-at-its-home" [D03]
-        "Does a reader see a write that the writer told it about if all reads go to the key's home?"
+        "Does a reader see a write after hearing of it from the writer, if all reads go to the key's home?"
         reading(ReadRule::Home, 2), ONCE, &[client(PACKET[0]), client(PACKET[1])];
         reached A_READ_FINDS_A_VALUE;
         holds NOTIFIED, LINEARIZABLE;
@@ -85,20 +85,20 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Reads";
         violated LINEARIZABLE 6;
 
     "own-update-in-a-copy"
-        "Does a client see its own write in the copy where it asked for it?"
+        "Does a client see its own write in the local copy of the region to which it sent the write?"
         HomeRegion::fixed(2), ONCE, &[client(&[write("y", "1", 1), read("y", 1)])];
         reached A_READ_FINDS_A_VALUE;
         violated READ_YOUR_WRITES 8;
 
     "own-update-in-a-copy-with-a-token"
-        "Does a client with a token see its own write in any copy?"
+        "Does a client with a session token see its own write in every region's copy?"
         HomeRegion::fixed(2), ONCE,
         &[client_with_token(&[write("y", "1", 1), read("y", 1), read("y", 0)])];
         reached A_READ_FINDS_A_VALUE, A_REGION_IS_BEHIND;
         holds READ_YOUR_WRITES, MONOTONIC_READS;
 
     "tokens-and-requests-asked-again"
-        "Are reads monotonic if a client with a token moves between regions and retries?"
+        "Are reads monotonic if a client with a session token moves between regions and retries?"
         HomeRegion::fixed(2), ONCE.with_retries(1),
         &[
             client_with_token(&[write("y", "1", 1), read("y", 1)]),
@@ -138,13 +138,13 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Reads";
         violated READ_YOUR_WRITES 6;
 
     "snapshot-with-a-gap"
-        "Is a snapshot complete if a region ignores gaps in what it received?"
+        "Is a snapshot complete if a region ignores gaps in the entries that it received?"
         without(Safeguard::GapsNoticed, reading(ReadRule::Snapshot, 2)), repeats(1), TWO_KEYS;
         reached A_READ_FINDS_A_VALUE;
         violated SNAPSHOTS_ARE_COMPLETE 6;
 
     "three-updates-in-copies" [B14] thorough
-        "Are reads of copies causal if writers send their tokens?"
+        "Are reads of local copies causally consistent if writers send their session tokens?"
         reading(ReadRule::Copy, 3), repeats(1), WRITER_OF_TWO_KEYS;
         reached A_READ_FINDS_A_VALUE;
         violated CAUSAL 15;

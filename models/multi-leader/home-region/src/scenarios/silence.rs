@@ -24,7 +24,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         holds ONE_HOME_AT_A_TIME, QUIET_MEANS_AGREED, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED;
 
     "entries-of-a-lost-region-are-passed-on"
-        "Do the regions that are left agree if a lost one had sent its last write to only one of them?"
+        "Do the surviving regions agree if a lost region had sent its last write to only one of them?"
         HomeRegion::fixed(3), suspicions(1).with_permanent_crashes(1).cutting(&[(2, 1)]).arriving_once(),
         &[client(&[write("x", "1", 2), read("x", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
@@ -45,7 +45,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         holds PARTS_FIT_TOGETHER;
 
     "silent-home-was-not-gone"
-        "Does an acknowledged write survive if a region takes over from a home that was only silent?"
+        "Does an acknowledged write survive if a region takes over from a home that was silent but still running?"
         taking_over(2), suspicions(1), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REGION_IS_SUSPECTED;
         holds ONE_HOME_PER_EPOCH, WHOEVER_IS_HEARD_IS_NOT_SUSPECTED,
@@ -53,7 +53,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         violated ONE_HOME_AT_A_TIME 3, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 7;
 
     "old-home-has-the-later-clock"
-        "Do writes of the new home win if the old home continues with a later clock?"
+        "After a takeover, do the new home's writes win if the old home keeps writing with later timestamps?"
         taking_over(2), suspicions(1).arriving_once(),
         &[client(&[add("n", 1, 1), add("n", 2, 1), add("n", 4, 1)]), client(&[add("n", 8, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_KEY_HAS_MOVED;
@@ -68,7 +68,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         violated ONE_HOME_PER_EPOCH 6, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 8;
 
     "silence-is-noticed-again"
-        "Does a region suspect another one again after it has heard from it?"
+        "Does a region suspect a peer again if the peer falls silent a second time?"
         taking_over(2), suspicions(2).suspected_by(&[0]).cutting(&[(0, 1)]).arriving_once(),
         &[
             client(&[add("n", 1, 0), Step::Tell(1)]),
@@ -78,7 +78,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
         holds WHOEVER_IS_HEARD_IS_NOT_SUSPECTED;
 
     "slow-region-gets-what-it-lacks"
-        "Does a slow region that was suspected receive everything that others decided?"
+        "Does a slow region that was suspected to have failed receive all updates of the other regions?"
         taking_over(3), ONCE.with_suspicions(1).with_repeats(1).suspected_by(&[0]),
         &[client(&[write("packet", "1", 0)])];
         reached A_REGION_IS_SUSPECTED;

@@ -43,7 +43,7 @@ impl Cast {
     pub(super) fn past(&self) -> String {
         let told = |it: &Prepared| format!("{} for {}", it.transaction, it.change.author.client);
         format!(
-            "These have all other locks: [{}].",
+            "These transactions hold their locks at all other replicas: [{}].",
             self.past.iter().map(told).collect::<Vec<_>>().join("; ")
         )
     }

@@ -24,11 +24,11 @@ impl Narrate for Locking {
         match message {
             Message::Lock(transaction, key) => format!("lock {key} for {transaction}"),
             Message::Granted { transaction, grant } => {
-                format!("locked for {transaction}, by grant {grant}")
+                format!("locked for {transaction}, with fencing token {grant}")
             }
             Message::Prepare { transaction, key, grant, change } => {
                 let value = change.value.as_ref().map_or("nothing".to_owned(), ToString::to_string);
-                format!("prepare {key} = {value} for {transaction}, by grant {grant}")
+                format!("prepare {key} = {value} for {transaction}, with fencing token {grant}")
             }
             Message::Prepared(transaction) => format!("prepared for {transaction}"),
             Message::Refused(transaction) => format!("refused for {transaction}"),
@@ -39,10 +39,10 @@ impl Narrate for Locking {
                 format!("what is the decision about {transaction}?")
             }
             Message::Disregard(_) => {
-                "my disk may have forgotten what I promised: do not count on it".to_owned()
+                "my disk may have lost my locks and votes: do not count on them".to_owned()
             }
-            Message::Disregarded(_) => "I do not count on it".to_owned(),
-            Message::Recover(_) => "what do you have?".to_owned(),
+            Message::Disregarded(_) => "I no longer count on your locks and votes".to_owned(),
+            Message::Recover(_) => "send me your state".to_owned(),
             Message::Recovered(_, told) => {
                 let held = told
                     .cells
@@ -50,7 +50,7 @@ impl Narrate for Locking {
                     .filter_map(|(key, cell)| Some(format!("{key} = {}", cell.value.as_ref()?)));
                 let prepared =
                     told.prepared.iter().map(|(_, it)| format!("prepared {}", it.transaction));
-                let doubt = if told.is_in_doubt { ", and am in doubt" } else { "" };
+                let doubt = if told.is_in_doubt { ", and am recovering" } else { "" };
                 format!("I have [{}]{doubt}", held.chain(prepared).collect::<Vec<_>>().join(", "))
             }
         }
@@ -111,7 +111,7 @@ impl Narrate for Locking {
         let Message::Lock(transaction, key) = message else { return None };
         let prepared = after.durable.prepared.get(key).map(|prepared| prepared.transaction);
         let holder = prepared.or(after.locks.get(key).map(|lock| lock.holder))?;
-        (holder != *transaction).then(|| format!("does not grant it: {holder} holds {key}"))
+        (holder != *transaction).then(|| format!("does not grant the lock: {holder} holds {key}"))
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {

@@ -62,7 +62,7 @@ pub(crate) fn number(durable: &Durable, key: &Key) -> i128 {
     counted(durable.cell(key).value.as_ref())
 }
 
-/// The number that `key` will hold if what is promised there is decided.
+/// The number that `key` will hold if the transaction that is prepared for it commits.
 pub(crate) fn promised(durable: &Durable, key: &Key) -> Option<i128> {
     let prepared = durable.prepared.get(key)?;
     Some(counted(prepared.change.value.as_ref()))

@@ -30,13 +30,13 @@ state! {
         kept(transaction: Transaction),
         /// replicas may drop {transaction}
         released(transaction: Transaction),
-        /// {replica} doubts its disk, by {nonce}
+        /// {replica} is recovering, with {nonce}
         doubts(replica: Replica, nonce: Nonce),
         /// {nonce} was drawn
         drawn(nonce: Nonce),
         /// {coordinator} has aborted its open transactions for {nonce}
         disregarded(coordinator: Replica, nonce: Nonce),
-        /// {replica} has answered {nonce}, and was not in doubt
+        /// {replica} has answered {nonce}, and was not recovering
         answered(replica: Replica, nonce: Nonce),
         /// the answer of {replica} to {nonce} has {transaction}
         told(replica: Replica, nonce: Nonce, transaction: Transaction),
@@ -46,15 +46,16 @@ state! {
 /// The theorem.
 pub(crate) const LOCKING_RECOVERY: Theorem = Theorem {
     name: "locking-recovery",
-    sentence: "However many disks forget and are doubted, every replica without doubt has applied or prepared each acknowledged transaction.",
+    sentence: "However many replicas lose synced data and recover, every replica that is not recovering has applied or prepared each \
+     acknowledged transaction.",
     system: |safeguards| {
         let s = &Recovering::before();
         let actions = [transactions(s, safeguards), recovery(s, safeguards)].concat();
         System::from(Protocol { axioms: vec![], actions, statements }).leaving_out(&[
-            "all replicas in doubt at once",
-            "a disk that forgets and is not doubted",
+            "all replicas recovering at the same time",
+            "a disk that loses synced data undetected",
             "transactions that were not acknowledged",
-            "dropping the record of a commit, which needs that no forgotten message arrives after a recovery has begun",
+            "dropping the record of a commit, which is safe only if no message sent before the loss of data arrives after recovery has begun",
         ])
     },
 };
@@ -101,13 +102,15 @@ fn transactions(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
             },
         }),
         // Presumed abort.
-        action("release: {0} lets replicas drop {1}", |(n, t)| Step {
-            when: coordinator(t).is(n) & takes_part(n) & s.named(t) & !s.kept(t),
-            then: Recovering {
-                open: s.open.and(|u| !u.is(t)),
-                released: s.released.with(t),
-                ..s.clone()
-            },
+        action("release: {0} allows replicas to drop {1}, which it presumes aborted", |(n, t)| {
+            Step {
+                when: coordinator(t).is(n) & takes_part(n) & s.named(t) & !s.kept(t),
+                then: Recovering {
+                    open: s.open.and(|u| !u.is(t)),
+                    released: s.released.with(t),
+                    ..s.clone()
+                },
+            }
         }),
         action("drop: {0} drops {1}", |(n, t): (Replica, Transaction)| Step {
             when: s.released(t),
@@ -118,23 +121,28 @@ fn transactions(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
 
 fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
     vec![
-        // What an older copy still has is replaced when the doubt ends.
-        action("forget: {0} loses its disk, and doubts by {1}", |(n, k)| Step {
-            when: !s.drawn(k),
-            then: Recovering {
-                holds: s.holds.and(|(m, _)| !m.is(n)),
-                kept: s.kept.and(|t| !coordinator(t).is(n)),
-                doubts: s.doubts.and(|(m, _)| !m.is(n)).with((n, k)),
-                drawn: s.drawn.with(k),
-                disregarded: s.disregarded.with((n, k)),
-                ..s.closed(n)
+        // What an older copy still has is replaced when the recovery ends.
+        action("forget: {0} loses its disk, and starts a recovery with the nonce {1}", |(n, k)| {
+            Step {
+                when: !s.drawn(k),
+                then: Recovering {
+                    holds: s.holds.and(|(m, _)| !m.is(n)),
+                    kept: s.kept.and(|t| !coordinator(t).is(n)),
+                    doubts: s.doubts.and(|(m, _)| !m.is(n)).with((n, k)),
+                    drawn: s.drawn.with(k),
+                    disregarded: s.disregarded.with((n, k)),
+                    ..s.closed(n)
+                },
+            }
+        }),
+        action(
+            "disregard: {0} aborts its open transactions because of the recovery {1}",
+            |(c, k)| Step {
+                when: s.drawn(k),
+                then: Recovering { disregarded: s.disregarded.with((c, k)), ..s.closed(c) },
             },
-        }),
-        action("disregard: {0} aborts its open transactions for {1}", |(c, k)| Step {
-            when: s.drawn(k),
-            then: Recovering { disregarded: s.disregarded.with((c, k)), ..s.closed(c) },
-        }),
-        action("answer: {0} answers {1} with its state", |(n, k)| Step {
+        ),
+        action("answer: {0} answers the recovery {1} with its state", |(n, k)| Step {
             when: s.drawn(k)
                 & !s.answered(n, k)
                 & safeguards.demand("doubted-states-ignored", !s.is_in_doubt(n))
@@ -145,50 +153,53 @@ fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
                 ..s.clone()
             },
         }),
-        action("rejoin: {0} takes the answer of {2} to {1}, and ends its doubt", |(n, k, m)| {
-            let all_have =
-                |t| forall(move |other| implies(s.answered(other, k), s.told(other, k, t)));
-            Step {
-                when: s.doubts(n, k) & s.answered(m, k),
-                then: Recovering {
-                    holds: s.holds.or(|(other, t)| other.is(n) & s.told(m, k, t)),
-                    kept: s.kept.or(|t| coordinator(t).is(n) & all_have(t)),
-                    doubts: s.doubts.and(|(other, _)| !other.is(n)),
-                    ..s.clone()
-                },
-            }
-        }),
+        action(
+            "rejoin: {0} adopts the state that {2} sent for the recovery {1}, and finishes recovering",
+            |(n, k, m)| {
+                let all_have =
+                    |t| forall(move |other| implies(s.answered(other, k), s.told(other, k, t)));
+                Step {
+                    when: s.doubts(n, k) & s.answered(m, k),
+                    then: Recovering {
+                        holds: s.holds.or(|(other, t)| other.is(n) & s.told(m, k, t)),
+                        kept: s.kept.or(|t| coordinator(t).is(n) & all_have(t)),
+                        doubts: s.doubts.and(|(other, _)| !other.is(n)),
+                        ..s.clone()
+                    },
+                }
+            },
+        ),
     ]
 }
 
 fn statements(s: &Recovering) -> Statements {
     vec![
         (
-            "a replica has each acknowledged transaction, or is in doubt",
+            "a replica has each acknowledged transaction, or is recovering",
             forall(|(n, t)| implies(s.committed(t), s.holds(n, t) | s.is_in_doubt(n))),
         ),
         (
-            "its coordinator knows of it or is in doubt, and no replica drops it",
+            "the coordinator of a committed transaction has a record of it or is recovering, and no replica drops it",
             forall(|t| {
                 let is_known = s.kept(t) | s.is_in_doubt(coordinator(t));
                 implies(s.committed(t), is_known & !s.released(t) & !s.open(t))
             }),
         ),
         (
-            "a vote for an open transaction is kept, until its coordinator hears of a doubt",
+            "a replica keeps its vote for an open transaction, unless it is recovering and the coordinator has not yet heard of that",
             forall(|(n, t, k)| {
                 let is_unheard = implies(s.doubts(n, k), !s.disregarded(coordinator(t), k));
                 implies(s.open(t) & s.voted(n, t), (s.holds(n, t) | s.is_in_doubt(n)) & is_unheard)
             }),
         ),
         (
-            "an answer to a replica in doubt has each acknowledged transaction",
+            "an answer to a recovering replica contains each acknowledged transaction",
             forall(|(r, k, n, t)| {
                 implies(s.doubts(r, k) & s.answered(n, k) & s.committed(t), s.told(n, k, t))
             }),
         ),
         (
-            "replicas answer once all disregard the one in doubt",
+            "replicas answer a recovering replica only after all replicas have aborted their open transactions for that recovery",
             forall(|(n, c, k)| implies(s.answered(n, k), s.disregarded(c, k))),
         ),
         (
@@ -199,7 +210,7 @@ fn statements(s: &Recovering) -> Statements {
             }),
         ),
         (
-            "a transaction is open only at a coordinator without doubt that has not released it",
+            "a transaction is open only if its coordinator is not recovering and has not released it",
             forall(|t| implies(s.open(t), !s.released(t) & !s.is_in_doubt(coordinator(t)))),
         ),
     ]

@@ -7,7 +7,7 @@ use super::theorem::{Replica, Transaction};
 
 state! {
     /// Relations of locks and two-phase commit.
-    #[deprecated = "no theorem speaks of it"]
+    #[deprecated = "no theorem uses it"]
     pub struct Locks {
         /// {replica} granted the key to {transaction}
         granted(replica: Replica, transaction: Transaction),

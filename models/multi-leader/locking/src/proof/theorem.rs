@@ -76,7 +76,7 @@ state! {
 /// The theorem.
 pub const TWO_PHASE_LOCKING: Theorem = Theorem {
     name: "two-phase-locking",
-    sentence: "No key has two holders, and no transaction commits at one replica and aborts at another.",
+    sentence: "No key is locked by two transactions at one replica, and no transaction commits at one replica and aborts at another.",
     system: |safeguards| {
         let s = &TwoPhase::before();
         let actions = [locks(s), participating(s, safeguards), asking(s), deciding(s, safeguards)];
@@ -86,7 +86,7 @@ pub const TWO_PHASE_LOCKING: Theorem = Theorem {
             .leaving_out(&[
                 "reads",
                 "repeated requests",
-                "recovery, beyond the theorem locking-recovery",
+                "recovery, except as far as the theorem locking-recovery covers it",
             ])
     },
 };
@@ -120,12 +120,12 @@ fn locks(s: &TwoPhase) -> Vec<Action> {
         })
         .obliged(),
         // It has granted the key to a younger transaction of the same coordinator.
-        action("pass over: {0} will not lock for {1}", |(n, t)| Step {
+        action("pass over: {0} will never again grant a lock to {1}", |(n, t)| Step {
             when: TRUE,
             then: TwoPhase { spent: s.spent.with((n, t)), ..s.clone() },
         }),
         // The transaction gave up, or its coordinator seems to be down, or the replica restarts.
-        action("unlock: {0} takes the lock from {1}", |(n, t)| Step {
+        action("unlock: {0} takes the lock away from {1}", |(n, t)| Step {
             when: TRUE,
             then: TwoPhase { locked: without(&s.locked, n, t), ..s.clone() },
         }),
@@ -215,28 +215,29 @@ fn deciding(s: &TwoPhase, safeguards: &Safeguards) -> Vec<Action> {
             },
         })
         .obliged(),
-        action("abort: {0} gives up {1}, or crashes", |(n, t)| Step {
+        action("abort: {0} aborts {1}, or crashes", |(n, t)| Step {
             when: TRUE,
             then: closed(n, t),
         }),
         // Presumed abort: a transaction without a record was aborted, or is applied everywhere.
-        action("release: {0} lets replicas drop {1}", |(n, t)| Step {
+        action("release: {0} allows replicas to drop {1}", |(n, t)| Step {
             when: s.named(n, t)
                 & !s.open(n, t)
                 & safeguards.demand("decisions-kept", !s.kept(n, t)),
             then: TwoPhase { released: s.released.with(t), ..s.clone() },
         }),
-        action("forget: {0} forgets {1}", |(n, t)| Step {
+        action("forget: {0} deletes its record of {1}", |(n, t)| Step {
             when: forall(|m| s.finished(m, t)),
             then: TwoPhase { kept: without(&s.kept, n, t), ..s.clone() },
         })
         .obliged(),
-        action("answer: {0} tells a client the result of {1}", |(_, t): (Replica, Transaction)| {
-            Step {
+        action(
+            "answer: {0} reports the result of {1} to a client",
+            |(_, t): (Replica, Transaction)| Step {
                 when: s.committed(t),
                 then: TwoPhase { acknowledged: s.acknowledged.with(t), ..s.clone() },
-            }
-        })
+            },
+        )
         .obliged(),
     ]
 }
@@ -244,11 +245,11 @@ fn deciding(s: &TwoPhase, safeguards: &Safeguards) -> Vec<Action> {
 fn promises(s: &TwoPhase) -> Statements {
     vec![
         (
-            "each replica has applied an acknowledged transaction, or keeps its key for it",
+            "each replica has applied an acknowledged transaction, or keeps the key reserved for it",
             forall(|(n, t)| implies(s.acknowledged(t), s.prepared(n, t) | s.applied(n, t))),
         ),
         (
-            "a key has one holder at a replica",
+            "at each replica, at most one transaction holds a key",
             forall(|(n, t, u)| {
                 let hold =
                     (s.locked(n, t) | s.prepared(n, t)) & (s.locked(n, u) | s.prepared(n, u));
@@ -256,7 +257,7 @@ fn promises(s: &TwoPhase) -> Statements {
             }),
         ),
         (
-            "no transaction commits here and aborts there",
+            "no transaction commits at one replica and aborts at another",
             forall(|(n, m, t)| !(s.applied(n, t) & s.dropped(m, t))),
         ),
         (
@@ -281,36 +282,39 @@ fn promises(s: &TwoPhase) -> Statements {
 fn about_participants(s: &TwoPhase) -> Statements {
     vec![
         (
-            "replicas apply what is committed",
+            "replicas apply only committed transactions",
             forall(|(n, t)| implies(s.applied(n, t), s.committed(t) & !s.prepared(n, t))),
         ),
         (
-            "replicas drop what is aborted",
+            "replicas drop only aborted transactions",
             forall(|(n, t)| implies(s.dropped(n, t), s.released(t) & !s.committed(t))),
         ),
         (
-            "a vote is kept until the decision",
+            "a replica that has voted for a transaction stays prepared until the decision",
             forall(|(n, t)| {
                 let is_kept = s.prepared(n, t) | s.applied(n, t) | s.dropped(n, t);
                 implies(s.voted(n, t), is_kept & s.spent(n, t) & !s.locked(n, t))
             }),
         ),
         (
-            "a key is locked once for a transaction",
+            "a replica locks a key at most once for each transaction",
             forall(|(n, t)| implies(s.locked(n, t) | s.outdated(n, t), s.spent(n, t))),
         ),
         (
-            "a replica is prepared for what it voted for",
+            "a replica has voted for each transaction that it has prepared or that has committed",
             forall(|(n, t)| implies(s.prepared(n, t) | s.committed(t), s.voted(n, t))),
         ),
-        ("reports are true", forall(|(n, t)| implies(s.finished(n, t), s.applied(n, t)))),
+        (
+            "a replica reports a transaction as applied only if it has applied it",
+            forall(|(n, t)| implies(s.finished(n, t), s.applied(n, t))),
+        ),
     ]
 }
 
 fn about_coordinators(s: &TwoPhase) -> Statements {
     vec![
         (
-            "clients are told only what is committed",
+            "clients receive results only of committed transactions",
             forall(|t| implies(s.acknowledged(t), s.committed(t))),
         ),
         (
@@ -323,7 +327,7 @@ fn about_coordinators(s: &TwoPhase) -> Statements {
             }),
         ),
         (
-            "only a transaction that has begun goes on",
+            "only a transaction that has begun takes further steps",
             forall(|(t, v)| {
                 let n = coordinator(t);
                 implies(s.committed(t) | s.released(t) | s.writes(t, v), s.named(n, t))
@@ -331,7 +335,7 @@ fn about_coordinators(s: &TwoPhase) -> Statements {
             }),
         ),
         (
-            "a commit is on record until all have applied it",
+            "the coordinator keeps its record of a commit until all replicas have applied it",
             forall(|(n, t)| {
                 let is_kept = s.kept(coordinator(t), t) & !s.released(t);
                 implies(s.committed(t), is_kept | s.applied(n, t))

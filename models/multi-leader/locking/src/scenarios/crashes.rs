@@ -44,7 +44,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
             EVERY_REQUEST_IS_ANSWERED;
 
     "locks-behind-a-partition" [B02]
-        "Do all replicas hold every acknowledged write if a partition comes and clients give up?"
+        "Do all replicas hold every acknowledged write if the network partitions and clients time out?"
         Locking::wait_die(2),
         QUIET.with_partitions(1).with_give_ups(1).splitting(&[(0, 1), (1, 0)]), WRITER_AND_READER;
         reached A_READ_IS_REFUSED, ALL_IS_FREE_AT_REST;
@@ -72,7 +72,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
             QUIET_MEANS_AGREED;
 
     "prepared-and-impatient"
-        "Do replicas converge if they also release prepared changes of a slow coordinator?"
+        "Do replicas converge if they release both the locks and the prepared changes of a slow coordinator?"
         without(Safeguard::PreparedWait, Locking::wait_die(2)), ONE_SUSPICION, TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated STEPS_ARE_PROVED 6, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 8, QUIET_MEANS_AGREED 14;
@@ -84,13 +84,13 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         violated STEPS_ARE_PROVED 1, GRANTS_ONLY_GROW 3, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 9;
 
     "disk-of-a-participant-returns-to-an-older-copy"
-        "Do all replicas hold every acknowledged write after one disk returned to an older copy?"
+        "Do all replicas hold every acknowledged write after one disk was restored from a backup?"
         Locking::wait_die(2), QUIET.with_older_copies(1).unnoticed(), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated GRANTS_ONLY_GROW 4, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 9;
 
     "coordinator-returns-to-an-older-copy"
-        "Do replicas converge if the disk of a coordinator returns to a copy from before its decision?"
+        "Do replicas converge if a coordinator is restored from a backup taken before its decision?"
         Locking::wait_die(2), QUIET.with_older_copies(1).with_repeats(1).unnoticed().sparing(&[1]),
         ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_IS_FREE_AT_REST;

@@ -17,81 +17,82 @@ const FORGETS_AN_ABORT: Environment = COORDINATOR_FORGETS.with_ticks(1).with_los
 /// Two additions at the first replica, and a read at the second.
 const TWO_AT_ONE: &[Client] = &[client(&[add("n", 1, 0), read("n", 1)]), client(&[add("n", 2, 0)])];
 
-pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that forget";
+pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that lose synced data";
     "replica-recovers-from-an-older-copy"
-        "Are reads linearizable if a replica whose disk returned to an older copy first asks the others?"
+        "Are reads linearizable if a replica restored from a backup first recovers from the other replicas?"
         Locking::wait_die(2), FORGETFUL, WRITER_AND_READER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS,
             A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE, PARTS_FIT_TOGETHER, ONE_PROMISE_A_KEY, QUIET_MEANS_AGREED;
 
     "replica-trusts-an-older-copy"
-        "May a replica whose disk returned to an older copy take part at once?"
+        "Is it safe for a replica that was restored from a backup to take part in transactions at once?"
         without(Safeguard::LostPromisesRecovered, Locking::wait_die(2)), FORGETFUL,
         WRITER_AND_READER;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 13, QUIET_MEANS_AGREED 12;
 
     "one-of-three-recovers-from-an-older-copy"
-        "Do three replicas agree on a write if one of them returned to an older copy of its disk, whichever it is?"
+        "Do three replicas agree on a write if any one of them is restored from a backup?"
         Locking::wait_die(3), FORGETFUL, ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds PARTS_FIT_TOGETHER, QUIET_MEANS_AGREED;
 
     "all-return-from-different-copies"
-        "Do replicas agree if all their disks return to older copies, of any two moments?"
+        "Do replicas agree if all of them are restored from backups, which may have been taken at different times?"
         Locking::wait_die(2), QUIET.with_older_copies(2).with_repeats(1).in_order(), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
         holds PARTS_FIT_TOGETHER, COUNTERS_SHOW_NO_MORE_THAN_ASKED, REPLICAS_RECOVER;
 
     "coordinator-recovers-its-decision"
-        "Does an acknowledged write survive if its coordinator forgets the decision, and the commit message is lost?"
+        "Does an acknowledged write survive if its coordinator's disk loses the decision, and the commit message is lost?"
         Locking::wait_die(2), COORDINATOR_FORGETS.with_losses(1).with_repeats(2),
         &[client(&[add("n", 1, 0), read("n", 1)])];
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "coordinator-recovers-its-answers"
-        "Is a retried addition counted once if its coordinator has forgotten that it answered?"
+        "Is a retried addition counted once if its coordinator's disk has lost the record of the first answer?"
         Locking::wait_die(2), COORDINATOR_FORGETS.with_retries(1), ONE_WRITER;
         reached A_DOUBT_ENDS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED;
 
     "participant-forgets-a-decision"
-        "Does a write reach a replica that has applied it, forgotten it, and copied one that is only prepared?"
+        "Does a write reach a replica that applied it, lost it from its disk, and then recovered from a replica that has only prepared it?"
         Locking::wait_die(3), FORGETFUL.sparing(&[0]), &[client(&[add("n", 1, 2), read("n", 1)])];
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
-    // The coordinator counts the late message, forgets its decision, and presumes an abort. Nodes drop that message.
+    // The coordinator counts the late message, loses its decision, and presumes an abort. Nodes drop that message.
     "applied-overtaken-by-a-doubt"
-        "Does a write reach such a replica if what it said before its disk forgot may arrive during its recovery?"
+        "Does a write reach a replica that applied it and lost it from its disk, if the replica's earlier messages can arrive \
+         during its recovery?"
         Locking::wait_die(3), QUIET.with_older_copies(1).with_repeats(1).sparing(&[0, 2]),
         &[client(&[add("n", 1, 2), read("n", 1)])];
         reached A_DOUBT_ENDS;
         violated LINEARIZABLE 32;
 
     "coordinator-of-three-recovers-its-decision"
-        "Does an acknowledged write survive if its coordinator forgets a decision that only one of two others has heard?"
+        "Does an acknowledged write survive if its coordinator's disk loses a decision that only one of two other replicas has received?"
         Locking::wait_die(3), COORDINATOR_FORGETS.with_losses(2).with_repeats(1),
         &[client(&[add("n", 1, 0), read("n", 2)])];
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "coordinator-forgets-an-abort"
-        "Does a refused addition stay without effect if its lock expires and its coordinator forgets the abort?"
+        "Does a refused addition have no effect if its lock expires and its coordinator's disk loses the abort?"
         EXPIRING, FORGETS_AN_ABORT, TWO_AT_ONE;
         reached AN_UPDATE_IS_REFUSED, A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "coordinator-prepares-without-its-lock"
-        "May a coordinator whose own lock was taken ask the others to prepare, if its disk can forget the abort?"
+        "Is it safe for a coordinator that has lost its own lock to ask other replicas to prepare, if its disk can lose the abort?"
         without(Safeguard::OwnLockChecked, EXPIRING), FORGETS_AN_ABORT, TWO_AT_ONE;
         reached AN_UPDATE_IS_REFUSED, A_DOUBT_ENDS;
         violated LINEARIZABLE 22;
 
     "locks-recover-although-a-message-is-lost"
-        "Does a locking replica in doubt ask again if its question or the answer is lost?"
+        "Does a recovering locking replica ask its peers again if its request or the answer is lost?"
         Locking::wait_die(2), Environment::CALM.with_older_copies(1).with_losses(1).repeating(), &[];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;

@@ -60,7 +60,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
         violated EVERY_REQUEST_IS_ANSWERED 6, EVERY_KEY_IS_FREE_IN_THE_END 6;
 
     "whoever-finds-a-lock-dies"
-        "Does a transaction succeed if each gives up on a locked key?"
+        "Does either of two conflicting transactions succeed if each aborts when it finds the key locked?"
         deciding(Conflict::Die), QUIET, TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_UPDATE_IS_REFUSED;
         unreachable TWO_WAIT_FOR_EACH_OTHER;
@@ -73,7 +73,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
         unreachable EVERY_UPDATE_IS_REFUSED;
 
     "two-ask-one-coordinator"
-        "Does a transaction succeed if both ask the same coordinator?"
+        "Does either of two conflicting transactions succeed if both use the same coordinator?"
         deciding(Conflict::WaitDie), QUIET, &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED;
         unreachable EVERY_UPDATE_IS_REFUSED;
@@ -87,20 +87,20 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
         holds EVERY_REQUEST_IS_ANSWERED, PARTS_FIT_TOGETHER;
 
     "lock-expires" [B04]
-        "Is a write lost if a lock expires without its holder noticing?"
+        "Is a write lost if a lock expires and its holder does not detect that?"
         expiring(Conflict::Die), ticks(2), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_PROVED, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED, QUIET_MEANS_AGREED, ONE_PROMISE_A_KEY;
 
     "lock-expires-at-its-coordinator"
-        "Can a transaction be prepared without its lock if the coordinator does not check its own?"
+        "Can a transaction be prepared without its lock if the coordinator does not check that it still holds its local lock?"
         without(Safeguard::OwnLockChecked, expiring(Conflict::Die)), ticks(2), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated ONE_PROMISE_A_KEY 12;
 
     "lock-expires-while-others-wait"
-        "Is a waiting transaction granted an expired lock once?"
+        "When a lock expires, is it granted exactly once to a waiting transaction?"
         expiring(Conflict::Wait), EXPIRING, TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_WAIT_FOR_EACH_OTHER;
         holds EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, COUNTERS_SHOW_NO_MORE_THAN_ASKED,
@@ -125,7 +125,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
         holds STEPS_ARE_PROVED, COUNTERS_SHOW_NO_MORE_THAN_ASKED;
 
     "locked-addition-repeated"
-        "Is an addition counted once if its client retries and replicas do not recognise requests?"
+        "Is an addition counted once if its client retries and replicas do not deduplicate requests?"
         without(Safeguard::RequestsRecognised, Locking::wait_die(2)), ASKED_AGAIN, ADD_ANYWHERE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated COUNTERS_SHOW_NO_MORE_THAN_ASKED 13;
@@ -144,7 +144,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Locks";
             EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED, EVERY_REQUEST_IS_ANSWERED, LINEARIZABLE;
 
     "two-open-one-locked-packet" [D04]
-        "Does only one of two clients take a value if they ask different replicas?"
+        "If two clients try to take (read and delete) the same value at different replicas, does only one get it?"
         Locking::wait_die(2), QUIET,
         &[
             client(&[compare_and_set("packet", None, "1", 0)]),

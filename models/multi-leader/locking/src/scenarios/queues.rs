@@ -11,7 +11,7 @@ const THREE_AT_ONE: &[Client] = &[
 
 pub(super) const SECTION: Section<Locking> = scenarios! { "Queues";
     "lock-expires-before-three"
-        "Do only older transactions wait if three want one key and locks expire?"
+        "Do only older transactions wait for younger ones if three transactions want one key and locks expire?"
         Locking { life: LockLife::Ticks(1), ..Locking::wait_die(3) },
         QUIET.with_ticks(1).in_order().with_skew(1).cutting(&[(0, 1), (1, 0)]), THREE_COUNT;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, TWO_WAIT_FOR_ONE_KEY;
@@ -25,7 +25,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Queues";
         holds EVERY_REQUEST_IS_ANSWERED, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
 
     "waiting-transaction-is-named-on-disk"
-        "Is the name of a transaction on its coordinator's disk while it waits there for a lock?"
+        "Is a transaction's id on its coordinator's disk while the transaction waits there for a lock?"
         deciding(Conflict::Wait), QUIET, &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds DISKS_HOLD_WHAT_IS_APPLIED;

@@ -18,25 +18,25 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Reads";
         holds LINEARIZABLE;
 
     "reads-keep-away-from-promises" [B01]
-        "Are reads at one replica linearizable if it hides keys that are prepared to change?"
+        "Are reads at one replica linearizable if it refuses to read keys for which a transaction is prepared?"
         Locking::wait_die(2), QUIET, WRITE_AND_READ_TWICE;
         reached A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds LINEARIZABLE;
 
     "reads-do-not-care-about-promises" [B03]
-        "Are reads at one replica linearizable if it shows keys that are prepared to change?"
+        "Are reads at one replica linearizable if it also serves keys for which a transaction is prepared?"
         heedless(), QUIET, WRITE_AND_READ_TWICE;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 12, SEQUENTIAL 12;
 
     "red-packet-behind-a-lock" [D03]
-        "Does a reader at another replica see a write that the writer told it about, under locks?"
+        "With locks, does a reader at another replica see a write after hearing of it from the writer?"
         Locking::wait_die(2), QUIET, PACKET;
         reached A_READ_FINDS_A_VALUE, A_READ_IS_REFUSED;
         holds NOTIFIED, LINEARIZABLE;
 
     "red-packet-past-a-lock" [D01]
-        "Does a reader see a write that the writer told it about, if replicas show keys that are prepared to change?"
+        "Does a reader see a write after hearing of it from the writer, if replicas also serve keys for which a transaction is prepared?"
         heedless(), QUIET, PACKET;
         reached A_READ_FINDS_A_VALUE;
         violated NOTIFIED 11;

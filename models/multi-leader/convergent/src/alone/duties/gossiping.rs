@@ -23,7 +23,7 @@ impl Duties<'_> {
             demand(
                 is_applied == is_due(event)
                     && is_applied != (is.waiting.get(&event.dot) == Some(event)),
-                "apply exactly the updates that are due",
+                "apply exactly the updates that are ready to be applied",
             )?;
             if is_applied {
                 let last = is.durable.answered.get(&event.author.client).map(|it| it.request);
@@ -31,7 +31,7 @@ impl Duties<'_> {
                     last >= Some(event.author.request) && event.past.is_subset(&is.durable.seen);
                 demand(
                     is_noted && is.durable.events.get(&event.dot) == Some(event),
-                    "note an update, and keep it for others",
+                    "record an update, and keep it for other replicas",
                 )?;
             }
         }
@@ -49,7 +49,7 @@ impl Duties<'_> {
                 step.tells(policy.neighbours(step.me).iter(), &Message::State(is.durable.told()))
             }
         };
-        demand(is_told, "say what it has")
+        demand(is_told, "report which updates it has")
     }
 
     /// It sends a receiver updates that bring it forward, and keeps exactly those that one may lack.
@@ -88,7 +88,7 @@ impl Duties<'_> {
             sent.iter().all(|it| is_useful(it))
                 && is_due != sent.is_empty()
                 && sent.len() <= policy.batch.into(),
-            "send what a receiver lacks and can apply",
+            "send the updates that a receiver lacks and can apply",
         )
     }
 }

@@ -15,7 +15,7 @@ pub(super) fn asks(step: &Handled<'_, Convergent>, is: &Replica) -> Verdict {
         Message::Recover { nonce, told: is.recovery.is_sharing.then(|| is.durable.told()) };
     demand(
         step.tells(step.others().difference(is.recovery.answered).iter(), &question),
-        "ask the silent replicas",
+        "ask the replicas that have not answered yet",
     )
 }
 
@@ -37,7 +37,7 @@ impl Duties<'_> {
             told.removed.iter().all(|(addition, _)| is.removed.get(addition).is_some());
         demand(
             is_counted && are_known && are_remembered,
-            "note the updates, requests and tombstones of a state",
+            "record the updates, requests and tombstones of a state that it merges",
         )?;
         if self.policy.merges_once() {
             merge::is_right(self.policy, [&was, told], &is.cells)
@@ -60,12 +60,12 @@ impl Duties<'_> {
         let is = self.is;
         let is_disregarded =
             !is.known.contains_key(&from) && is.waiting.keys().all(|dot| dot.replica != from);
-        demand(is_disregarded, "forget what a replica in doubt has said")?;
+        demand(is_disregarded, "discard what a recovering replica reported earlier")?;
         let is_wanted = told
             .is_none_or(|told| told.delivered.counter(from) < is.durable.delivered.counter(from));
         let answer = Message::Recovered { nonce, told: is_wanted.then(|| is.durable.told()) };
         let answers = self.step.sent_to(from).filter(|it| matches!(it, Message::Recovered { .. }));
-        demand(answers.eq([&answer]), "send its state exactly if that is wanted")?;
+        demand(answers.eq([&answer]), "send its state if and only if it was requested")?;
         self.merges(told)
     }
 
@@ -88,10 +88,13 @@ impl Duties<'_> {
         }
         demand(
             (is.durable.doubt, is.recovery) == (doubt, right),
-            "wait for all others in each phase of its doubt",
+            "wait for all other replicas in each phase of its recovery",
         )?;
         let continues = is.durable.taken == is.durable.delivered.counter(step.me);
-        demand(!is_over || doubt.is_some() || continues, "name its next update after its last")?;
+        demand(
+            !is_over || doubt.is_some() || continues,
+            "give its next update the id that follows its last one",
+        )?;
         if is_over || matches!(step.input, Some(Input::Timeout(Timer::Gossip))) {
             asks(step, is)
         } else {

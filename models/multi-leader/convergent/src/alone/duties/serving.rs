@@ -25,22 +25,25 @@ impl Duties<'_> {
         if was.durable.doubt.is_some() {
             return demand(
                 was == is && outcome == Some(&Outcome::Refused(Refusal::Behind)),
-                "refuse requests in doubt",
+                "refuse requests while it is recovering",
             );
         } else if let Some(last) = last {
             return demand(
                 was == is && outcome == (last.request == request.id).then_some(&last.outcome),
-                "repeat an answer",
+                "repeat its answer to a retried request",
             );
         }
         let Some(key) = request.operation.key() else {
             let is_remembered = outcome != Some(&Outcome::Refused(Refusal::Unsupported));
             let is_refused =
                 matches!(outcome, Some(Outcome::Refused(_))) && is_remembered != (was == is);
-            return demand(is_refused, "refuse what is not about one key");
+            return demand(is_refused, "refuse a request that is not about exactly one key");
         };
         let right = self.outcome(request, &cell(was, key));
-        demand(outcome == Some(&right), &format!("answer \"{right}\", which its state gives"))?;
+        demand(
+            outcome == Some(&right),
+            &format!("answer \"{right}\", which follows from its state"),
+        )?;
         let noted = is.durable.answered.get(&client).map(|it| (it.request, &it.outcome));
         demand(
             !request.operation.is_update() || noted == Some((request.id, &right)),
@@ -141,7 +144,7 @@ impl Duties<'_> {
             && !policy.neighbours(step.me).is_empty();
         demand(
             !is_needed || is.durable.events.get(&was.durable.delivered.next(step.me)).is_some(),
-            "keep its update for others",
+            "keep its update for other replicas",
         )
     }
 
@@ -158,7 +161,7 @@ impl Duties<'_> {
         };
         demand(
             step.others().iter().filter(has_rights).all(is_asked),
-            "ask for the rights that it lacks",
+            "ask for the escrow rights that it lacks",
         )
     }
 
@@ -172,7 +175,7 @@ impl Duties<'_> {
         let gifts = if is_due { want.lacking.min(own)..=own } else { 0..=0 };
         demand(
             is.given(me, to).checked_sub(was.given(me, to)).is_some_and(|it| gifts.contains(&it)),
-            "give the rights that are lacking, once",
+            "transfer the escrow rights that another replica lacks, once",
         )?;
         self.keeps_update()
     }

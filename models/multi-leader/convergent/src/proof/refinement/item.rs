@@ -154,7 +154,7 @@ impl fmt::Display for Item<'_> {
         match (&self.content, self.value()) {
             (Content::Sum(id, sum), _) => write!(f, "the sum {} of {id} in {key}", sum.total()),
             (Content::Gift(from, to, it), _) => {
-                write!(f, "{it} rights in {key} from {from} to {to}")
+                write!(f, "{it} escrow rights in {key} from {from} to {to}")
             }
             (_, Some(value)) => write!(f, "{value} in {key} by {origin}"),
             (_, None) => write!(f, "the deletion of {key} by {origin}"),

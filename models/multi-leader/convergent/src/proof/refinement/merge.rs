@@ -28,8 +28,10 @@ pub(crate) fn is_right(
         };
     let (right, is): (BTreeSet<_>, _) = (all().filter(stays).cloned().collect(), items(merged));
     match right.symmetric_difference(&is).next() {
-        Some(item) if right.contains(item) => Err(format!("it merges a state, and lacks {item}")),
-        Some(item) => Err(format!("it merges a state, and has {item}")),
+        Some(item) if right.contains(item) => {
+            Err(format!("after merging a state, it lacks {item}"))
+        }
+        Some(item) => Err(format!("after merging a state, it unexpectedly has {item}")),
         None => Ok(()),
     }
 }

@@ -33,7 +33,7 @@ impl Convergent {
     pub(crate) fn theorem_allows(step: &Handled<'_, Self>) -> Result<(), String> {
         let empty = Durable::default();
         let was = step.before.disk.synced.as_deref().unwrap_or(&empty);
-        let is = step.after.disk.synced.as_deref().ok_or("its disk has lost what was synced")?;
+        let is = step.after.disk.synced.as_deref().ok_or("its disk has lost synced data")?;
         let things =
             Things::new(REFINEMENT.as_ref()?.account(step.is_told), step.protocol, step.me);
         let heard = match step.input {

@@ -15,7 +15,7 @@ pub(super) fn asks(step: &Handled<'_, HomeRegion>, is: &Replica) -> Verdict {
         Message::Recover { nonce, told: is.recovery.is_sharing.then(|| is.durable.told()) };
     demand(
         step.tells(step.others().difference(is.recovery.answered).iter(), &question),
-        "ask the silent regions",
+        "ask the regions that have not answered yet",
     )
 }
 
@@ -61,9 +61,12 @@ impl Duties<'_> {
         let (known, is) = (self.known(), &self.is.durable);
         demand(
             (known.time, &known.applied) == (is.time, &is.applied),
-            "count exactly the next entries",
+            "apply exactly the entries that come next in each region's log",
         )?;
-        demand(known.closed == is.closed, "close exactly the times up to which it has all")?;
+        demand(
+            known.closed == is.closed,
+            "treat a time as complete if and only if it has all entries up to that time",
+        )?;
         demand(known.answered == is.answered, "keep the last answer to each client")?;
         let seen_from = if self.policy.read == ReadRule::Snapshot {
             is.stable(self.policy, self.step.me)
@@ -77,7 +80,7 @@ impl Duties<'_> {
             (own.home, own.epoch, own.latest()) == (right.home, right.epoch, right.latest())
                 && seen.all(|(stamp, value)| own.versions.get(stamp) == Some(value))
         });
-        demand(is_held, "hold the latest home, and the versions that readers see")
+        demand(is_held, "keep each key's latest home, and the versions that readers can still see")
     }
 
     pub(super) fn says_how_far(&self, to: ReplicaId) -> bool {
@@ -120,7 +123,7 @@ impl Duties<'_> {
             .collect();
         demand(
             lacking.starts_with(&sent) && sent.is_empty() == lacking.is_empty(),
-            "send what a region lacks",
+            "send the entries that a region lacks",
         )
     }
 
@@ -135,7 +138,7 @@ impl Duties<'_> {
         );
         demand(
             !self.policy.relays() || asks && self.step.armed.contains(&Timer::Silence(silent)),
-            "ask for a relay",
+            "ask other regions to relay the entries of a silent region",
         )
     }
 
@@ -159,7 +162,7 @@ impl Duties<'_> {
             .step
             .sent_to(from)
             .filter(|it| matches!(it, Message::Recover { .. } | Message::Recovered { .. }));
-        demand(answers.eq(&right), "send its state exactly if that is wanted")
+        demand(answers.eq(&right), "send its state if and only if it was requested")
     }
 
     /// Each phase counts its own answers, and ends with those of all others.
@@ -181,7 +184,7 @@ impl Duties<'_> {
         }
         demand(
             (is.durable.doubt, is.recovery) == (doubt, right),
-            "wait for all others in each phase of its doubt",
+            "wait for all other regions in each phase of its recovery",
         )?;
         if is_over || matches!(step.input, Some(Input::Timeout(Timer::Gossip))) {
             asks(step, is)

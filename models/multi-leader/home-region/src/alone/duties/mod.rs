@@ -48,7 +48,7 @@ pub(super) fn are_done(step: &Handled<'_, HomeRegion>) -> Verdict {
             Message::Recover { .. } | Message::Recovered { .. } => duties.helps(*from, message),
         },
         Some(Input::Timeout(Timer::Gossip)) => {
-            demand(step.others().iter().all(|to| duties.says_how_far(to)), "say how far it is")
+            demand(step.others().iter().all(|to| duties.says_how_far(to)), "report its progress")
         }
         Some(Input::Timeout(Timer::Silence(silent))) => duties.asks_for_relay(*silent),
         None => Ok(()),

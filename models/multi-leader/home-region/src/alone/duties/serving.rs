@@ -26,13 +26,13 @@ impl Duties<'_> {
             return self.only_answers(
                 asked,
                 Some((Outcome::Refused(Refusal::Behind), 0)),
-                "refuse requests in doubt",
+                "refuse requests while it is recovering",
             );
         }
         let Some(key) = request.operation.register() else {
             return demand(
                 matches!(self.answer(asked), Some((Outcome::Refused(_), _))),
-                "refuse what is not about one register",
+                "refuse a request that is not about exactly one register",
             );
         };
         if let Some(last) =
@@ -41,7 +41,7 @@ impl Duties<'_> {
             return self.only_answers(
                 asked,
                 (last.request == request.id).then(|| (last.outcome.clone(), last.time)),
-                "repeat an answer",
+                "repeat its answer to a retried request",
             );
         }
         let record = was.record(self.policy, key);
@@ -52,7 +52,7 @@ impl Duties<'_> {
             self.only_answers(
                 asked,
                 Some((Outcome::Refused(Refusal::Unavailable), 0)),
-                "refuse before the key has arrived",
+                "refuse a request until the key has arrived at its new home",
             )
         } else if is_home || is_update && self.is.suspected.contains(record.home) {
             self.decides(asked, key, &record)
@@ -127,7 +127,7 @@ impl Duties<'_> {
             decision.is_some_and(|entry| self.answer(asked) == Some((outcome, entry.time)));
         demand(
             is_answered,
-            "execute an update on the latest version, after all that it and the session have seen",
+            "execute an update on the latest version, with a later time than any that it or the session has seen",
         )?;
         let now = is.durable.record(policy, key);
         let is_moved = made.last().is_some_and(|entry| {

@@ -23,7 +23,7 @@ impl Duties<'_> {
                     Message::Decided { transaction: *transaction, key: key.clone(), commit };
                 demand(
                     step.tells([*from], &decision) != was.pending.contains_key(transaction),
-                    "tell a decision",
+                    "send its decision",
                 )
             }
             Some(Input::Message { from, message: Message::Applied(transaction) }) => {
@@ -75,7 +75,10 @@ impl Duties<'_> {
             is.durable.time > was.durable.time
                 && (waits && outcome.is_none() || is_refused || step.protocol.replicas == 1)
         };
-        demand(is_right, "take up a request once, and repeat its answer")
+        demand(
+            is_right,
+            "start a transaction only once for a request, and repeat its answer to a retry",
+        )
     }
 
     /// Each phase counts its answers, and `Repeat` asks the silent replicas.
@@ -98,7 +101,7 @@ impl Duties<'_> {
             Some((_, Message::Refused(of))) => *of != transaction,
             Some(_) | None => true,
         };
-        demand(is_counted, "count an answer")?;
+        demand(is_counted, "count a replica's answer")?;
         let Some(change) = &pending.change else {
             let is_due = repeats && pending.granted.contains_key(&step.me);
             let silent =
@@ -115,7 +118,7 @@ impl Duties<'_> {
             is.durable.answered.get(&author.client).is_some_and(|it| it.request >= author.request);
         demand(
             !is_new || !is_done && *change == Change { value, author, outcome },
-            "execute a new request on its value",
+            "execute a new request on the key's current value",
         )?;
         let mut silent =
             pending.granted.iter().filter(|(to, _)| repeats && !pending.prepared.contains(**to));
@@ -144,7 +147,7 @@ impl Duties<'_> {
         let commit = is.durable.decided.get(&transaction).is_some();
         let contrary = Message::Decided { transaction, key: key.clone(), commit: !commit };
         let is_kept = step.sent.iter().all(|(_, it)| *it != contrary);
-        demand(is_kept && !is.durable.is_prepared(transaction, key), "follow its own decision")?;
+        demand(is_kept && !is.durable.is_prepared(transaction, key), "apply its own decision")?;
         let locked = Some(Outcome::Refused(Refusal::Locked));
         let known =
             is.durable.answered.get(&pending.client).filter(|it| it.request >= pending.request.id);
@@ -173,10 +176,10 @@ impl Duties<'_> {
             }
             _ if !has_lock => locked,
             _ => {
-                return demand(false, "go on with a transaction that nothing refuses");
+                return demand(false, "continue a transaction that no replica has refused");
             }
         };
         let outcome = step.reply_to(pending.client, pending.request.id).map(|reply| &reply.outcome);
-        demand(outcome == right.as_ref(), "answer with what has become of the transaction")
+        demand(outcome == right.as_ref(), "answer with the outcome of the transaction")
     }
 }

@@ -32,7 +32,7 @@ pub(super) fn are_done(step: &Handled<'_, Locking>) -> Verdict {
     let Some((was, is)) = step.replicas() else { return recovering::asks(step, is) };
     let duties = Duties { step, was, is };
     if let Some(Input::Message { from, .. }) = step.input {
-        demand(step.armed.contains(&Timer::Silence(*from)), "note a sign of life")?;
+        demand(step.armed.contains(&Timer::Silence(*from)), "record that the sender is alive")?;
     }
     duties.helps()?;
     if let Some(nonce) = was.durable.doubt {

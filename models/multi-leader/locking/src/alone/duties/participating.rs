@@ -26,7 +26,7 @@ impl Duties<'_> {
             let is_oldest = is.waiting.get(key).into_iter().flatten().all(|it| lock.holder < *it);
             demand(
                 is_told && is_oldest && lock.grant > was.durable.cell(key).grants,
-                "grant a key to the oldest, with a new token",
+                "grant a lock to the oldest waiting transaction, with a new fencing token",
             )?;
         }
         if let Some((_, Message::Decided { transaction, key, commit: true })) = step.message()
@@ -86,7 +86,7 @@ impl Duties<'_> {
                 };
                 demand(
                     step.reply_to(*from, request.id).map(|it| &it.outcome) == Some(&right),
-                    "read its value unless that is prepared to change",
+                    "return its value unless a transaction is prepared to change it",
                 )
             }
             Some(Input::Message { .. } | Input::Request { .. } | Input::Timeout(_)) | None => {
@@ -116,7 +116,7 @@ impl Duties<'_> {
             || self.step.tells([transaction.coordinator], &Message::Refused(transaction));
         demand(
             if is_over { !stays } else { stays || may_go },
-            "release a transaction exactly when it is over",
+            "release a transaction's locks exactly when the transaction is over",
         )
     }
 
@@ -130,7 +130,7 @@ impl Duties<'_> {
 
     fn locks(&self, transaction: Transaction, key: &Key) -> Verdict {
         let Self { step, was, is } = *self;
-        demand(is.durable.time >= transaction.time, "raise its time")?;
+        demand(is.durable.time >= transaction.time, "advance its logical time")?;
         let answers = |answer: Option<Message>| {
             step.sent_to(transaction.coordinator).filter(|it| matches!(it, Message::Granted { transaction: of, .. } | Message::Refused(of) if *of == transaction)).eq(&answer)
         };
@@ -139,7 +139,7 @@ impl Duties<'_> {
                 || self.has_expired(key);
             return demand(
                 is_free && answers(Some(Message::Granted { transaction, grant: lock.grant })),
-                "grant exactly a free key",
+                "grant a lock if and only if the key is free",
             );
         }
         let holder = is
@@ -156,7 +156,10 @@ impl Duties<'_> {
         )?;
         let waits = match step.protocol.conflict {
             _ if holder == Some(transaction) => {
-                return demand(answers(None), "ignore the lock of a prepared transaction");
+                return demand(
+                    answers(None),
+                    "ignore a lock request from a transaction that is already prepared",
+                );
             }
             _ if is_spent => false,
             Conflict::Wait => true,
@@ -166,7 +169,7 @@ impl Duties<'_> {
         let is_queued = wanting(is).any(|it| it == (transaction, key));
         demand(
             (is_queued || !waits) && answers((!waits).then_some(Message::Refused(transaction))),
-            "let a transaction wait exactly if it may",
+            "let a transaction wait if and only if the conflict rule allows it",
         )
     }
 }

@@ -20,7 +20,7 @@ pub(super) fn asks(step: &Handled<'_, Locking>, is: &Replica) -> Verdict {
     let is_only = step.sent.iter().all(|(_, it)| *it == question);
     demand(
         is_only && step.tells(step.others().difference(done).iter(), &question),
-        "ask the silent replicas, in turn",
+        "ask the replicas that have not answered yet, phase by phase",
     )
 }
 
@@ -38,7 +38,7 @@ impl Duties<'_> {
                     is.pending.is_empty() && is.heard.values().all(|it| !it.contains(from));
                 demand(
                     is_disregarded && step.tells([from], &Message::Disregarded(*nonce)),
-                    "disregard a replica in doubt",
+                    "stop counting on the locks and votes of a recovering replica",
                 )
             }
             Some((from, Message::Recover(nonce))) => demand(
@@ -65,7 +65,7 @@ impl Duties<'_> {
                 let outcomes = step.replies.iter().map(|(_, it)| &it.outcome);
                 demand(
                     outcomes.eq([&Outcome::Refused(Refusal::Behind)]),
-                    "refuse requests in doubt",
+                    "refuse requests while it is recovering",
                 )?;
             }
             Some(Input::Timeout(Timer::Repeat)) => asks(step, is)?,
@@ -83,7 +83,10 @@ impl Duties<'_> {
                     | Message::Recovered(..)
             )
         });
-        demand(*is == right && is_silent, "take no part until all others have answered")?;
+        demand(
+            *is == right && is_silent,
+            "stay out of transactions until all other replicas have answered",
+        )?;
         if was.recovery.disregarding != others && is.recovery.disregarding == others {
             asks(step, is)
         } else {
@@ -96,7 +99,7 @@ impl Duties<'_> {
         let is_later = states.values().all(|it| it.time <= is.time);
         demand(
             is.doubt.is_none() && is_later && self.is.recovery == Default::default(),
-            "end its doubt at the latest time",
+            "finish its recovery with the latest logical time",
         )?;
         let trusted: Vec<_> = states.values().filter(|it| !it.is_in_doubt).collect();
         let sources = trusted
@@ -113,7 +116,7 @@ impl Duties<'_> {
                     is.answered.get(client).map(|it| it.request) >= Some(last.request)
                 })
         };
-        demand(sources.iter().all(has_all), "keep the latest grants and requests")?;
+        demand(sources.iter().all(has_all), "keep the latest fencing tokens and requests")?;
         let Some(source) = trusted.first() else {
             let mut latest = sources
                 .iter()
@@ -125,7 +128,10 @@ impl Duties<'_> {
             let mut agreed = own.prepared.iter().filter(|it| is_agreed(*it));
             let is_applied = agreed.all(|(key, it)| is.cell(key).value == it.change.value)
                 && latest.all(|(key, it)| is.cell(key).value == it.value);
-            return demand(is.prepared.is_empty() && is_applied, "take the latest disk");
+            return demand(
+                is.prepared.is_empty() && is_applied,
+                "adopt the most recent state if all replicas are recovering",
+            );
         };
         self.decides_own(&trusted)?;
         source.cells.iter().try_for_each(|(key, cell)| {
@@ -136,7 +142,7 @@ impl Duties<'_> {
             demand(
                 is.cell(key).value == *value
                     && is.prepared.get(key) == prepared.filter(|_| own.is_none()),
-                "take the state of a replica without doubt",
+                "adopt the state of a replica that is not recovering",
             )
         })
     }
@@ -159,7 +165,7 @@ impl Duties<'_> {
                 );
                 demand(
                     is_told && self.is.durable.decided.get(&transaction).is_some() == commit,
-                    "commit exactly what all others may have voted for",
+                    "commit exactly the transactions for which all other replicas may have voted",
                 )
             },
         )
