@@ -42,15 +42,15 @@ guarantees! {
          there were one copy of the data."
         [Sequential Regular NoLostWrites CounterBounds];
     Sequential "sequential"
-        "All clients see all operations in one order, in which the operations of each client \
-         keep theirs; the order may lag behind real time."
+        "All clients see all operations in one order, which keeps the order of each client's own \
+         operations but may lag behind real time."
         [Causal];
     Causal "causal"
         "No client sees an effect without its cause, if the cause was passed on through the \
          store."
         [ReadYourWrites MonotonicReads MonotonicWrites WritesFollowReads];
     ReadYourWrites "read-your-writes"
-        "A client sees every update it made and was told of."
+        "A client sees every update of its own that was acknowledged."
         [NoUnwrittenReads];
     MonotonicReads "monotonic-reads"
         "A client never sees less than it has seen before."
@@ -74,7 +74,7 @@ guarantees! {
         "Transactions take effect one after the other, those of each client in their order."
         [Serializable StrongSessionSnapshotIsolation];
     Serializable "serializable"
-        "Transactions have the effect of one after the other, in an order that may lag behind \
+        "Transactions behave as if they ran one after another, in an order that may lag behind \
          real time."
         [RepeatableRead SnapshotIsolation];
     RepeatableRead "repeatable-read"
@@ -84,12 +84,12 @@ guarantees! {
         "Snapshot isolation, in which clients see their own earlier transactions."
         [SnapshotIsolation CausalTransactions];
     SnapshotIsolation "snapshot-isolation"
-        "Every transaction sees the store as it was at one moment, and of two that did not \
-         see each other at most one has written to a register."
+        "Every transaction sees the store as it was at one moment, and two transactions that did \
+         not see each other never both write the same register."
         [ParallelSnapshotIsolation];
     ParallelSnapshotIsolation "parallel-snapshot-isolation"
-        "Every transaction reads a snapshot of its own, causes before effects, and of two \
-         that did not see each other at most one has written to a register."
+        "Every transaction reads its own causally consistent snapshot, and two transactions that \
+         did not see each other never both write the same register."
         [ReadAtomic];
     CausalTransactions "causal-transactions"
         "Transactions are seen as a whole, and none without those that it depends on."

@@ -134,7 +134,7 @@ impl Crash {
             Self::Forgetful => {
                 "goes down, and its disk returns to what was synced when it was copied"
             }
-            Self::Permanent => "goes down for good",
+            Self::Permanent => "goes down permanently",
         }
     }
 

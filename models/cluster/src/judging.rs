@@ -74,8 +74,8 @@ pub fn doubt_change<P: Remembering>(
     what: &str,
 ) -> Vec<String> {
     match (before.is_some_and(P::is_in_doubt), P::is_in_doubt(after)) {
-        (false, true) => vec![format!("is in doubt: its disk may have forgotten {what}")],
-        (true, false) => vec!["is no longer in doubt".to_owned()],
+        (false, true) => vec![format!("is recovering: its disk may have lost {what}")],
+        (true, false) => vec!["has finished its recovery".to_owned()],
         (false, false) | (true, true) => Vec::new(),
     }
 }

@@ -53,7 +53,7 @@ impl<P: Narrate> Model for Cluster<P> {
         ];
         assert!(
             self.properties.len() <= MOST_PROPERTIES,
-            "a scenario judges at most 30 properties"
+            "a scenario checks at most 30 properties"
         );
         let own = self.properties.iter().zip(conditions()).map(|(property, condition)| {
             if property.has_to_occur() {

@@ -114,10 +114,10 @@ impl<P: Protocol> Cluster<P> {
             return complain("their protocol does not say how its values are renamed");
         };
         if (renamer.configuration)(&self.protocol, renaming) != self.protocol {
-            return complain("their configuration tells them apart");
+            return complain("their configuration treats them differently");
         }
         if let Some(what) = told_apart_by(&self.environment, renaming) {
-            return complain(&format!("{what} tells them apart"));
+            return complain(&format!("{what} treats them differently"));
         }
         let first = self.initial_state();
         if self.renamed(&first, &renamer, renaming) != first {

@@ -20,7 +20,11 @@ pub fn rename(input: TokenStream) -> TokenStream {
                 arm(&quote!(Self::#name), &variant.fields)
             })
             .collect(),
-        Data::Union(_) => return refused("a union has no fields that could be renamed each"),
+        Data::Union(_) => {
+            return refused(
+                "a union is not supported, because its fields cannot be renamed one by one",
+            );
+        }
     };
     quote! {
         #[automatically_derived]

@@ -10,43 +10,46 @@ use holdfast_cluster::{Conditions, Promise, Property};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::majority;
 
-const WITH_A_THEOREM: &str = "with the settings of a theorem, where no key expires, and disks remember or are doubted among fixed members";
+const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no key expires, and either no disk loses synced data or such a \
+    replica goes through recovery while the members are fixed";
 
-/// All promises of single-leader replication.
+/// All guarantees of single-leader replication.
 pub const PROMISES: &[Promise<SingleLeader>] = &[
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
-        "where logs match, committed entries stay, and replicas join as learners if a member is lost",
+        "where logs match, no committed entry can be lost, and, if a member is lost, new replicas join as learners",
         SingleLeader::promises_progress,
     ),
     Promise::new(
         &[NO_ACKNOWLEDGED_UPDATE_IS_LOST, LEADERS_ARE_COMPLETE, ACKNOWLEDGED_LOGS_AGREE],
-        "where the replicas that acknowledge include one that elects, and disks remember or are doubted",
+        "where every commit quorum overlaps every election quorum, and a replica whose disk loses synced data goes through recovery",
         SingleLeader::keeps_commits,
     ),
     Promise::new(
         &[NO_READ_IS_UNDONE, READERS_SEE_A_PREFIX],
-        "where committed entries stay, and readers see no others",
+        "where no committed entry can be lost, and readers see only committed entries",
         SingleLeader::shows_commits,
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where readers see committed entries, and a majority confirms each read or promises a lease by good clocks",
+        "where readers see only committed entries, and a majority either confirms each read or grants a lease while \
+         clocks stay within their skew",
         SingleLeader::reads_linearizably,
     ),
     Promise::new(
         &[ONE_LEADER_PER_EPOCH, LOGS_MATCH, REQUESTS_ARE_APPENDED_ONCE],
-        "where a majority or a controller chooses leaders, followers truncate, and disks remember or are doubted",
+        "where a majority or a controller chooses leaders, followers truncate conflicting entries, and a replica whose \
+         disk loses synced data goes through recovery",
         SingleLeader::keeps_logs,
     ),
     Promise::new(
         &[SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE],
-        "where committed entries stay, and logs are written to disk",
+        "where no committed entry can be lost, and logs are written to disk",
         |policy, under| policy.keeps_commits(under) && policy.writes_log(),
     ),
     Promise::new(
         &[ACKNOWLEDGED_UPDATES_ARE_ON_DISK],
-        "where committed entries stay, are synced before they count, and no disk is lost or forgets",
+        "where no committed entry can be lost, entries are synced before they are acknowledged, and no disk is lost or loses synced data",
         |policy, under| {
             policy.keeps_commits(under)
                 && policy.syncs(under)
@@ -58,19 +61,19 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[COMMITS_HAVE_A_QUORUM, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE, DISKS_HOLD_WHAT_WAS_SAID],
-        "where logs match, everything is synced before it counts, and no disk forgets",
+        "where logs match, replicas sync before they acknowledge or vote, and no disk loses synced data",
         |policy, under| policy.keeps_logs(under) && policy.syncs(under),
     ),
     Promise::new(
         &[ELECTIONS_HAVE_A_QUORUM, CHANGES_WAIT_FOR_A_COMMIT, EPOCHS_NEVER_DECREASE],
-        "where a majority elects, members change one by one, everything is synced, and no disk forgets",
+        "where a majority elects the leader, members change one at a time, everything is synced, and no disk loses synced data",
         |policy, under| {
             policy.elects_by_majority() && !policy.changes_jointly() && policy.syncs(under)
         },
     ),
     Promise::new(
         &[CANDIDACIES_HAVE_A_QUORUM],
-        "with pre-vote, where members change one by one and no leader hands over",
+        "with pre-vote, where members change one at a time and no leader transfers its leadership",
         |policy, _| {
             policy.election == Election::PreVote
                 && !policy.changes_jointly()
@@ -79,19 +82,19 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[READS_HAVE_A_QUORUM],
-        "where logs match, and a change of members counts as soon as it is in the log",
+        "where logs match, and a membership change takes effect as soon as it is in the log",
         |policy, under| {
             policy.keeps_logs(under) && policy.changing != Changing::JointlyOnceCommitted
         },
     ),
     Promise::new(
         &[ACKNOWLEDGED_POSITIONS_NEVER_DECREASE],
-        "where committed entries stay, and no disk forgets",
+        "where no committed entry can be lost, and no disk loses synced data",
         |policy, under| policy.keeps_commits(under) && under.disks_remember(),
     ),
     Promise::new(
         &[NEW_MEMBERS_HOLD_THE_LOG],
-        "where replicas join as learners, committed entries stay, and no disk forgets",
+        "where new replicas join as learners, no committed entry can be lost, and no disk loses synced data",
         |policy, under| {
             policy.joining == Joining::AsLearner
                 && policy.keeps_commits(under)
@@ -100,7 +103,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[WHOEVER_MAY_LEAD_IS_COMPLETE, LEADERS_WAIT_FOR_THE_REGISTERED],
-        "where committed entries stay, and a registry knows the replicas in sync",
+        "where no committed entry can be lost, and a registry records the in-sync set",
         |policy, under| policy.keeps_commits(under) && policy.appoints_from_in_sync_set(),
     ),
     Promise::new(
@@ -123,7 +126,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
             DISKS_CAN_KEEP_DIFFERENCES,
             VERSIONS_DIFFER,
         ],
-        "where committed entries stay, everything is synced, and no disk forgets",
+        "where no committed entry can be lost, everything is synced, and no disk loses synced data",
         |policy, under| policy.keeps_commits(under) && policy.syncs(under),
     )
     .in_the_table(),
@@ -154,7 +157,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
 ];
 
 impl SingleLeader {
-    /// Whether all safeguards are on, and everything that a replica says is on a disk that remembers it.
+    /// Whether all safeguards are on, and everything that a replica says is on a disk that keeps its synced data.
     fn syncs(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
             && self.persists_before_acknowledging()
@@ -172,7 +175,7 @@ impl SingleLeader {
         is_synced && self.ack_means != AckMeans::Received
     }
 
-    /// Whether a replica that restarts has all that it has promised, or is in doubt.
+    /// Whether a replica that restarts still has its votes and acknowledged entries, or goes through recovery.
     fn remembers(&self, under: &Conditions) -> bool {
         let is_written = self.persists_before_acknowledging()
             || under.faults().unclean_crashes == 0
@@ -226,7 +229,7 @@ impl SingleLeader {
         self.keeps_logs(under) && are_inherited && !is_misled && self.outlasts_losses(under)
     }
 
-    /// Whether more replicas keep the data of an acknowledged update than may be lost, or may forget.
+    /// Whether more replicas keep the data of an acknowledged update than may be lost or may lose synced data.
     fn outlasts_losses(&self, under: &Conditions) -> bool {
         let members = if under.changes_members() {
             self.members.len().max(3) - 1

@@ -138,13 +138,15 @@ impl<P: Narrate> Machine for Typed<P> {
             | Judge::Witness(is_true)
             | Judge::Eventually(is_true)
             | Judge::Recoverable(is_true) => is_true(&view.face(&self.protocol, &Places::new())),
-            Judge::Guarantee(_) | Judge::Transition(_) => unreachable!("they have other judges"),
+            Judge::Guarantee(_) | Judge::Transition(_) => {
+                unreachable!("other code checks these kinds of property")
+            }
         }
     }
 
     fn keeps(&self, index: usize, before: &View<'_, Erased>, after: &View<'_, Erased>) -> bool {
         let Judge::Transition(keeps) = self.properties[index].judge else {
-            unreachable!("only a transition invariant judges steps")
+            unreachable!("only a transition invariant checks steps")
         };
         let protocol = &self.protocol;
         keeps(&before.face(protocol, &Places::new()), &after.face(protocol, &Places::new()))

@@ -46,7 +46,8 @@ impl<P: Invariants> Network<P> {
     pub fn forget(&mut self, me: u8, disk: &P::Durable, nonce: u64) {
         self.at(me, |replica| {
             let doubted = replica.protocol.doubting(disk, true, nonce);
-            replica.disk = Some(doubted.expect("the protocol doubts a short disk"));
+            replica.disk =
+                Some(doubted.expect("the protocol begins recovery when a disk has lost data"));
             replica.restart()
         });
     }

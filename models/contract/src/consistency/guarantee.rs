@@ -147,8 +147,7 @@ impl Guarantee {
                  if there were one copy of the data."
             }
             Self::Sequential => {
-                "All clients see all operations in one order, in which the operations of each \
-                 client keep theirs; the order may lag behind real time."
+                "All clients see all operations in one order, which keeps the order of each client's own operations but may lag behind real time."
             }
             Self::CausalAcrossNotification => {
                 "No client sees an effect without its cause, even if the news of the cause reached \
@@ -158,7 +157,7 @@ impl Guarantee {
                 "No client sees an effect without its cause, if the cause was passed on through the \
                  store."
             }
-            Self::ReadYourWrites => "A client sees every update it made and was told of.",
+            Self::ReadYourWrites => "A client sees every update of its own that was acknowledged.",
             Self::MonotonicReads => "A client never sees less than it has seen before.",
             Self::MonotonicWrites => {
                 "A client that has seen an update also sees the earlier updates of that update's client."
@@ -167,8 +166,7 @@ impl Guarantee {
                 "A client that has seen an update also sees what that update's client had seen before."
             }
             Self::ConsistentPrefix => {
-                "Every read shows what the updates up to some point of one order lead to, without \
-                 gaps; the point may be long past."
+                "Every read shows the result of a prefix of one order of updates, without gaps. The prefix may be far out of date."
             }
             Self::Regular => {
                 "A read shows the latest acknowledged update or one that overlaps with it or with \
@@ -181,16 +179,15 @@ impl Guarantee {
             }
             Self::ExactlyOnce => "No update is seen to have taken effect twice.",
             Self::Serializable => {
-                "Transactions have the effect of one after the other, in an order that may lag behind \
-                 real time."
+                "Transactions behave as if they ran one after another, in an order that may lag behind real time."
             }
             Self::SnapshotIsolation => {
-                "Every transaction sees the store as it was at one moment, and of two that did not see \
-                 each other at most one has written to a register."
+                "Every transaction sees the store as it was at one moment, and two transactions that did not see each other \
+                 never both write the same register."
             }
             Self::ParallelSnapshotIsolation => {
-                "Every transaction reads a snapshot of its own, causes before effects, and of \
-                 two that did not see each other at most one has written to a register."
+                "Every transaction reads its own causally consistent snapshot, and two transactions that did not see each other \
+                 never both write the same register."
             }
         }
     }

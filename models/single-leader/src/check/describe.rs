@@ -22,7 +22,7 @@ pub(super) fn remembered(remembered: &Remembered) -> Description {
 }
 
 fn replica(policy: &SingleLeader, replica: &Replica) -> Description {
-    let doubt = if replica.doubt.is_some() { ", in doubt" } else { "" };
+    let doubt = if replica.doubt.is_some() { ", recovering" } else { "" };
     let waits_for_all = matches!(policy.ack, AckRule::All | AckRule::InSync { .. });
     let in_sync = match &replica.role {
         Role::Leader(leader) if waits_for_all => Some(leader.in_sync),

@@ -42,7 +42,7 @@ pub(super) fn told(
 fn unfit(voter: &Replica, last: LogMark) -> Option<String> {
     let own = voter.durable.log.last_mark();
     if voter.doubt.is_some() {
-        Some("it is in doubt".to_owned())
+        Some("it is recovering".to_owned())
     } else {
         (own > last).then(|| format!("its own last entry, {}, is later", marked(own)))
     }

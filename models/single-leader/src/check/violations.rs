@@ -27,7 +27,7 @@ pub(crate) fn told(property: &str, view: &View<'_, SingleLeader>) -> Option<Viol
         let (id, record) = updates.find(|(id, _)| disks(*id) < promised_disks(view))?;
         let (update, promised) = (named(&record.operation), promised_disks(view));
         let what = format!(
-            "At risk: {update} was acknowledged, and is synced on {} of the {promised} disks that this promises",
+            "At risk: {update} was acknowledged, and is synced on {} of the {promised} disks that the acknowledgement guarantees",
             disks(id)
         );
         Some(Violation { what, why: None })

@@ -35,7 +35,10 @@ impl Deployed for SingleLeader {
         if self.controller().is_some() {
             // The last node is the controller, which keeps no log.
             if nodes < 2 {
-                return unfit("election", "the last replica is the controller: 2 at least");
+                return unfit(
+                    "election",
+                    "the last replica is the controller, so at least 2 replicas are needed",
+                );
             }
             self.replicas = nodes - 1;
             if !chosen.contains(&"members") {
@@ -43,7 +46,10 @@ impl Deployed for SingleLeader {
             }
         }
         if self.compact_after.is_none() {
-            return unfit("compact-after", "a log on disk must not grow for ever");
+            return unfit(
+                "compact-after",
+                "without compaction, the log on disk would grow for ever",
+            );
         }
         // Use pre-vote and check-quorum by default. A leader that cannot reach a majority commits nothing, and would only block an
         // election.

@@ -93,15 +93,16 @@ impl SingleLeader {
         let unfit = |name, problem: &str| Err((name, problem.to_owned()));
         if !members.is_subset(ReplicaSet::first(self.replicas)) || !members.contains(FIRST_LEADER) {
             let last = self.replicas - 1;
-            let problem = format!("some of 0 to {last}, and 0 is one of them: it leads at first");
+            let problem =
+                format!("must be among 0 to {last} and include 0, which is the first leader");
             return Err(("members", problem));
         }
         let is_taken = self.without_data() == witnesses.union(arbiters)
             && witnesses.intersection(arbiters).is_empty();
         if !is_taken {
             let name = if witnesses.is_empty() { "arbiters" } else { "witnesses" };
-            let problem = "members without data are either witnesses or arbiters, not replica 0, which leads at first, \
-                           and need majorities that acknowledge and elect";
+            let problem = "members without data must be all witnesses or all arbiters, cannot include replica 0 (the first leader), and \
+             need majority acknowledgement and majority elections";
             return unfit(name, problem);
         }
         self.validate().map_err(|problem| match problem {
@@ -111,12 +112,14 @@ impl SingleLeader {
             }
         })?;
         if rejoin != Rejoin::Trusted && !self.can_doubt() {
-            let problem = "a replica in doubt needs majority acknowledgement, majority elections and at least three \
-                           members, which all keep data";
+            let problem = "recovery after a disk loses data needs majority acknowledgement, majority elections and at least three members, which all keep data";
             return unfit("rejoin", problem);
         }
         if accepting == Accepting::WhileLeased && !matches!(read, ReadRule::Lease { .. }) {
-            return unfit("accepting", "only where reads are served by lease=DURATION/PROMISE");
+            return unfit(
+                "accepting",
+                "possible only where reads are served by lease=DURATION/PROMISE",
+            );
         }
         Ok(())
     }

@@ -71,7 +71,7 @@ pub fn ack_rule(text: &str) -> Result<AckRule, String> {
             count => Ok(AckRule::Followers(count)),
         },
         Some(("in-sync", count)) => match number(count)? {
-            0 => Err("the leader is in sync with itself: in-sync=1 at least".to_owned()),
+            0 => Err("the leader itself is always in sync, so the minimum is in-sync=1".to_owned()),
             at_least => Ok(AckRule::InSync { at_least }),
         },
         None | Some(_) => Err("one of async, k=N, all, in-sync=N, majority".to_owned()),
@@ -122,5 +122,6 @@ pub fn read_rule_spelt(rule: ReadRule) -> String {
 }
 
 fn number<N: std::str::FromStr<Err = std::num::ParseIntError>>(text: &str) -> Result<N, String> {
-    text.parse().map_err(|error| format!("\"{text}\" is no number that fits: {error}"))
+    text.parse()
+        .map_err(|error| format!("\"{text}\" is not a number in the allowed range: {error}"))
 }

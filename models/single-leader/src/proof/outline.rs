@@ -62,19 +62,18 @@ pub(super) const TERMS: &[(&str, &str)] = &[
     ),
     (
         "awaits",
-        "a leader awaits a replica if it commits nothing without that replica's acknowledgement.",
+        "a replica is admitted if the next version of the registry may list it, for example because the leader proposed it.",
     ),
     // The terms of `raft-recovery`.
     (
-        "in doubt",
-        "recovering, because the replica's disk may have lost synced data. The doubt ends once the replica has synced a committed \
-         entry that was appended after its return.",
+        "recovering",
+        "a replica is recovering (in doubt, in the names of safeguards) while its disk may have lost synced data. The \
+         recovery ends once the replica has synced a committed entry that was appended after its return.",
     ),
     (
         "doomed",
         "a candidacy is doomed if its log lacks an entry that was committed in an earlier epoch. It can never win.",
     ),
-    ("stands", "a replica stands if it starts an election or is a candidate."),
     // The terms of `raft-progress`.
     (
         "due",

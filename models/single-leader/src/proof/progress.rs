@@ -17,13 +17,13 @@ use super::vocabulary::*;
 /// The theorem.
 pub(crate) const RAFT_PROGRESS: Theorem = Theorem {
     name: "raft-progress",
-    sentence: "If a majority is up, and only its most up-to-date member times out, that one is elected and commits a new entry.",
+    sentence: "If a majority is up, and only its most up-to-date member times out, that member is elected and commits a new entry.",
     system: |_| {
         let axioms = [epochs_and_entries(), axioms()].concat();
         System::from(Run { axioms, from, stages, goal: |s| s.committed(first()), statements })
             .leaving_out(&[
-                "replicas in doubt",
-                "the search for where two logs agree",
+                "recovering replicas",
+                "the search for the last position at which two logs agree",
                 "which timer fires first",
             ])
             .with_terms(TERMS)
@@ -117,7 +117,7 @@ fn statements(s: &Logs) -> Statements {
     vec![
         ("no replica is beyond the next epoch", forall(|n| !s.left(n, t))),
         (
-            "all votes in it are for the candidate, who has asked",
+            "all votes in the next epoch are for the candidate, which has requested them",
             forall(|n| {
                 implies(
                     s.spent(n, t) | s.voted(n, t, c),
@@ -129,20 +129,20 @@ fn statements(s: &Logs) -> Statements {
             ),
         ),
         (
-            "the candidate stands, wins, leads and appends in this order",
+            "the candidate starts an election, wins, leads and appends, in this order",
             implies(s.stands(c, t) | s.won(c, t), has_stood.clone())
                 & implies(s.won(c, t), all_of(up(), |m| s.voted(m, t, c)))
                 & forall(|n| implies(s.leads(n, t), n.is(c) & s.won(c, t) & !s.stands(c, t)))
                 & implies(is_appended.clone(), s.leads(c, t)),
         ),
         (
-            "logs stay until the entry is appended",
+            "no log changes until the new entry is appended",
             implies(!is_appended.clone(), forall(|(n, e)| implies(ended(n, e), s.ends(n, e))))
                 & implies(is_appended.clone(), s.ends(c, first()))
                 & before(epoch(last()), t),
         ),
         (
-            "only the candidate has the entry without having synced it",
+            "only the candidate has the new entry without having synced it",
             forall(|n| {
                 implies(s.synced(n, first()), s.has(n, first()))
                     & implies(
@@ -152,7 +152,7 @@ fn statements(s: &Logs) -> Statements {
             }),
         ),
         (
-            "the new leader has no commit index before its commit",
+            "the new leader has no commit index until it commits the new entry",
             forall(|e| implies(has_stood.clone() & s.index(c, e), s.committed(first()))),
         ),
     ]

@@ -90,11 +90,12 @@ fn victories(s: &Logs) -> Vec<Action> {
     let count = count.assuming(|(_, t, _, last): Election| {
         has_first(|e| s.committed(e) & before(epoch(e), t) & !precedes(e, last))
     });
-    let win = action("win: {0} wins the election of {1} with {2}", |(n, t, q, last)| Step {
-        when: is_elected((n, t, q, last)) & s.began(t, last),
-        then: s.having_won(n, t),
-    })
-    .obliged();
+    let win =
+        action("win: {0} wins the election of {1} with the votes of {2}", |(n, t, q, last)| Step {
+            when: is_elected((n, t, q, last)) & s.began(t, last),
+            then: s.having_won(n, t),
+        })
+        .obliged();
     let win = win.assuming(|(_, t, _, _): Election| contested(t));
     vec![count, win]
 }
@@ -106,30 +107,34 @@ fn has_first(set: impl Fn(Entry) -> Formula) -> Formula {
 }
 
 fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
-    let commit = action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
-        when: s.may_commit((n, t, e, q, last), safeguards) & majority(q, last),
-        then: s.having_committed(n, e),
-    })
-    .obliged();
+    let commit =
+        action("commit: {0} commits {2}, acknowledged by {3}", |(n, t, e, q, last)| Step {
+            when: s.may_commit((n, t, e, q, last), safeguards) & majority(q, last),
+            then: s.having_committed(n, e),
+        })
+        .obliged();
     vec![
         action("append: {0} appends {3} in {1}", |append: Append| Step {
             when: s.may_append(append, safeguards) & !changes(append.3),
             then: s.having_appended(append),
         })
         .obliged(),
-        action("change: {0} changes a member by {3} in {1}", |(n, t, last, new, index)| Step {
-            when: s.may_append((n, t, last, new), safeguards)
-                & changes(new)
-                & s.index(n, index)
-                & safeguards.demand(
-                    "one-change-at-a-time",
-                    forall(|e| implies(s.has(n, e) & changes(e), precedes(e, index))),
-                ),
-            then: Logs {
-                backs: s.backs.with((index, new)),
-                ..s.having_appended((n, t, last, new))
+        action(
+            "change: {0} appends {3} in {1}, an entry that adds or removes one member",
+            |(n, t, last, new, index)| Step {
+                when: s.may_append((n, t, last, new), safeguards)
+                    & changes(new)
+                    & s.index(n, index)
+                    & safeguards.demand(
+                        "one-change-at-a-time",
+                        forall(|e| implies(s.has(n, e) & changes(e), precedes(e, index))),
+                    ),
+                then: Logs {
+                    backs: s.backs.with((index, new)),
+                    ..s.having_appended((n, t, last, new))
+                },
             },
-        }),
+        ),
         commit.assuming(|(_, _, e, _, _): Commit| examined(e)),
     ]
 }
@@ -177,7 +182,7 @@ fn about_majorities(s: &Logs) -> Statements {
             forall(|c| implies(s.created(c) & changes(c), exists(|e| s.backs(e, c)))),
         ),
         (
-            "that commit is of the same leader, and covers all earlier changes",
+            "the commit that precedes a change is by the same leader, and covers all earlier changes",
             forall(|(e, c, f)| {
                 let covers = implies(changes(f) & precedes(f, c), f.is(c) | precedes(f, e));
                 let is_before = precedes(e, c) & !e.is(c) & epoch(e).is(epoch(c));

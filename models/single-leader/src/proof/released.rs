@@ -7,19 +7,19 @@ use super::vocabulary::{Entry, Epoch, Members, Read, Replica};
 
 sorts! {
     /// Replicas whose acknowledgements commit an entry.
-    #[deprecated = "no theorem speaks of it"]
+    #[deprecated = "no theorem uses it"]
     AckQuorum,
     /// Replicas whose votes elect a leader.
-    #[deprecated = "no theorem speaks of it"]
+    #[deprecated = "no theorem uses it"]
     VoteQuorum,
     /// A majority of a set of members.
-    #[deprecated = "no theorem speaks of it"]
+    #[deprecated = "no theorem uses it"]
     Majority,
 }
 
 state! {
     /// Relations of a replicated log.
-    #[deprecated = "no theorem speaks of it"]
+    #[deprecated = "no theorem uses it"]
     pub struct Replicas {
         /// {replica} has left {epoch}
         left(replica: Replica, epoch: Epoch),
@@ -62,7 +62,7 @@ state! {
 
 state! {
     /// Relations of a log with an in-sync set.
-    #[deprecated = "no theorem speaks of it"]
+    #[deprecated = "no theorem uses it"]
     pub struct InSync {
         /// {replica} has left {epoch}
         left(replica: Replica, epoch: Epoch),
@@ -95,7 +95,7 @@ state! {
 
 state! {
     /// Relations of a log during a joint change.
-    #[deprecated = "no theorem speaks of it"]
+    #[deprecated = "no theorem uses it"]
     pub struct Joint {
         /// {replica} has left {epoch}
         left(replica: Replica, epoch: Epoch),

@@ -59,7 +59,7 @@ fn quorums(safeguards: &Safeguards) -> Vec<Formula> {
 
 fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     vec![
-        action("win: {0} wins the election of {1} with {2}", |(n, t, q, last)| Step {
+        action("win: {0} wins the election of {1} with the votes of {2}", |(n, t, q, last)| Step {
             when: s.is_voted_for((n, t, q, last)) & electing(q),
             then: s.beginning(t, last).having_won(n, t),
         })
@@ -69,7 +69,7 @@ fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
             then: s.having_appended(append),
         })
         .obliged(),
-        action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
+        action("commit: {0} commits {2}, acknowledged by {3}", |(n, t, e, q, last)| Step {
             when: s.may_commit((n, t, e, q, last), safeguards) & acknowledging(q),
             then: s.having_committed(n, e),
         })

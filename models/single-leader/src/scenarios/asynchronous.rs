@@ -44,7 +44,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
         violated READ_YOUR_WRITES 6;
 
     "reads-hop-between-replicas" [A05]
-        "What does a client see that reads at changing replicas?"
+        "What does a client see that sends each read to a different replica?"
         FOLLOWER_READS, CALM,
         &[client(&[write("x", "1", 0)]), client(&[read_anywhere("x"), read_anywhere("x")])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
@@ -52,7 +52,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
         violated MONOTONIC_READS 8;
 
     "reads-carry-a-token" [A07]
-        "Are a session's reads monotonic if they carry a token and replicas that are behind refuse?"
+        "Are a session's reads monotonic if they carry a token, and replicas that are behind the token refuse them?"
         TOKEN_READS, CALM,
         &[
             client_with_token(&[write("x", "1", 0), read_anywhere("x"), read_anywhere("x")]),
@@ -62,7 +62,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
         holds REPLICAS_ARE_WELL_FORMED, READ_YOUR_WRITES, MONOTONIC_READS;
 
     "reading-session-carries-a-token" [A07]
-        "Does a token serve a session that only reads?"
+        "Does a session token keep reads monotonic for a session that never writes?"
         TOKEN_READS, CALM,
         &[
             client(&[write("x", "1", 0)]),
@@ -72,7 +72,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
         holds REPLICAS_ARE_WELL_FORMED, MONOTONIC_READS;
 
     "token-across-a-failover" [A07]
-        "Does a session token help when a failover loses the writes it stands for?"
+        "Does a session token help when a failover loses the writes that the token refers to?"
         SingleLeader { read: ReadRule::FollowerWithToken, ..ASYNCHRONOUS }, suspicions(1),
         &[client_with_token(&[write("x", "1", 0), read("x", 1)])];
         reached A_READ_FINDS_A_VALUE;

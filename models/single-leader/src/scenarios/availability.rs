@@ -38,7 +38,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
         claims WRITES;
 
     "synchronous-with-a-follower-down" [A26]
-        "Does a write complete while a follower is down, if all must acknowledge?"
+        "Does a write complete while a follower is down, if all followers must acknowledge it?"
         SingleLeader { ack: AckRule::All, ..MAJORITY }, down(&[2], 0), ONE_WRITE;
         claims NO_WRITES;
 
@@ -48,7 +48,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
         claims WRITES;
 
     "majority-with-the-leader-down" [A67]
-        "Do a write and a read complete while the leader of three is down?"
+        "Do a write and a read complete while the leader of three replicas is down?"
         MAJORITY, down(&[0], 1), &[client(&[write("x", "1", 1), read("x", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
@@ -73,7 +73,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Availability";
         holds REPLICAS_ARE_WELL_FORMED;
 
     "candidate-without-voters" [A67]
-        "Does a candidate ask again if no replica answers?"
+        "Does a candidate request votes again if no replica answers?"
         SingleLeader::majority(2), down(&[0], 2), &[];
         reached A_CANDIDATE_STANDS_AGAIN;
         unreachable ANOTHER_REPLICA_LEADS;

@@ -17,7 +17,7 @@ const ONE_IS_LOST: Environment = CALM.with_losses(1).repeating().alike(&[1, 2]);
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
     "follower-behind-the-compacted-log" [A64]
-        "Does a follower catch up if the leader has compacted its next entries?"
+        "Does a follower catch up if the leader has compacted the entries that the follower needs next?"
         COMPACTING, ONE_IS_LOST, ADD_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_HAS_A_SNAPSHOT, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, READERS_SEE_A_PREFIX, QUIET_MEANS_CONVERGED;
@@ -36,7 +36,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
         violated QUIET_MEANS_CONVERGED 14;
 
     "follower-skips-what-was-compacted" [A64]
-        "Do readers see a gap if a follower accepts entries after the compacted ones without checking?"
+        "Do readers see a gap if a follower accepts the entries after the leader's compacted ones without checking that it has those?"
         without(Safeguard::SnapshotForPurged, without(Safeguard::PrefixChecked, COMPACTING)),
         CALM.with_repeats(1),
         &[client(&[add("n", 1, 0), add("n", 10, 0)]), client(&[read("n", 2)])];
@@ -82,7 +82,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
         claims COMES_ROUND;
 
     "next-leader-holds-something-else" [A64]
-        "Does a deposed leader converge if its successor holds other entries where it has compacted its own?"
+        "Does a deposed leader converge if its successor has different entries at the positions that the deposed leader has compacted?"
         SingleLeader { compact_after: Some(1), ..of_three(ONE_FOLLOWER) },
         suspicions(1).suspected_by(&[1]).repeating().cutting(&[(1, 2), (2, 1)]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
@@ -102,7 +102,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Compaction";
         claims COMES_ROUND;
 
     "follower-has-compacted-more-than-a-message" [A64]
-        "Does a leader continue with a follower that has compacted more than one message carries?"
+        "Does replication continue to a follower that has compacted more entries than one message carries?"
         SingleLeader { compact_after: Some(2), batch: 1, ..ONE_FOLLOWER },
         suspicions(2).with_losses(1).repeating(), ONE_WRITE;
         claims COMES_ROUND;

@@ -33,12 +33,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
         claims IS_LOST;
 
     "witness-votes-by-what-it-acknowledged"
-        "Does an acknowledged write survive if a witness refuses candidates whose log ends before it?"
+        "Does an acknowledged write survive if a witness refuses to vote for candidates whose log ends before that write?"
         WITNESSED, ONE_SUSPECTS, WRITE_TWICE;
         claims SURVIVES;
 
     "witness-forgets-in-a-restart"
-        "Does an acknowledged write survive if a witness keeps in memory alone what it acknowledged?"
+        "Does an acknowledged write survive if a witness keeps the position that it acknowledged only in memory?"
         SingleLeader { persistence: Persistence::EpochOnly, ..WITNESSED },
         failures(1, 1).suspected_by(&[1]).at_most_once().sparing(&[0, 1]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
@@ -56,26 +56,26 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
         claims WRITES;
 
     "removed-member-raises-the-epoch-of-a-witness"
-        "Do writes go on if a removed member starts an election, and only the witness takes its epoch?"
+        "Do writes continue if a removed member starts an election, and only the witness adopts its epoch?"
         WITNESSED, suspicions(1).suspected_by(&[1]).in_order(), &[client(&[remove(1, 0)])];
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
     "leader-dies-and-the-witness-knows-more"
-        "Can a leader be elected if the last one dies after a witness alone has acknowledged a write?"
+        "Can a new leader be elected if the old one dies after only a witness has acknowledged a write?"
         WITNESSED, CALM, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LEADERS_CAN_BE_REPLACED 3;
 
     "leader-dies-and-another-replica-knows-more"
-        "Can a leader be elected if the last one dies after one of two other replicas has acknowledged a write?"
+        "Can a new leader be elected if the old one dies after one of two other replicas has acknowledged a write?"
         MAJORITY, CALM, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_CAN_BE_REPLACED;
 
     "witness-misses-the-leader"
-        "Does a witness support an election with a pre-vote once it misses the leader?"
+        "Does a witness grant a pre-vote once it no longer hears from the leader?"
         SingleLeader { election: Election::PreVote, ..WITNESSED }, down(&[0], 2),
         &[client(&[write("x", "1", 1)])];
         reached ANOTHER_REPLICA_LEADS, AN_UPDATE_IS_ACKNOWLEDGED;

@@ -54,7 +54,7 @@ const TWO_STAND: Environment = CALM.with_suspicions(2).suspected_by(&[1, 4]).cut
     (4, 3),
 ]);
 
-pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forget";
+pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose synced data";
     "disk-returns-to-an-older-copy"
         "Does an acknowledged write survive if one disk loses the end of its log, or returns to an older copy?"
         rejoining(Rejoin::Trusted), ONE_FORGETS, ONE_WRITE;
@@ -71,46 +71,46 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
             LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST, STEPS_ARE_PROVED;
 
     "replica-votes-in-doubt"
-        "May a replica that has forgotten part of its log vote?"
+        "Is it safe for a replica to vote after its disk has lost part of its log?"
         without(Safeguard::NoVoteInDoubt, IN_DOUBT), ONE_FORGETS, ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11, STEPS_ARE_PROVED 5;
 
     "replica-in-doubt-misses-the-leader"
-        "Does an acknowledged write survive if the replica that has forgotten it suspects the leader?"
+        "Does an acknowledged write survive if the replica whose disk has lost it suspects that the leader has failed?"
         IN_DOUBT, ONE_FORGETS.suspected_by(&[2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "replica-acknowledges-in-doubt"
-        "May a replica that has forgotten part of its log acknowledge new entries?"
+        "Is it safe for a replica to acknowledge new entries after its disk has lost part of its log?"
         without(Safeguard::NoAckInDoubt, IN_DOUBT), ONE_FORGETS, ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11, STEPS_ARE_PROVED 6;
 
     "doubt-ends-with-any-entry"
-        "Is a replica that has forgotten part of its log safe again once any entry is committed?"
+        "Is it safe for a replica that has lost part of its log to end its recovery as soon as any entry is committed?"
         without(Safeguard::FreshEntryAwaited, IN_DOUBT_LATER), apart(&[(1, 0)]), WRITE_TWICE;
         reached A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 17, STEPS_ARE_PROVED 11;
 
     "doubt-ends-with-a-fresh-entry"
-        "Do two acknowledged writes survive if doubt ends with an entry that was appended after the return?"
+        "Do two acknowledged writes survive if a replica's recovery ends only with an entry that was appended after its return?"
         IN_DOUBT_LATER, apart(&[(1, 0)]), WRITE_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "reads-confirmed-without-doubt"
-        "Are reads linearizable if a replica that has forgotten part of its log confirms no leader?"
+        "Are reads linearizable if a replica that has lost part of its log does not confirm the leader for reads?"
         IN_DOUBT_LATER, apart(&[(0, 1), (1, 0)]), WRITE_AND_READ;
         reached A_READ_IS_ANSWERED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE, STEPS_ARE_PROVED;
 
     "reads-confirmed-in-doubt"
-        "Are reads linearizable if a replica that has forgotten part of its log confirms that a leader leads?"
+        "Are reads linearizable if a replica that has lost part of its log still confirms the leader for reads?"
         without(Safeguard::NoConfirmationInDoubt, IN_DOUBT_LATER), apart(&[(0, 1), (1, 0)]),
         WRITE_AND_READ;
         reached A_READ_IS_ANSWERED, A_REPLICA_IS_IN_DOUBT;
@@ -118,20 +118,20 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         violated LINEARIZABLE 17, STEPS_ARE_PROVED 6;
 
     "older-copy-looks-whole"
-        "Does an acknowledged write survive if nothing on an older copy of a disk tells that it is older?"
+        "Does an acknowledged write survive if a disk is restored from an older copy and the replica cannot detect that?"
         IN_DOUBT, ONE_FORGETS.unnoticed(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
 
     "leader-notices-an-older-copy"
-        "Does a follower whose older copy looks whole get back what it has acknowledged, if the leader reminds it?"
+        "Does a follower that was restored from an older copy without detecting it get its entries back, if the leader reports what it had acknowledged?"
         IN_DOUBT_LATER, LEADER_REMEMBERS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, REPLICAS_RECOVER;
 
     "older-copy-is-trusted-and-stays-behind"
-        "Does a follower whose older copy looks whole get back what it has acknowledged, if disks are trusted?"
+        "Does a follower that was restored from an older copy without detecting it get its acknowledged entries back, if disks are trusted?"
         MAJORITY, LEADER_REMEMBERS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         unreachable A_REPLICA_IS_IN_DOUBT;
@@ -139,7 +139,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         violated REPLICAS_RECOVER 13;
 
     "every-restart-is-in-doubt"
-        "Does an acknowledged write survive an older copy that looks whole if every replica that returns is in doubt?"
+        "Does an acknowledged write survive an undetected restore from an older copy, if every restarted replica goes through recovery?"
         rejoining(Rejoin::AlwaysInDoubt), ONE_FORGETS.unnoticed(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_DOUBT_ENDS;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST,
@@ -153,19 +153,19 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that forge
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, REPLICAS_RECOVER;
 
     "without-bound-answers"
-        "Does an epoch have one leader if a vote reaches a later start of its candidate, after both have forgotten it?"
+        "Does an epoch have one leader if a delayed vote reaches its candidate after the disks of voter and candidate have both lost that election?"
         FIVE_IN_DOUBT, TWO_STAND.arriving_once(), A_VOTE_IS_FORGOTTEN;
         reached ANOTHER_REPLICA_LEADS;
         violated ONE_LEADER_PER_EPOCH 17;
 
     "vote-ends-with-its-connection"
-        "Does an epoch have one leader if a candidate's restart closes the connection on which a forgotten vote travels?"
+        "Does an epoch have one leader if a candidate's restart closes the connection that carries a vote which the voter's disk has lost?"
         FIVE_IN_DOUBT, TWO_STAND.in_order(), A_VOTE_IS_FORGOTTEN;
         reached ANOTHER_REPLICA_LEADS;
         holds ONE_LEADER_PER_EPOCH, LEADERS_ARE_COMPLETE, STEPS_ARE_PROVED;
 
     "one-in-doubt-and-one-down"
-        "Are writes acknowledged while one of three replicas is in doubt and one is down?"
+        "Are writes acknowledged while one of three replicas is recovering from a loss of data, and another is down?"
         IN_DOUBT_LATER, CALM.with_older_copies(1).sparing(&[0]).with_down(&[1]).repeating(), ONE_WRITE;
         reached A_REPLICA_IS_IN_DOUBT;
         unreachable A_DOUBT_ENDS;

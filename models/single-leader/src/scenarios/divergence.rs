@@ -16,7 +16,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
         violated LOGS_MATCH 6, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE 5;
 
     "majority-without-truncation" [A45]
-        "Do logs agree if followers of a majority protocol keep conflicting entries?"
+        "Do logs agree under majority replication if followers keep entries that conflict with the leader's log?"
         truncating(Truncation::Never, MAJORITY), suspicions(1).at_most_once().alike(&[1, 2]),
         TWO_WRITES;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
@@ -65,7 +65,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "logs-converge" [A45]
-        "Do all logs become equal once nothing more happens?"
+        "Do all logs become equal once the cluster is idle?"
         MAJORITY, suspicions(1).repeating().alike(&[1, 2]), ONE_WRITE;
         reached A_DEPOSED_LEADER_FOLLOWS, ALL_IS_QUIET;
         holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_CONVERGED;

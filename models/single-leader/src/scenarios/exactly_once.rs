@@ -24,7 +24,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
             EXACTLY_ONCE, LINEARIZABLE;
 
     "client-stops-waiting" [A62]
-        "Can a write that its client gave up take effect after a later write?"
+        "Can a write that its client has abandoned take effect after a later write?"
         ALONE, CALM.with_give_ups(1),
         &[client(&[write("x", "1", 0), write("x", "2", 0), read("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;

@@ -61,7 +61,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadli
             EXPIRED_KEYS_STAY_GONE;
 
     "expiry-is-judged-by-each-clock"
-        "Does an expired key stay gone if each leader judges the deadline by its own clock, and logs no deletion?"
+        "Does an expired key stay gone if each leader checks the deadline against its own clock, and logs no deletion?"
         without(Safeguard::ExpiryLogged, SingleLeader::majority(2)), CLOCKS_DIFFER, READ_AT_BOTH;
         reached A_KEY_EXPIRES;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -93,7 +93,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadli
         holds REPLICAS_ARE_WELL_FORMED, EXTENDED_KEYS_STAY;
 
     "expiry-ignores-an-extension"
-        "Does a key with an extended deadline stay if it is deleted for the deadline that was committed last?"
+        "Does a key whose deadline is being extended stay, if the leader deletes keys by their last committed deadline?"
         without(Safeguard::LatestDeadlineCounts, SingleLeader::majority(2)), ONE_TICK,
         EXTEND_AND_READ;
         reached A_KEY_EXPIRES;

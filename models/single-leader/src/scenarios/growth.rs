@@ -104,14 +104,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Growth";
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
     "removed-replica-deposes-the-leader"
-        "Does a healthy leader stay if members hear a candidate that has been removed?"
+        "Does a healthy leader stay in office if members receive vote requests from a replica that has been removed?"
         without(Safeguard::HeardLeaderKept, MAJORITY), suspicions(2).suspected_by(&[2]), TWO_HAS_LEFT;
         reached A_REPLICA_STANDS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated HEARD_LEADERS_ARE_KEPT 3;
 
     "removed-replica-is-not-heard"
-        "Does a healthy leader stay if a replica stands for election that has missed its removal?"
+        "Does a healthy leader stay in office if a replica that has not learned of its removal starts an election?"
         MAJORITY, suspicions(2).suspected_by(&[2]), TWO_HAS_LEFT;
         reached A_REPLICA_STANDS;
         holds REPLICAS_ARE_WELL_FORMED, HEARD_LEADERS_ARE_KEPT;

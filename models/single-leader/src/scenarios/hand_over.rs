@@ -13,7 +13,7 @@ const ONE_LEAVES: Environment = suspicions(1).suspected_by(&[0]).at_most_once();
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Leadership transfer";
     "leader-hands-over"
-        "Does an acknowledged write survive if the leader hands over before it stops?"
+        "Does an acknowledged write survive if the leader transfers its leadership before it stops?"
         HANDS_OVER, suspicions(2).suspected_by(&[0, 1]).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, LEADERS_ARE_COMPLETE,
@@ -26,7 +26,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Leadership trans
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "leader-hands-over-and-stays"
-        "Are reads linearizable during a planned change of leaders if the old leader goes on until it hears of the new one?"
+        "Are reads linearizable during a planned change of leaders if the old leader keeps serving until it learns of the new one?"
         without(Safeguard::HandOverEndsLeadership, READS_ALONE), ONE_LEAVES, WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED;
         holds REPLICAS_ARE_WELL_FORMED;

@@ -54,7 +54,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         claims IN_SYNC_HOLDS;
 
     "proposals-are-not-fenced" [A28]
-        "Is a future leader complete if the registry accepts in-sync sets from a deposed leader?"
+        "Does every possible next leader have all acknowledged writes if the registry accepts in-sync sets from a deposed leader?"
         without(Safeguard::ProposalsFenced, in_sync(2, 1)),
         controlled(2).with_suspicions(2).at_most_once(), &[client(&[write("x", "1", 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
@@ -85,7 +85,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 9;
 
     "unclean-restart-leaves-the-in-sync-set" [A31]
-        "Can two in-sync replicas replace disk syncs before each acknowledgement?"
+        "Is it safe to acknowledge writes without syncing the disk if two in-sync replicas have them?"
         lazy(2, 2), controlled(2).with_unclean_crashes(1).with_suspicions(1).at_most_once(),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
@@ -108,7 +108,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         violated SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 7;
 
     "eligible-while-nothing-is-acknowledged" [A33]
-        "Can a replica become leader that left the in-sync set when it was too small to acknowledge writes?"
+        "Can a replica become leader if it left the in-sync set when that set was too small to acknowledge writes?"
         in_sync(3, 2), TWO_EVICTIONS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, A_FOLLOWER_IS_EVICTED,
             A_FOLLOWER_IS_ELIGIBLE;
@@ -116,7 +116,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
             WHOEVER_MAY_LEAD_IS_COMPLETE;
 
     "eligible-for-too-long" [A33]
-        "Is a future leader complete if it stays eligible after others could acknowledge without it?"
+        "Does every possible next leader have all acknowledged writes if a replica stays eligible after writes can be acknowledged without it?"
         without(Safeguard::EligibleCleared, in_sync(3, 2)), TWO_EVICTIONS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -129,14 +129,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
 
     "follower-joins-when-it-has-caught-up" [A63]
-        "Is a follower complete when the leader returns it to the in-sync set?"
+        "Does a follower have all acknowledged writes when the leader returns it to the in-sync set?"
         SingleLeader { batch: 1, ..in_sync(3, 1) }, REJOINING.alike(&[1, 2]), WRITE_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_FOLLOWER_IS_EVICTED;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, LEADERS_WAIT_FOR_THE_REGISTERED,
             WHOEVER_MAY_LEAD_IS_COMPLETE;
 
     "follower-joins-before-it-has-caught-up" [A63]
-        "Is a future leader complete if followers rejoin the in-sync set at this leader's commit index?"
+        "Does every possible next leader have all acknowledged writes if followers rejoin the in-sync set on reaching the current leader's commit index?"
         SingleLeader { batch: 1, ..without(Safeguard::CaughtUpBeforeInSync, in_sync(3, 1)) },
         REJOINING.alike(&[1, 2]), WRITE_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
@@ -149,7 +149,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         claims IN_SYNC_HOLDS;
 
     "unclean-restart-at-length" [A31] thorough
-        "Can two of three in-sync replicas replace disk syncs before each acknowledgement?"
+        "Is it safe to acknowledge writes without syncing the disk if two of three in-sync replicas have them?"
         lazy(3, 2),
         controlled(3).with_unclean_crashes(1).with_suspicions(1).at_most_once().alike(&[1, 2]),
         ONE_WRITE;

@@ -82,7 +82,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joint consensus"
         violated STEPS_ARE_PROVED 4, NO_ACKNOWLEDGED_UPDATE_IS_LOST 13;
 
     "old-and-new-members-are-counted-together"
-        "Is the next leader complete if one majority of the old and the new members together decides?"
+        "Does the next leader have every committed entry if a joint change needs only one majority of the old and new members combined?"
         without(Safeguard::MajoritiesCountedApart, FIVE), NEW_ONES_ANSWER, TWO_JOIN;
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -97,14 +97,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joint consensus"
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "new-leader-changes-members-jointly"
-        "Is the next leader complete if a new leader begins a joint change before it has committed anything?"
+        "Does the next leader have every committed entry if a new leader begins a joint change before it has committed anything?"
         jointly(SingleLeader::majority(4)),
         suspicions(2).suspected_by(&[0, 2]).cutting(ZERO_REACHES_ONE).at_most_once(),
         &[client(&[remove(3, 0)]), client(&[remove(0, 2)])];
         claims CHANGES_HOLD;
 
     "new-leader-adds-to-a-joint-change"
-        "Is it a step of joint consensus if a new leader adds to a change that an earlier leader began?"
+        "Does the theorem about joint consensus allow a new leader to extend a membership change that an earlier leader began?"
         without(Safeguard::ChangesAfterOwnCommit, THREE), ONE_SUSPECTS, ONE_LEAVES_AND_RETURNS;
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -116,12 +116,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joint consensus"
         claims CHANGES_HOLD;
 
     "change-counts-once-committed"
-        "Does an acknowledged write survive if a joint change counts only where it is known to be committed?"
+        "Does an acknowledged write survive if a replica applies a joint change only once it knows that the change is committed?"
         once_committed(THREE), ONE_BETWEEN_RESTARTS, TWO_LEAVE_BEFORE_A_WRITE;
         claims MEMBERSHIP_HOLDS;
 
     "restart-forgets-that-a-change-counts"
-        "Does an acknowledged write survive if a restarted replica counts the old members until it hears of a commit?"
+        "Does an acknowledged write survive if a restarted replica uses the old members until it learns that the change is committed?"
         without(Safeguard::EndProvesCommit, once_committed(THREE)), ONE_BETWEEN_RESTARTS,
         TWO_LEAVE_BEFORE_A_WRITE;
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
@@ -129,19 +129,19 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joint consensus"
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 18;
 
     "leader-dies-before-a-change-counts"
-        "Can a leader be elected if the last one dies during a joint change that counts once committed?"
+        "Can a new leader be elected if the old one dies during a joint change that takes effect only once it is committed?"
         once_committed(GROWS), ONE_MISSES_ENTRIES, ONE_JOINS;
         reached AN_UPDATE_IS_APPENDED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LEADERS_CAN_BE_REPLACED 20;
 
     "leader-dies-during-a-joint-change"
-        "Can a leader be elected if the last one dies during a joint change that counts from the log?"
+        "Can a new leader be elected if the old one dies during a joint change that takes effect as soon as it is in the log?"
         GROWS, ONE_MISSES_ENTRIES, ONE_JOINS;
         claims ELECTS;
 
     "leaving-member-does-not-stand"
-        "Can a leader be elected if the last one dies, and the longest log is at a member that may not stand because it leaves?"
+        "Can a new leader be elected if the old one dies, and the longest log is at a leaving member that may not start an election?"
         without(Safeguard::LeavingMembersStand, jointly(SingleLeader::majority(4))),
         TWO_HEARS_NOTHING, ONE_LEAVES;
         reached AN_UPDATE_IS_APPENDED;
@@ -149,12 +149,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joint consensus"
         violated LEADERS_CAN_BE_REPLACED 3;
 
     "leaving-member-stands"
-        "Can a leader be elected if the last one dies, and the longest log is at a member that is to leave?"
+        "Can a new leader be elected if the old one dies, and the longest log is at a leaving member?"
         jointly(SingleLeader::majority(4)), TWO_HEARS_NOTHING, ONE_LEAVES;
         claims ELECTS;
 
     "leaving-member-learns-first-that-it-has-left"
-        "Can a leader be elected if the last one dies after only a leaving member has heard of the end of a joint change?"
+        "Can a new leader be elected if the old one dies after only a leaving member has learned that a joint change has ended?"
         jointly(SingleLeader::majority(4)), CALM.at_most_once(), ONE_LEAVES;
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;

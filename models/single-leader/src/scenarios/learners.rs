@@ -41,7 +41,7 @@ const WITHOUT_TWO: Environment = CALM.in_order().cutting(&[(0, 2), (2, 0)]);
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a learner";
     "member-joins-with-an-empty-log"
-        "Does a new member hold what is committed if it counts from the moment its addition is appended?"
+        "Does a new member have the committed entries if it counts towards quorums as soon as its addition is appended?"
         growing(Joining::AtOnce), ONE_SUSPECTS, WRITE_AND_ADD;
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -54,7 +54,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "member-joins-as-a-learner"
-        "Does a new member hold what is committed if it copies the log as a learner first?"
+        "Does a new member have the committed entries if it first copies the log as a learner?"
         growing(Joining::AsLearner), ONE_SUSPECTS, WRITE_AND_ADD;
         reached AN_UPDATE_IS_REFUSED, MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE,
@@ -62,19 +62,19 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         holds REFINES_THE_PROOF;
 
     "learner-lags-behind-writes"
-        "Can a learner join that is always one write behind?"
+        "Can a learner become a member if it is always one write behind?"
         growing(Joining::AsLearner), CALM.in_order(), ADD_WHILE_WRITING;
         reached A_LAGGING_LEARNER_JOINS;
         holds REPLICAS_ARE_WELL_FORMED, NEW_MEMBERS_HOLD_THE_LOG, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "learner-joins-beside-a-lost-member"
-        "Can a learner join while a member is lost, if a majority acknowledges?"
+        "Can a learner become a member while another member is lost, if writes need only a majority?"
         LEARNING, WITHOUT_TWO, ADD_TWICE;
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "addition-would-need-a-lost-member"
-        "Does a leader begin to add a replica while a member is lost, if all have to acknowledge that?"
+        "Does a leader begin to add a replica while a member is lost, if all members have to acknowledge the addition?"
         SingleLeader { ack: AckRule::All, ..LEARNING }, WITHOUT_TWO, ADD_TWICE;
         reached AN_UPDATE_IS_REFUSED;
         unreachable AN_UPDATE_IS_APPENDED;

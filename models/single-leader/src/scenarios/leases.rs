@@ -49,20 +49,20 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Clocks that jump
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "leader-stops-before-its-key-ends"
-        "Does one leader at a time acknowledge writes if it stops before its key ends?"
+        "Does only one leader at a time acknowledge writes if a leader stops accepting them before its lease expires at the followers?"
         keyed(PROMISE), skewed(8), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_REFUSED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING;
 
     "leader-stops-after-its-key-ends"
-        "Does one leader at a time acknowledge writes if it stops after its key has ended?"
+        "Does only one leader at a time acknowledge writes if a leader stops accepting them only after its lease has expired at the followers?"
         keyed(1), skewed(8), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING 10;
 
     "suspended-leader-trusts-its-key"
-        "Does one leader at a time acknowledge writes if it was suspended while its key ended?"
+        "Does only one leader at a time acknowledge writes if a leader was suspended while its lease expired?"
         keyed(PROMISE), LEADER_SUSPENDED, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED;

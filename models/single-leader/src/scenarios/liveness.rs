@@ -53,13 +53,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
 
     "read-waits-for-a-new-leader" [A51]
-        "Is a read answered eventually that arrives before a new leader knows its commit index?"
+        "Is a read answered eventually if it arrives before a new leader knows its commit index?"
         ONE_FOLLOWER, FAILOVER, &[client(&[read_anywhere("x")])];
         reached ANOTHER_REPLICA_LEADS, A_READ_WAITS;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;
 
     "read-comes-during-a-confirmation" [A51]
-        "Is a read answered eventually that arrives while another read is being confirmed?"
+        "Is a read answered eventually if it arrives while another read is being confirmed?"
         SingleLeader::majority(2), losing(0).retrying().with_clients_alike(),
         &[client(&[read("x", 0)]), client(&[read("x", 0)])];
         reached EVERY_CLIENT_IS_DONE;
@@ -108,12 +108,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
         violated CONVERGES 10, CAN_ALWAYS_RECOVER 6;
 
     "replaced-leader-is-waited-for-again" [A24]
-        "Does a leader wait for the deposed leader again once that has caught up?"
+        "Does a leader wait for the deposed leader's acknowledgements again once that replica has caught up?"
         SingleLeader { eviction: Eviction::Deposed, ..ALL }, FAILOVER, WRITE_ANYWHERE;
         claims IS_WAITED_FOR_AGAIN;
 
     "silent-follower-is-waited-for-again" [A27]
-        "Does a leader wait for a dropped follower again once that has caught up?"
+        "Does a leader wait for a dropped follower's acknowledgements again once that follower has caught up?"
         SingleLeader { eviction: Eviction::Local, ..ALL }, FAILOVER, WRITE_ANYWHERE;
         claims IS_WAITED_FOR_AGAIN;
 
@@ -132,7 +132,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Liveness";
         violated CONVERGES 15;
 
     "appointed-leader-leads" [A28]
-        "Can a cluster always recover if a message of an appointment is lost?"
+        "Can a cluster always recover if a message that announces an appointed leader is lost?"
         in_sync(2, 1), controlled(2).with_losses(1).with_suspicions(1).repeating().retrying(),
         WRITE_ANYWHERE;
         reached ANOTHER_REPLICA_LEADS;

@@ -28,7 +28,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         claims MAJORITY_HOLDS;
 
     "candidate-stands-again" [A34]
-        "Can one epoch have two leaders if a candidate of five starts another election with old votes in flight?"
+        "Can one epoch have two leaders among five replicas if a candidate starts another election while old votes are in flight?"
         SingleLeader::majority(5),
         // Each candidate reaches only the voters that it needs.
         suspicions(3).suspected_by(&[1, 3]).at_most_once().cutting(&[
@@ -46,7 +46,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         violated STEPS_ARE_PROVED 4, LEADERS_ARE_COMPLETE 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
 
     "longest-log-wins" [A36]
-        "Can voters compare log lengths only, and ignore epochs?"
+        "Is it safe for voters to compare only the lengths of logs, and ignore epochs?"
         without(Safeguard::EpochsComparedFirst, MAJORITY),
         suspicions(2).suspected_by(&[0, 2]).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
@@ -64,7 +64,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         violated STEPS_ARE_PROVED 10, LEADERS_ARE_COMPLETE 17;
 
     "old-entries-wait-for-a-new-one" [A38]
-        "Is the log safe if a leader commits earlier entries only with one of its own epoch?"
+        "Is the log safe if a leader commits entries of earlier epochs only together with an entry of its own epoch?"
         SingleLeader { batch: 1, ..MAJORITY }, suspicions(3).suspected_by(&[0, 1]).at_most_once(),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
@@ -73,7 +73,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         holds REFINES_THE_PROOF;
 
     "votes-are-forgotten" [A39]
-        "Can one epoch have two leaders if a replica forgets its vote in a crash?"
+        "Can one epoch have two leaders if a replica loses its vote in a crash?"
         persisting(Persistence::LogOnly), failures(1, 2).alike(&[1, 2]), &[];
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -95,7 +95,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         violated STEPS_ARE_PROVED 5, LEADERS_ARE_COMPLETE 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
 
     "majority-on-lazy-disks" [A41]
-        "Can a majority replace disk syncs before each acknowledgement?"
+        "Is it safe to acknowledge writes without syncing the disk if a majority has them?"
         persisting(Persistence::Lazy), A_MACHINE_CRASHES, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -109,7 +109,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
             LEADERS_ARE_COMPLETE, ACKNOWLEDGED_UPDATES_ARE_ON_DISK, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "leader-leads-again-after-sending" [A41]
-        "May a leader send entries before they are on its own disk, if it leads its epoch again after a power failure?"
+        "Is it safe for a leader to send entries before it has synced them, if it resumes leading the same epoch after a power failure?"
         SingleLeader { election: Election::Never, ..persisting(Persistence::WhileSending) },
         CALM.with_unclean_crashes(1).at_most_once().alike(&[1, 2]), TWO_WRITES;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LEADER_FORGETS_WHAT_IT_SENT;
@@ -117,7 +117,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         violated LOGS_MATCH 7;
 
     "leader-awaits-its-own-disk" [A41]
-        "Does an acknowledged write survive if the leader counts its own disk as that of a follower?"
+        "Does an acknowledged write survive if the leader counts itself, like a follower, only once its own disk has the entry?"
         persisting(Persistence::InParallel), A_MACHINE_CRASHES, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LEADER_FORGETS_WHAT_IT_SENT,
             FOLLOWERS_ACKNOWLEDGE_BEFORE_THE_LEADER;
@@ -178,7 +178,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
 
     "epochs-votes-and-leases-fence"
-        "Does each replica ignore earlier epochs, vote once in an epoch, and honour the lease that it has promised?"
+        "Does each replica ignore earlier epochs, vote once in an epoch, and honour the lease that it has granted?"
         reads::lease(1), suspicions(1).with_ticks(1).at_most_once(), &[];
         reached A_REPLICA_STANDS, A_LATER_LEADER_ACKNOWLEDGES;
         holds EARLIER_EPOCHS_ARE_IGNORED, REPLICAS_VOTE_ONCE, PROMISED_LEASES_ARE_HONOURED;

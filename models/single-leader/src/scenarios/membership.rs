@@ -40,7 +40,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         claims MEMBERSHIP_HOLDS;
 
     "whoever-joins-acknowledges" [A60]
-        "Does the leader wait for a new member before it can take over, if all must acknowledge?"
+        "If all members must acknowledge, does the leader wait for a new member's acknowledgements before that member can take over?"
         SingleLeader { members: ReplicaSet::first(2), ..ALL_OF_THREE },
         failures(1, 1).suspected_by(&[2]).sparing(&[1, 2]),
         &[client(&[add_replica(2, 0), write("x", "1", 0)])];
@@ -61,7 +61,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         holds REPLICAS_ARE_WELL_FORMED;
 
     "whoever-must-be-in-sync-stays" [A60]
-        "Can one of two replicas be removed if two must be in sync?"
+        "Can one of two replicas be removed if writes need two in-sync replicas?"
         SingleLeader { ack: AckRule::InSync { at_least: 2 }, ..SingleLeader::majority(2) }, CALM,
         &[client(&[remove(1, 0), write("x", "1", 0)])];
         reached EVERY_CLIENT_IS_DONE, AN_UPDATE_IS_ACKNOWLEDGED;
@@ -116,7 +116,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         holds REPLICAS_ARE_WELL_FORMED, MESSAGES_COPY_THE_LOG;
 
     "leader-restarts-while-it-leaves" [A60]
-        "Does a leader that restarts during its own removal stand for election to finish it?"
+        "Does a leader that restarts during its own removal start an election to finish the removal?"
         MAJORITY, failures(1, 1).suspected_by(&[0]).at_most_once().alike(&[1, 2]),
         &[client(&[remove(0, 0)])];
         reached MEMBERS_CHANGE, A_REMOVED_REPLICA_STANDS, A_LATER_LEADER_ACKNOWLEDGES;
@@ -141,7 +141,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         violated LEADERS_ARE_COMPLETE 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
 
     "new-leader-changes-members-at-once" [A60]
-        "Is the next leader complete if a new leader changes members before it has committed anything?"
+        "Does the next leader have every committed entry if a new leader changes members before it has committed anything?"
         without(Safeguard::ChangesAfterOwnCommit, SingleLeader::majority(4)),
         suspicions(2).suspected_by(&[0, 2]).cutting(ZERO_REACHES_ONE).at_most_once(),
         &[client(&[remove(3, 0)]), client(&[remove(0, 2)])];
@@ -150,7 +150,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         violated LEADERS_ARE_COMPLETE 15;
 
     "one-change-at-a-time-at-length" [A60] thorough
-        "Do members change without losing an acknowledged write in two elections?"
+        "Do members change without losing an acknowledged write if there are two elections?"
         SingleLeader::majority(4), suspicions(2).suspected_by(&[0, 2]).at_most_once(),
         &[client(&[remove(3, 0)]), client(&[remove(0, 2)])];
         claims MEMBERSHIP_HOLDS;

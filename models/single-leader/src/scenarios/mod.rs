@@ -85,19 +85,25 @@ pub static SECTIONS: &[Section<SingleLeader>] = &[
 
 /// Known facts about single-leader replication that no scenario decides, and why.
 pub const LEFT_OUT: &[(&str, &str)] = &[
-    ("A43", "Recovery without disks is another protocol: replicas here remember, or are new."),
+    (
+        "A43",
+        "Recovery without disks is a different protocol. Here a replica either keeps its disk or joins as a new replica.",
+    ),
     (
         "A44",
-        "State transfer by views is another protocol; its fault, truncating what is acknowledged, is seeded by hand.",
+        "State transfer between views is a different protocol. Its bug, truncating acknowledged entries, is covered by a handwritten mutant.",
     ),
     (
         "A49",
-        "Truncation by one lookup of an epoch's end is another protocol; here every entry is matched.",
+        "Truncating after a single lookup of where an epoch ends is a different protocol. Here every entry is matched.",
     ),
     ("A58", "Needs transactions whose order of visibility differs from the order of the log."),
-    ("A65", "Chain replication passes updates along, and has no acknowledgement rule to compare."),
-    ("A66", "Chain replication, as A65."),
-    ("D10", "Needs two logs that no order connects; here there is one."),
+    (
+        "A65",
+        "Chain replication passes updates from replica to replica, and has no acknowledgement rule to compare.",
+    ),
+    ("A66", "Concerns chain replication, which has no acknowledgement rule to compare (see A65)."),
+    ("D10", "Needs two logs with no order between them. This protocol has one log."),
 ];
 
 /// Two replicas, updates acknowledged at once, and either may take over.

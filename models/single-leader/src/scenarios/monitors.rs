@@ -26,20 +26,20 @@ const ONE_LAGS: Environment = suspicions(2)
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Monitors";
     "monitors-number-epochs-themselves"
-        "Does each epoch have one leader if two monitors appoint by what they last saw?"
+        "Does each epoch have one leader if two monitors each appoint a leader based on the state that they last saw?"
         without(Safeguard::MonitorsFenced, TWO_MONITORS), BOTH_APPOINT, &[];
         reached A_MONITOR_IS_LATE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated ONE_LEADER_PER_EPOCH 5;
 
     "monitors-share-a-registry"
-        "Does each epoch have one leader if two monitors change one registry, and only the version that they saw?"
+        "Does each epoch have one leader if two monitors share a registry, and each may change only the version that it has seen?"
         TWO_MONITORS, BOTH_APPOINT, &[];
         reached A_MONITOR_IS_LATE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
 
     "monitor-appoints-by-an-old-registry"
-        "Does an acknowledged write survive if a monitor appoints by an in-sync set that has changed?"
+        "Does an acknowledged write survive if a monitor appoints a leader from an outdated in-sync set?"
         without(Safeguard::MonitorsFenced, TWO_MONITORS), ONE_LAGS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_MONITOR_IS_LATE;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -53,7 +53,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Monitors";
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "second-monitor-appoints"
-        "Does the second monitor replace a leader that is down?"
+        "Does the second of two monitors replace a leader that is down?"
         TWO_MONITORS,
         down(&[0], 2).sparing(&[3, 4]).suspected_by(&[4]).at_most_once().alike(&[1, 2]), &[];
         reached ANOTHER_REPLICA_LEADS, TWO_REPLICAS_LEAD_AT_ONCE;

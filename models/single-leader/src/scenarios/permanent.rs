@@ -6,15 +6,15 @@ use super::*;
 const FOLLOWER_NEVER_RETURNS: Environment =
     CALM.with_permanent_crashes(1).sparing(&[0]).repeating().retrying();
 
-pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Crashes for good";
+pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Permanent crashes";
     "follower-never-returns"
-        "Is every request answered eventually if one of two followers crashes for good?"
+        "Is every request answered eventually if one of two followers crashes permanently?"
         MAJORITY, FOLLOWER_NEVER_RETURNS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED, CONVERGES;
 
     "all-wait-for-a-follower"
-        "Is every request answered eventually if a follower that has to acknowledge crashes for good?"
+        "Is every request answered eventually if a follower that has to acknowledge crashes permanently?"
         SingleLeader { ack: AckRule::All, ..MAJORITY }, FOLLOWER_NEVER_RETURNS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;

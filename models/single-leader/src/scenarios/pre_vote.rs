@@ -12,35 +12,35 @@ const DEAF: Environment = suspicions(3).cutting(&[(1, 0), (2, 0)]).at_most_once(
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Pre-vote and check-quorum";
     "returning-replica-deposes-the-leader"
-        "Does a healthy leader stay if a replica that was cut off returns, under plain majority elections?"
+        "Does a healthy leader stay in office if a replica that was cut off returns, under majority elections without pre-vote?"
         MAJORITY, ONE_RETURNS, ONE_WRITE;
         reached A_REPLICA_STANDS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated HEARD_LEADERS_ARE_KEPT 2;
 
     "returning-replica-asks-first"
-        "Does a healthy leader stay if a returning replica first asks whether others miss the leader?"
+        "Does a healthy leader stay in office if a returning replica first asks whether the others still hear from the leader (pre-vote)?"
         PRE_VOTE, ONE_RETURNS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_HEARD_LEADER_STAYS;
         unreachable A_REPLICA_STANDS;
         holds REPLICAS_ARE_WELL_FORMED, HEARD_LEADERS_ARE_KEPT, UNHEARD_LEADERS_LEAVE;
 
     "pre-vote-compares-logs-alone"
-        "Does a healthy leader stay if replicas agree to an election although they hear the leader?"
+        "Does a healthy leader stay in office if replicas grant a pre-vote although they still hear from the leader?"
         without(Safeguard::HeardLeaderKept, PRE_VOTE), ONE_RETURNS, ONE_WRITE;
         reached A_REPLICA_STANDS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated HEARD_LEADERS_ARE_KEPT 4;
 
     "unheard-leader-stays"
-        "Does a leader that hears no follower make way if there is a pre-vote and no check-quorum?"
+        "Is a leader that hears from no follower replaced, under pre-vote without check-quorum?"
         without(Safeguard::UnheardLeaderLeaves, PRE_VOTE), DEAF, WRITE_ANYWHERE;
         unreachable A_LEADER_STEPS_DOWN;
         holds REPLICAS_ARE_WELL_FORMED;
         violated UNHEARD_LEADERS_LEAVE 0;
 
     "unheard-leader-leaves"
-        "Does a leader that hears no follower make way under pre-vote with check-quorum?"
+        "Is a leader that hears from no follower replaced, under pre-vote with check-quorum?"
         PRE_VOTE, DEAF, WRITE_ANYWHERE;
         reached A_LEADER_STEPS_DOWN, ANOTHER_REPLICA_LEADS, AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, UNHEARD_LEADERS_LEAVE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;

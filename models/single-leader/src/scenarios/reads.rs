@@ -59,7 +59,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         violated LINEARIZABLE 13;
 
     "confirmation-is-older-than-the-read" [A51]
-        "Is a read linearizable if a confirmation counts that was on its way before the read arrived?"
+        "Is a read linearizable if the leader counts a confirmation that was sent before the read arrived?"
         without(Safeguard::ReadsAwaitNextRound, reading(ReadRule::ReadIndex)),
         suspicions(1).at_most_once(),
         &[client(&[write("x", "1", 1)]), client(&[read("x", 0)]), client(&[read("x", 0)])];
@@ -96,7 +96,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         violated LINEARIZABLE 15;
 
     "promise-outlives-a-restart" [A52]
-        "Does a follower honour a lease promise after a restart?"
+        "Does a follower still honour a lease that it granted before its restart?"
         lease(1), skewed(2).with_crashes(1).with_skew(0).sparing(&[0, 1]), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
@@ -147,7 +147,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "follower-refuses-a-read"
-        "Does a follower answer a read that only the leader may serve, by refusing it?"
+        "Does a follower refuse a read that only the leader may serve?"
         MAJORITY, CALM, &[client(&[read("x", 1)])];
         reached A_READ_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, CLIENTS_ARE_SENT_ON;

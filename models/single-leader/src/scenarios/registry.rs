@@ -44,7 +44,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         holds REPLICAS_ARE_WELL_FORMED;
 
     "eligible-replica-leads" [A33]
-        "Does an eligible replica count as in sync once it leads?"
+        "Does a replica that is eligible to lead, but outside the in-sync set, count as in sync once it leads?"
         in_sync(2, 2), controlled(2).with_suspicions(2).suspected_by(&[0, 2]).repeating(), &[];
         reached A_FOLLOWER_IS_ELIGIBLE, ANOTHER_REPLICA_LEADS, ALL_IS_QUIET;
         holds STEPS_ARE_PROVED, REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_WAITED_FOR;
@@ -58,7 +58,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Registry";
         holds REPLICAS_ARE_WELL_FORMED, WHOEVER_MAY_LEAD_IS_COMPLETE;
 
     "restarted-follower-acknowledges"
-        "Is every write answered if a follower in sync restarts, and registers with a new incarnation?"
+        "Is every write answered if an in-sync follower restarts, and registers with a new incarnation?"
         in_sync(2, 2), failures(1, 0).sparing(&[0, 2]).repeating().retrying(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, EVERY_REQUEST_IS_ANSWERED;

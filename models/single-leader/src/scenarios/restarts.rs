@@ -38,7 +38,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Restarts";
         holds REPLICAS_ARE_WELL_FORMED, QUIET_MEANS_CONVERGED;
 
     "compacted-log-restarts" [A64]
-        "Does a replica remember its compacted entries after a restart?"
+        "Does a replica still have the data of its compacted entries after a restart?"
         SingleLeader { compact_after: Some(1), ..LED }, failures(1, 0), OWN_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, A_FOLLOWER_HAS_A_SNAPSHOT;
         holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, NO_ACKNOWLEDGED_UPDATE_IS_LOST,

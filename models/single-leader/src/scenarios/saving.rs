@@ -63,21 +63,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Snapshot and log
             NO_ACKNOWLEDGED_UPDATE_IS_LOST, LINEARIZABLE;
 
     "log-is-dropped-first"
-        "May a replica drop its log before it has saved the snapshot that replaces it?"
+        "Is it safe for a replica to drop its log before it has saved the snapshot that replaces the log?"
         without(Safeguard::SnapshotBeforeLog, SAVING), ONE_CRASH, ADD_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 5, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE 9;
 
     "position-is-saved-first"
-        "May a replica save the position up to which it has applied the log before the data?"
+        "Is it safe for a replica to save its applied index before it saves the applied data?"
         without(Safeguard::PositionNotAhead, SAVING), ONE_CRASH, ADD_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 5;
 
     "data-is-saved-first"
-        "May a replica save its data before the position up to which it has applied the log?"
+        "Is it safe for a replica to save the applied data before it saves its applied index?"
         without(Safeguard::PositionNotBehind, SAVING), ONE_CRASH, ADD_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
@@ -105,7 +105,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Snapshot and log
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH;
 
     "old-log-follows-a-received-snapshot"
-        "May a restarted replica continue its leader's snapshot with its own log without comparing their epochs?"
+        "Is it safe for a restarted replica to keep its own log after its leader's snapshot without comparing their epochs?"
         without(Safeguard::SnapshotContinued, KEEPING_ONE), DEPOSED_LEADER_CRASHES,
         WRITE_AT_TWO_LEADERS;
         reached A_DISK_IS_HALF_SAVED;
@@ -134,7 +134,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Snapshot and log
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH;
 
     "epoch-is-saved-last"
-        "May a replica save the entries of a newer epoch before the epoch itself?"
+        "Is it safe for a replica to save the entries of a newer epoch before it saves the epoch itself?"
         without(Safeguard::EpochNotBehind, THREE_REPLICAS), DEPOSED_LEADER_IS_NOT_HEARD,
         WRITE_THREE_TIMES;
         reached A_DISK_IS_HALF_SAVED;
@@ -142,7 +142,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Snapshot and log
         violated LOGS_MATCH 12;
 
     "epoch-of-a-voter-is-saved-last"
-        "May a voter save the entries of a newer epoch before the epoch itself, if a majority elects each leader?"
+        "Is it safe for a voter to save the entries of a newer epoch before the epoch itself, if a majority elects each leader?"
         without(Safeguard::EpochNotBehind, MAJORITY), one_crash(&[0, 1], 2, &[1, 2]).at_most_once(),
         ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_DISK_IS_HALF_SAVED;

@@ -45,7 +45,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 7;
 
     "all-followers-are-fenced-first" [A12]
-        "Does an acknowledged write survive if every follower first promises to ignore the old leader?"
+        "Does an acknowledged write survive a failover if every follower is first fenced, so that it ignores the old leader?"
         SingleLeader { election: Election::Fenced, ..of_three(ONE_FOLLOWER) },
         failures(1, 1).alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES,
@@ -93,7 +93,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
         violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
 
     "majority-of-four-elects-at-length" [A14] thorough
-        "Is one follower's acknowledgement enough if a majority of four elects, and one replica crashes?"
+        "Is one follower's acknowledgement enough if a majority of four elects the leader, and one replica crashes?"
         elected(4), failures(1, 1).at_most_once().alike(&[1, 2, 3]), ONE_WRITE;
         claims ELECTED_HOLDS;
 };

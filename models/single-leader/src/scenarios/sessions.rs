@@ -105,7 +105,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
         violated MONOTONIC_WRITES 12;
 
     "replies-across-a-failover" [D07]
-        "Can a write survive a failover that loses what its author had read before?"
+        "Can a write survive a failover that loses a value which its client had read before?"
         SingleLeader { read: ReadRule::FollowerLocal, ..ASYNCHRONOUS },
         suspicions(1).at_most_once(),
         &[
@@ -125,7 +125,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
         violated AT_MOST_ONE_BEHIND 9;
 
     "lag-is-limited" [D08]
-        "Can a read at a follower miss two writes if the leader refuses writes while the follower lacks one?"
+        "Can a read at a follower miss two writes if the leader refuses new writes while the follower is one write behind?"
         SingleLeader { lag_limit: Some(1), ..FOLLOWER_READS }, CALM, THREE_WRITES;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, AT_MOST_ONE_BEHIND;
@@ -141,7 +141,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Sessions";
         holds REPLICAS_ARE_WELL_FORMED, AT_MOST_ONE_BEHIND;
 
     "lag-is-limited-and-the-follower-down" [D08]
-        "Do writes complete while the follower is down, if the leader limits its lag?"
+        "Do writes complete while the follower is down, if the leader limits how far the follower may lag?"
         SingleLeader { lag_limit: Some(1), ..FOLLOWER_READS }, CALM.with_down(&[1]), WRITE_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE;
         unreachable EVERY_UPDATE_IS_ACKNOWLEDGED;

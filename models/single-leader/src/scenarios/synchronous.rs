@@ -15,13 +15,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "deposed-leader-is-waited-for" [A23]
-        "Are reads at a deposed leader current if the new leader still waits for its acknowledgement?"
+        "Are reads at a deposed leader up to date if the new leader still waits for the deposed leader's acknowledgement?"
         ALL, suspicions(1), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST, LINEARIZABLE;
 
     "deposed-leader-is-evicted" [A24 A25]
-        "Are reads at a deposed leader linearizable if the new leader no longer waits for it?"
+        "Are reads at a deposed leader linearizable if the new leader no longer waits for its acknowledgement?"
         ALL_BUT_DEPOSED, suspicions(1), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED, TWO_REPLICAS_LEAD_AT_ONCE,
             A_FOLLOWER_IS_EVICTED;
@@ -29,7 +29,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
         violated LINEARIZABLE 7;
 
     "deposed-leader-of-three-is-evicted" [A24 A25]
-        "Are reads at a deposed leader of three replicas linearizable if the new leader no longer waits for it?"
+        "Are reads at a deposed leader of three replicas linearizable if the new leader no longer waits for its acknowledgement?"
         of_three(ALL_BUT_DEPOSED), suspicions(1).at_most_once(),
         &[client(&[write("x", "1", 0)]), client(&[write("x", "2", 1)]), client(&[read("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, TWO_REPLICAS_LEAD_AT_ONCE;

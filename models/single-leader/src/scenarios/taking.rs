@@ -18,7 +18,7 @@ const fn change(expected: &'static str, value: &'static str) -> Step {
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clearing";
     "take-arrives-twice"
-        "Is a value taken twice if the request arrives twice and the leader keeps no client table?"
+        "Is a value taken (read and deleted) twice if the request arrives twice and the leader keeps no client table?"
         without(Safeguard::DuplicatesRecognised, ALONE), CALM.arriving_once().with_retries(1),
         &[client(&[write("x", "1", 0), take("x", 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
@@ -26,7 +26,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
         violated REQUESTS_ARE_APPENDED_ONCE 4, LINEARIZABLE 8;
 
     "two-clients-take"
-        "Does only one of two clients take a value if the leader changes?"
+        "Does only one of two clients take (read and delete) a value if the leader changes?"
         MAJORITY, ONE_SUSPECTS,
         &[client(&[write("x", "1", 0), take("x", 0)]), client(&[take("x", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
@@ -65,28 +65,28 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Taking and clear
         holds REPLICAS_ARE_WELL_FORMED, LINEARIZABLE;
 
     "transaction-comes-too-late"
-        "Does a transaction commit after a write to a key that it requires unchanged?"
+        "Does a transaction commit after a write to a key that the transaction requires to be unchanged?"
         ALONE, CALM, &[client(&[write("x", "1", 0), UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
     "transaction-comes-after-clearing"
-        "Does a transaction commit after the clearing of a store whose key it requires unchanged?"
+        "Does a transaction that requires a key to be unchanged commit after the store with that key is cleared?"
         ALONE, CALM, &[client(&[write("x", "1", 0), CLEAR, UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
     "transaction-comes-after-clearing-other-keys"
-        "Does a transaction commit after the clearing of a store that never had the key that it requires unchanged?"
+        "Does a transaction that requires a key to be unchanged commit after a store that never had the key is cleared?"
         ALONE, CALM, &[client(&[write("y", "2", 0), CLEAR, UNLESS_WRITTEN, read("y", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE;
         holds REPLICAS_ARE_WELL_FORMED;
 
     "transaction-comes-after-deleting"
-        "Does a transaction commit after the deletion of a key that it requires unchanged?"
+        "Does a transaction that requires a key to be unchanged commit after that key is deleted?"
         ALONE, CALM, &[client(&[delete("x", 0), UNLESS_WRITTEN, read("y", 0)])];
         claims IS_TOO_LATE;
 
     "transaction-comes-after-another-deletion"
-        "Does a transaction commit after the deletion of another key than the absent one that it requires unchanged?"
+        "Does a transaction that requires an absent key to be unchanged commit after a different key is deleted?"
         ALONE, CALM, &[client(&[delete("y", 0), UNLESS_WRITTEN, read("y", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE;
         unreachable AN_UPDATE_IS_REFUSED;

@@ -30,7 +30,7 @@ impl Duties<'_> {
         if !self.stands() {
             return Ok(());
         }
-        demand(has_cause && self.may_stand(), "wait for its turn to stand")?;
+        demand(has_cause && self.may_stand(), "wait for its turn to start an election")?;
         let request =
             Message::RequestVote { epoch: is.durable.epoch, last: was.durable.log.last_mark() };
         demand(self.tells(self.asked(), |it| *it == request), "ask every voter")?;
@@ -67,14 +67,14 @@ impl Duties<'_> {
     fn times_out(&self) -> Result<bool, String> {
         let Self { step, policy, was, is } = *self;
         if !self.could_lead() {
-            return demand(is.contact == Contact::None, "stop vouching for its leader")
+            return demand(is.contact == Contact::None, "stop treating its leader as alive")
                 .map(|()| false);
         }
         demand(step.armed.contains(&Timer::Suspect), "arm its election timeout")?;
         let me = ReplicaSet::EMPTY.with(step.me);
         let is_due = self.may_vote()
             && (policy.election == Election::Majority || policy.can_decide(was, me));
-        demand(!is_due || self.stands(), "stand for election")?;
+        demand(!is_due || self.stands(), "start an election")?;
         let question =
             Message::PreVote { epoch: was.durable.epoch, last: was.durable.log.last_mark() };
         let asks = self.tells(self.asked(), |it| *it == question)
@@ -112,6 +112,9 @@ impl Duties<'_> {
             epoch == was.durable.epoch && (leads(was) || was.contact == Contact::Heard);
         let is_due = self.may_vote() && !has_a_leader && last >= was.durable.log.last_mark();
         let grants = self.step.sent_to(from).any(|it| *it == Message::PreVoted { epoch });
-        demand(grants == is_due, "grant a pre-vote exactly if it misses the leader and would vote")
+        demand(
+            grants == is_due,
+            "grant a pre-vote exactly if it no longer hears from the leader and would vote for the candidate",
+        )
     }
 }

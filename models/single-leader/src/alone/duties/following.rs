@@ -16,7 +16,10 @@ impl Duties<'_> {
             let has_forgotten = epoch == was.durable.epoch && own < (incarnation, position);
             let may_doubt = self.policy.rejoin != Rejoin::Trusted && self.policy.can_doubt();
             let nonce = if has_forgotten && may_doubt { Some(incarnation + 1) } else { was.doubt };
-            return demand(is.doubt == nonce, "doubt its disk exactly if a reminder shows a loss");
+            return demand(
+                is.doubt == nonce,
+                "begin recovery exactly if the leader's reminder shows that its disk has lost data",
+            );
         }
         let is_from_leader = matches!(
             message,
@@ -79,7 +82,10 @@ impl Duties<'_> {
                 return self.rejects(previous, resume);
             }
             _ => {
-                return demand(false, "answer the leader with its incarnation and its doubt");
+                return demand(
+                    false,
+                    "answer the leader with its incarnation and its recovery state",
+                );
             }
         };
         if !self.takes_entries() {
@@ -115,6 +121,6 @@ impl Duties<'_> {
                     || previous.position <= log.base().position
             }
         };
-        demand(is_useful, "tell the leader where the logs may agree")
+        demand(is_useful, "report to the leader where their logs may agree")
     }
 }

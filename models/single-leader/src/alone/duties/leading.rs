@@ -105,11 +105,17 @@ impl Duties<'_> {
         if self.policy.read != ReadRule::ReadIndex || is.reads.is_empty() {
             return Ok(());
         }
-        demand(is.reads.iter().any(|read| read.round <= is.round), "begin a round for a read")?;
+        demand(
+            is.reads.iter().any(|read| read.round <= is.round),
+            "begin a round of confirmations for a read",
+        )?;
         let is_due = matches!(self.step.input, Some(Input::Timeout(Timer::Heartbeat)));
         let asks =
             |it: &Message| matches!(it, Message::Confirm { round, .. } if *round == is.round);
-        demand(!is_due || self.tells(self.others(), asks), "ask every member to confirm it")
+        demand(
+            !is_due || self.tells(self.others(), asks),
+            "ask every member to confirm its leadership",
+        )
     }
 
     fn hears(&self, (was, is): (&Leader, &Leader), from: ReplicaId, message: &Message) -> Verdict {
@@ -123,7 +129,7 @@ impl Duties<'_> {
                 } else {
                     LogPosition::ZERO
                 };
-                demand(now.matched == earlier.max(position), "note an acknowledgement")?;
+                demand(now.matched == earlier.max(position), "record an acknowledgement")?;
             }
             Message::AppendedInDoubt { incarnation, nonce: nonce @ 1.., position, .. }
                 if incarnation >= known.incarnation =>
@@ -131,7 +137,7 @@ impl Duties<'_> {
                 let recorded = is.tip.answered(ClientId::of(from)).map(|last| last.request);
                 demand(
                     recorded == Some(RequestId(nonce)) && now.held >= position,
-                    "record a return",
+                    "record in its log that a recovering follower has returned",
                 )?;
             }
             Message::NotAppended { resume, incarnation, .. } => {
@@ -141,7 +147,7 @@ impl Duties<'_> {
                 demand(now == known, "ignore an acknowledgement from before a restart")?;
             }
             Message::Confirmed { round, .. } => {
-                demand(now.round == known.round.max(round), "note a confirmation")?
+                demand(now.round == known.round.max(round), "record a read confirmation")?
             }
             _ => return Ok(()),
         }
@@ -177,7 +183,7 @@ impl Duties<'_> {
             other => carries_log(other),
         });
         let is_due = incarnation >= known.incarnation && !self.policy.without_data().contains(from);
-        demand(!is_due || continues, "continue where the follower says")
+        demand(!is_due || continues, "resume replication at the position that the follower reports")
     }
 
     /// A request is answered or waits, unless its client has gone on.
@@ -196,7 +202,7 @@ impl Duties<'_> {
             .map(|it| it.request)
             .max(was.served.get(&client).map(|it| it.request));
         let is_answered = self.step.reply_to(client, request.id).is_some();
-        demand(waits || is_answered || latest > Some(request.id), "take up a request")?;
+        demand(waits || is_answered || latest > Some(request.id), "process a request")?;
         if latest >= Some(request.id) {
             return Ok(());
         }
@@ -212,7 +218,7 @@ impl Duties<'_> {
                         || !self.policy.checks_changes()
                         || learns
                         || is_me,
-                    "let a replica learn",
+                    "add a new replica as a learner first",
                 )?;
                 self.changes_members(was, self.was.members.with(added))
             }

@@ -71,7 +71,7 @@ impl Replayed {
 pub(crate) fn apply_to(machine: &mut StateMachine, log: &Log, target: LogPosition) {
     while machine.applied.position < target {
         let next = machine.applied.position.next();
-        let entry = log.get(next).expect("what is to be exposed is in the log");
+        let entry = log.get(next).expect("an entry that is to be applied is in the log");
         machine.apply(entry);
     }
 }

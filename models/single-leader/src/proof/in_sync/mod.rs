@@ -103,24 +103,32 @@ fn registering(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     };
     vec![
         // Any replica may leave the list: the leader awaits it until it hears of that.
-        action("register: {0} lists {4} in {3}, after {1}", |(g, old, t, new, q)| Step {
-            when: replaces(g, old, t, new) & all_of(q, |m| is_admitted(old, m)),
-            then: published(s, g, new, t, q),
-        }),
+        action(
+            "register: {0}, the registry, replaces {1} by {3}, which lists {4}",
+            |(g, old, t, new, q)| Step {
+                when: replaces(g, old, t, new) & all_of(q, |m| is_admitted(old, m)),
+                then: published(s, g, new, t, q),
+            },
+        ),
         // The leader has restarted, and may have lost entries. The next epoch is given away, to no replica.
-        action("depose: {0} begins {4} without a leader, and lists {3}", |(g, old, new, q, u)| {
-            Step {
+        action(
+            "depose: {0}, the registry, begins {4} without a leader, and lists {3}",
+            |(g, old, new, q, u)| Step {
                 when: exists(|t| replaces(g, old, t, new) & before(t, u))
                     & all_of(q, |m| s.listed(old, m)),
                 then: Logs { elected: s.elected.with(u), ..published(s, g, new, u, q) },
-            }
-        }),
-        action("appoint: {0} appoints {4} in {5}, and lists {3}", |(g, old, new, q, n, u)| Step {
-            when: exists(|t| replaces(g, old, t, new) & before(t, u))
-                & within(n, q)
-                & safeguards.demand("only-replicas-in-sync-lead", all_of(q, |m| s.listed(old, m))),
-            then: published(s, g, new, u, q).having_won(n, u),
-        }),
+            },
+        ),
+        action(
+            "appoint: {0}, the registry, appoints {4} as the leader of {5}, and lists {3}",
+            |(g, old, new, q, n, u)| Step {
+                when: exists(|t| replaces(g, old, t, new) & before(t, u))
+                    & within(n, q)
+                    & safeguards
+                        .demand("only-replicas-in-sync-lead", all_of(q, |m| s.listed(old, m))),
+                then: published(s, g, new, u, q).having_won(n, u),
+            },
+        ),
     ]
 }
 
@@ -133,7 +141,7 @@ fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     };
     vec![
         action(
-            "take office: {0} begins to lead {1} by {3}, and awaits {4}",
+            "take office: {0} begins to lead {1} under {3}, and awaits {4}",
             |(n, t, last, v, q)| {
                 let joined = s.joined(n, t).beginning(t, last).leading(n, t, last);
                 Step {
@@ -157,7 +165,7 @@ fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
             then: s.having_appended(append),
         })
         .obliged(),
-        action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
+        action("commit: {0} commits {2}, acknowledged by {3}", |(n, t, e, q, last)| Step {
             when: s.may_commit((n, t, e, q, last), safeguards)
                 & forall(|m| implies(s.awaits(n, m), within(m, q))),
             then: s.having_committed(n, e),
@@ -167,21 +175,24 @@ fn leading(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
 }
 
 fn proposing(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
-    vec![action("propose: {0} proposes {3} after {2}, which has {4}", |(n, t, v, m, e)| {
-        let has_all = forall(|index| implies(s.index(n, index), precedes(index, e)));
-        let has_caught_up = epoch(e).is(t) & s.acked(m, e) & has_all;
-        let is_current = s.holds(registry(), v);
-        Step {
-            when: s.leads(n, t)
-                & s.knows(n, v)
-                & safeguards.demand("caught-up-before-in-sync", has_caught_up),
-            then: Logs {
-                awaits: s.awaits.with((n, m)),
-                admitted: s.admitted.with((v, m)),
-                answered: s.answered.or(|old| no_newer(old, v) & s.registered(old, t)),
-                in_sync: s.in_sync.or(|(u, other)| u.is(t) & other.is(m) & is_current.clone()),
-                ..s.clone()
-            },
-        }
-    })]
+    vec![action(
+        "propose: {0} proposes to add {3} to the in-sync set of {2}, because that replica has acknowledged {4}",
+        |(n, t, v, m, e)| {
+            let has_all = forall(|index| implies(s.index(n, index), precedes(index, e)));
+            let has_caught_up = epoch(e).is(t) & s.acked(m, e) & has_all;
+            let is_current = s.holds(registry(), v);
+            Step {
+                when: s.leads(n, t)
+                    & s.knows(n, v)
+                    & safeguards.demand("caught-up-before-in-sync", has_caught_up),
+                then: Logs {
+                    awaits: s.awaits.with((n, m)),
+                    admitted: s.admitted.with((v, m)),
+                    answered: s.answered.or(|old| no_newer(old, v) & s.registered(old, t)),
+                    in_sync: s.in_sync.or(|(u, other)| u.is(t) & other.is(m) & is_current.clone()),
+                    ..s.clone()
+                },
+            }
+        },
+    )]
 }

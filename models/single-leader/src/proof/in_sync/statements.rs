@@ -20,7 +20,7 @@ fn about_versions(s: &Logs) -> Statements {
     vec![
         ("the registry holds a version", exists(|(v, t)| holds(v) & s.registered(v, t))),
         (
-            "it holds its latest one",
+            "the registry's current version is its latest one",
             forall(|(v, w, t, m)| {
                 let exists = s.registered(w, t) | s.listed(w, m) | s.unlisted(w, m);
                 implies(
@@ -30,13 +30,13 @@ fn about_versions(s: &Logs) -> Statements {
             }),
         ),
         (
-            "later versions are of later epochs",
+            "a later version of the registry never has an earlier epoch",
             forall(|(v, t, w, u)| {
                 implies(s.registered(v, t) & s.registered(w, u) & no_newer(v, w), until(t, u))
             }),
         ),
         (
-            "versions are of epochs with a winner, and the last is of the last",
+            "each version belongs to an epoch with a winner, and the current version to the latest such epoch",
             forall(|(v, t, u)| {
                 implies(
                     s.registered(v, t),
@@ -44,7 +44,10 @@ fn about_versions(s: &Logs) -> Statements {
                 )
             }),
         ),
-        ("a version lists a replica or not", forall(|(v, m)| !(s.listed(v, m) & s.unlisted(v, m)))),
+        (
+            "no version both lists and omits a replica",
+            forall(|(v, m)| !(s.listed(v, m) & s.unlisted(v, m))),
+        ),
         (
             "a replica that is listed or admitted is in sync",
             forall(|(v, t, m)| {
@@ -53,13 +56,13 @@ fn about_versions(s: &Logs) -> Statements {
             }),
         ),
         (
-            "only a proposal brings a replica back",
+            "a replica that a version omits is in sync again only after a proposal against that version",
             forall(|(v, t, m)| {
                 implies(s.registered(v, t) & s.unlisted(v, m) & s.in_sync(t, m), s.answered(v))
             }),
         ),
         (
-            "replicas are in sync with a winner",
+            "only an epoch with a winner has in-sync replicas",
             forall(|(t, m)| implies(s.in_sync(t, m), s.elected(t))),
         ),
     ]
@@ -72,19 +75,22 @@ fn about_leaders(s: &Logs) -> Statements {
             forall(|(n, t)| implies(s.won(n, t) & s.led(t), s.spent(n, t))),
         ),
         (
-            "only then it acts",
+            "a winner leads, appends and proposes only after it has taken office",
             forall(|(n, t, e, v)| {
                 let acts = s.leads(n, t) | s.logged(t, e) | (s.answered(v) & s.registered(v, t));
                 implies(acts, s.led(t)) & implies(s.led(t), s.elected(t))
             }),
         ),
         (
-            "a leader knows a version of its epoch",
+            "the registry version that a leader knows belongs to the leader's epoch",
             forall(|(n, t, v)| implies(s.leads(n, t) & s.knows(n, v), s.registered(v, t))),
         ),
-        ("it has left older epochs", forall(|(n, t)| implies(s.leads(n, t), s.spent(n, t)))),
         (
-            "it has proposed against no later version",
+            "a leader has left all older epochs",
+            forall(|(n, t)| implies(s.leads(n, t), s.spent(n, t))),
+        ),
+        (
+            "a leader has made no proposal against a version later than the one it knows",
             forall(|(n, t, v)| {
                 let knows = exists(|w| s.knows(n, w) & no_newer(v, w));
                 implies(s.leads(n, t) & s.registered(v, t) & s.answered(v), knows)
@@ -104,13 +110,13 @@ fn about_losses(s: &Logs) -> Statements {
             forall(|(e, m)| implies(s.committed(e) & s.in_sync(epoch(e), m), s.acked(m, e))),
         ),
         (
-            "a replica acknowledges what precedes in the same epoch",
+            "a replica that acknowledged an entry also acknowledged the earlier entries of the same epoch",
             forall(|(n, e, f)| {
                 implies(s.acked(n, f) & precedes(e, f) & epoch(e).is(epoch(f)), s.acked(n, e))
             }),
         ),
         (
-            "a replica that may lead has older entries, or is in sync with their leader, too",
+            "a replica that may lead has synced each entry of an older epoch, unless the entry is dead or the replica was in sync in that epoch too",
             forall(|(n, t, e)| {
                 let may_lead = (s.in_sync(t, n) & !is_over(s, t)) | (s.won(n, t) & !s.led(t));
                 let is_safe = s.synced(n, e) | s.dead(e) | s.in_sync(epoch(e), n);
@@ -118,7 +124,7 @@ fn about_losses(s: &Logs) -> Statements {
             }),
         ),
         (
-            "the leader of a dead entry awaits a replica that has left",
+            "the leader of a dead entry awaits a replica that has left the epoch without acknowledging the entry",
             forall(|e: Entry| {
                 let t = epoch(e);
                 let in_vain = exists(|m| s.in_sync(t, m) & s.left(m, t) & !s.acked(m, e));
@@ -126,7 +132,7 @@ fn about_losses(s: &Logs) -> Statements {
             }),
         ),
         (
-            "a dead entry is of an epoch that is over",
+            "a dead entry belongs to an epoch before the registry's current one",
             forall(|(e, v, t)| {
                 implies(
                     s.dead(e) & s.holds(registry(), v) & s.registered(v, t),

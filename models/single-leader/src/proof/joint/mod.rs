@@ -40,7 +40,7 @@ fn old() -> Members {
 /// The theorem.
 pub const JOINT_CONSENSUS: Theorem = Theorem {
     name: "joint-consensus",
-    sentence: "While members change, a leader elected by the old, by both or by the new members has every acknowledged write.",
+    sentence: "During a membership change, a leader has every acknowledged write, whether the old members, the new members or both have elected it.",
     system: |safeguards| {
         let s = &Logs::before();
         let actions = [
@@ -58,7 +58,7 @@ pub const JOINT_CONSENSUS: Theorem = Theorem {
         };
         let axioms = [epochs_and_entries(), sets()].concat();
         System::from(Protocol { axioms, actions: actions.concat(), statements })
-            .leaving_out(&["reads", "a second change", FORGETTING, CLOCKS])
+            .leaving_out(&["reads", "a second membership change", FORGETTING, CLOCKS])
             .with_terms(TERMS)
             .with_headings(HEADINGS)
     },
@@ -100,7 +100,7 @@ fn decisions(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     };
     let count = |m: Members, last| m.is(members_at(last)) | (m.is(old()) & !is_over(last));
     vec![
-        action("win: {0} wins the election of {1} with {2}", |(n, t, q, last)| {
+        action("win: {0} wins the election of {1} with the votes of {2}", |(n, t, q, last)| {
             // Its voters have left older epochs. What they have not acknowledged there, they never will.
             let dies = |e| before(epoch(e), t) & !precedes(e, last) & !s.dead(e);
             Step {
@@ -113,7 +113,7 @@ fn decisions(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
             }
         })
         .obliged(),
-        action("commit: {0} commits {2} with {3}", |(n, t, e, q, last)| Step {
+        action("commit: {0} commits {2}, acknowledged by {3}", |(n, t, e, q, last)| Step {
             when: s.may_commit((n, t, e, q, last), safeguards) & s.tip(n, last) & decides(q, last),
             then: Logs {
                 committed_by: s.committed_by.or(|(f, m)| f.is(e) & count(m, last)),
@@ -136,32 +136,39 @@ fn changes(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
             then: s.having_appended((n, t, last, new)),
         })
         .obliged(),
-        action("change: {0} chooses the members of {3} in {1}", |(n, t, last, new)| Step {
-            when: appends((n, t, last, new))
-                & !is_over(new)
-                & chosen(members_at(new), t)
-                & !keeps_members(last, new)
-                & safeguards.demand(
-                    "inherited-changes-end-first",
-                    members_at(last).is(old()) | chosen(members_at(last), t),
-                ),
-            then: Logs {
-                known: s.known.or(|m| m.is(members_at(new))),
-                ..s.having_appended((n, t, last, new))
-            },
-        }),
-        action("end: {0} ends the change with {3}, as {4} is committed", |(n, t, last, new, c)| {
-            let is_own = safeguards.demand("own-commit-before-the-end", s.index(n, c));
-            let is_committed = is_own & s.decided(c) & precedes(c, last) & keeps_members(last, c);
-            Step {
+        action(
+            "change: {0} appends {3} in {1}, an entry that names new members",
+            |(n, t, last, new)| Step {
                 when: appends((n, t, last, new))
-                    & keeps_members(last, new)
-                    & !is_over(last)
-                    & is_over(new)
-                    & !members_at(last).is(old())
-                    & safeguards.demand("joint-until-committed", is_committed),
-                then: Logs { sealed: s.sealed.with(c), ..s.having_appended((n, t, last, new)) },
-            }
-        }),
+                    & !is_over(new)
+                    & chosen(members_at(new), t)
+                    & !keeps_members(last, new)
+                    & safeguards.demand(
+                        "inherited-changes-end-first",
+                        members_at(last).is(old()) | chosen(members_at(last), t),
+                    ),
+                then: Logs {
+                    known: s.known.or(|m| m.is(members_at(new))),
+                    ..s.having_appended((n, t, last, new))
+                },
+            },
+        ),
+        action(
+            "end: {0} ends the membership change by appending {3}, because {4} is committed",
+            |(n, t, last, new, c)| {
+                let is_own = safeguards.demand("own-commit-before-the-end", s.index(n, c));
+                let is_committed =
+                    is_own & s.decided(c) & precedes(c, last) & keeps_members(last, c);
+                Step {
+                    when: appends((n, t, last, new))
+                        & keeps_members(last, new)
+                        & !is_over(last)
+                        & is_over(new)
+                        & !members_at(last).is(old())
+                        & safeguards.demand("joint-until-committed", is_committed),
+                    then: Logs { sealed: s.sealed.with(c), ..s.having_appended((n, t, last, new)) },
+                }
+            },
+        ),
     ]
 }

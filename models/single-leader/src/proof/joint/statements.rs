@@ -26,14 +26,20 @@ fn about_changes(s: &Logs) -> Statements {
                 implies(s.tip(n, e), s.has(n, e) & implies(s.has(n, f), precedes(f, e)))
             }),
         ),
-        ("only leaders have one", forall(|(n, e)| implies(s.tip(n, e), exists(|t| s.leads(n, t))))),
-        ("a leader has had the root", forall(|(n, t)| implies(s.leads(n, t), s.logged(t, root())))),
         (
-            "members in logs are known",
+            "only a leader has a recorded last entry",
+            forall(|(n, e)| implies(s.tip(n, e), exists(|t| s.leads(n, t)))),
+        ),
+        (
+            "every leader's log has included the root",
+            forall(|(n, t)| implies(s.leads(n, t), s.logged(t, root()))),
+        ),
+        (
+            "the members that a log names are known members",
             forall(|(e, m)| implies(s.created(e) & members_at(e).is(m), s.known(m))),
         ),
         (
-            "leaders choose members",
+            "only a replica that has begun to lead chooses new members",
             forall(|(m, t)| implies(s.known(m) & chosen(m, t), s.logged(t, root()))),
         ),
         (
@@ -44,7 +50,7 @@ fn about_changes(s: &Logs) -> Statements {
             }),
         ),
         (
-            "one leader chooses members",
+            "once a log names new members, only the leader that chose them replaces them in that log",
             forall(|(c, e, m)| {
                 let later = s.created(e) & precedes(c, e) & members_at(e).is(m);
                 implies(later & !members_at(c).is(old()), follow(m, c))
@@ -62,7 +68,7 @@ fn about_ends(s: &Logs) -> Statements {
             }),
         ),
         (
-            "old and new members committed that entry",
+            "both the old and the new members committed the entry after which a change ends",
             forall(|c| {
                 let is_joint = !is_over(c) & !members_at(c).is(old());
                 let by_both = s.committed_by(c, old()) & s.committed_by(c, members_at(c));
@@ -70,14 +76,14 @@ fn about_ends(s: &Logs) -> Statements {
             }),
         ),
         (
-            "a leader ends the change once",
+            "once a leader has ended the change, its last entry shows the change as ended",
             forall(|(n, t, e, c)| {
                 let has_ended = s.leads(n, t) & s.tip(n, e) & s.sealed(c) & epoch(c).is(t);
                 implies(has_ended, is_over(e))
             }),
         ),
         (
-            "members stay from that entry on",
+            "the members stay the same from the committed entry after which a change ends",
             forall(|(c, e)| {
                 let later = s.sealed(c) & s.created(e) & precedes(c, e);
                 implies(later, members_at(e).is(members_at(c)))
@@ -96,30 +102,33 @@ fn about_commits(s: &Logs) -> Statements {
             }),
         ),
         ("the root is committed", s.committed(root())),
-        ("known members commit", forall(|(e, m)| implies(s.committed_by(e, m), s.known(m)))),
         (
-            "new members commit once the change ends",
+            "only known members commit entries",
+            forall(|(e, m)| implies(s.committed_by(e, m), s.known(m))),
+        ),
+        (
+            "once the change ends, the new members commit every later entry",
             forall(|(e, c)| {
                 let later = s.committed(e) & s.sealed(c) & precedes(c, e);
                 implies(later, s.committed_by(e, members_at(c)))
             }),
         ),
         (
-            "old members commit until the change ends",
+            "until the change ends, the old members take part in every commit",
             forall(|e| {
                 let has_ended = exists(|c| s.sealed(c) & precedes(c, e));
                 implies(s.committed(e), s.committed_by(e, old()) | has_ended)
             }),
         ),
         (
-            "they do until their leader ends it",
+            "until a leader ends the change, the old members take part in each of its commits",
             forall(|(n, t, e, c)| {
                 let is_joint = s.leads(n, t) & s.tip(n, e) & !is_over(e);
                 implies(is_joint & s.committed(c) & epoch(c).is(t), s.committed_by(c, old()))
             }),
         ),
         (
-            "members that were chosen commit, or later ones",
+            "an entry after a change is committed by the members of that change, or by members that its leader chose later",
             forall(|(e, c)| {
                 let later = s.committed(e) & precedes(c, e) & !members_at(c).is(old());
                 implies(later, exists(|m| s.committed_by(e, m) & follow(m, c)))
@@ -138,32 +147,35 @@ fn about_losses(s: &Logs) -> Statements {
             }),
         ),
         (
-            "what a deposed leader appends is dead",
+            "any entry that a deposed leader has yet to append is dead",
             forall(|(e, t)| implies(s.elected(t) & before(epoch(e), t) & !s.created(e), s.dead(e))),
         ),
         (
-            "it is, if another entry of its epoch is dead",
+            "if an entry is dead, so is every entry yet to be appended in the same or an earlier epoch",
             forall(|(e, c)| {
                 implies(s.dead(e) & until(epoch(c), epoch(e)) & !s.created(c), s.dead(c))
             }),
         ),
-        ("known members miss entries", forall(|(e, m)| implies(s.missed_by(e, m), s.known(m)))),
         (
-            "old members missed a dead entry, unless the change has ended",
+            "only known members have missed an entry",
+            forall(|(e, m)| implies(s.missed_by(e, m), s.known(m))),
+        ),
+        (
+            "the old members missed each dead entry, unless the change had ended by its epoch",
             forall(|e| {
                 let has_ended = exists(|c| s.sealed(c) & until(epoch(c), epoch(e)));
                 implies(s.dead(e), s.missed_by(e, old()) | has_ended)
             }),
         ),
         (
-            "new members missed it, if the change has ended",
+            "the new members missed each dead entry, if the change had ended by its epoch",
             forall(|(e, c)| {
                 let has_ended = s.sealed(c) & until(epoch(c), epoch(e));
                 implies(s.dead(e) & has_ended, s.missed_by(e, members_at(c)))
             }),
         ),
         (
-            "members that were chosen missed it, or later ones",
+            "after a change that is not dead, each dead entry was missed by the members of that change, or by members that its leader chose later",
             forall(|(e, c)| {
                 let earlier = s.created(c) & !s.dead(c) & until(epoch(c), epoch(e));
                 let missed = exists(|m| s.missed_by(e, m) & follow(m, c));
@@ -184,32 +196,32 @@ fn about_elections(s: &Logs) -> Statements {
             }),
         ),
         (
-            "the members in a winner's log elected it",
+            "a winner was elected by the members that its log names",
             forall(|(n, t, e)| {
                 let by_old = is_over(e) | s.elected_by(t, old());
                 implies(s.won(n, t) & s.asked(n, t, e), s.elected_by(t, members_at(e)) & by_old)
             }),
         ),
         (
-            "known members elect",
+            "only known members elect a leader",
             forall(|(t, m)| implies(s.elected_by(t, m), s.known(m) & s.elected(t))),
         ),
         (
-            "old members elect, unless the change has ended",
+            "the old members take part in every election, unless the change ended in an earlier epoch",
             forall(|t| {
                 let has_ended = exists(|c| s.sealed(c) & before(epoch(c), t));
                 implies(s.elected(t), s.elected_by(t, old()) | has_ended)
             }),
         ),
         (
-            "new members elect, if the change has ended",
+            "the new members elect every leader of an epoch after the change ended",
             forall(|(t, c)| {
                 let has_ended = s.sealed(c) & before(epoch(c), t);
                 implies(s.elected(t) & has_ended, s.elected_by(t, members_at(c)))
             }),
         ),
         (
-            "members that were chosen elect, or later ones",
+            "after a change that is not dead, new members that elect a leader are those of that change, or ones that its leader chose later",
             forall(|(t, c, m)| {
                 let earlier = s.created(c) & !s.dead(c) & before(epoch(c), t);
                 let new = s.elected_by(t, m) & !m.is(old()) & !members_at(c).is(old());
@@ -217,7 +229,7 @@ fn about_elections(s: &Logs) -> Statements {
             }),
         ),
         (
-            "some of them do",
+            "after a change that is not dead, some set of new members takes part in electing each later leader",
             forall(|(t, c)| {
                 let earlier = s.created(c) & !s.dead(c) & before(epoch(c), t);
                 let new = exists(|m| s.elected_by(t, m) & !m.is(old()));

@@ -46,11 +46,11 @@ pub(in crate::proof) fn first_state() -> Logs {
 /// Any replica may follow a later epoch, or give up its role.
 pub(in crate::proof) fn epochs(s: &Logs) -> Vec<Action> {
     vec![
-        action("join: {0} hears of {1}", |(n, t)| Step {
+        action("join: {0} learns of {1} and moves to it", |(n, t)| Step {
             when: !s.left(n, t),
             then: s.joined(n, t),
         }),
-        action("step down: {0} crashes, or gives up", |n| Step {
+        action("step down: {0} crashes, or stops being a leader or candidate", |n| Step {
             when: TRUE,
             then: s.stepped_down(n),
         }),
@@ -64,7 +64,7 @@ pub(in crate::proof) fn epochs(s: &Logs) -> Vec<Action> {
 /// An election, but for counting its votes.
 pub(in crate::proof) fn votes(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     vec![
-        action("stand: {0} stands for election in {1}", |candidacy| s.stand(candidacy)).obliged(),
+        action("stand: {0} starts an election in {1}", |candidacy| s.stand(candidacy)).obliged(),
         action("vote: {0} votes for {1} in {2}", |vote: Vote| {
             s.vote(vote, !s.spent(vote.0, vote.2), safeguards)
         })
@@ -197,17 +197,20 @@ impl Logs {
 /// Followers, disks and replies. A leader's own disk acknowledges as a follower does.
 pub(in crate::proof) fn replication(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     vec![
-        action("receive: {0} takes the log of {1} up to {2}, and syncs it", |(n, t, e)| Step {
-            when: s.logged(t, e)
-                & safeguards.demand("stale-epochs-rejected", !s.left(n, t))
-                & !s.leads(n, t)
-                & !s.has(n, e),
-            then: Logs {
-                has: s.has.and(|(m, _)| !m.is(n)).or(|(m, f)| m.is(n) & precedes(f, e)),
-                synced: s.synced.and(|(m, _)| !m.is(n)).or(|(m, f)| m.is(n) & precedes(f, e)),
-                ..s.joined(n, t)
+        action(
+            "receive: {0} copies the log of the leader of {1} up to {2}, and syncs it",
+            |(n, t, e)| Step {
+                when: s.logged(t, e)
+                    & safeguards.demand("stale-epochs-rejected", !s.left(n, t))
+                    & !s.leads(n, t)
+                    & !s.has(n, e),
+                then: Logs {
+                    has: s.has.and(|(m, _)| !m.is(n)).or(|(m, f)| m.is(n) & precedes(f, e)),
+                    synced: s.synced.and(|(m, _)| !m.is(n)).or(|(m, f)| m.is(n) & precedes(f, e)),
+                    ..s.joined(n, t)
+                },
             },
-        })
+        )
         .obliged(),
         action("sync: {0} syncs its log up to {1}", |(n, e)| Step {
             when: s.has(n, e),
@@ -219,20 +222,23 @@ pub(in crate::proof) fn replication(s: &Logs, safeguards: &Safeguards) -> Vec<Ac
             then: Logs { has: s.has.and(|(m, e)| !m.is(n) | s.synced(m, e)), ..s.stepped_down(n) },
         }),
         // An entry that is compacted is known by a later one, `own`.
-        action("acknowledge: {0} acknowledges the log of {1} up to {2}", |(n, t, e, own)| Step {
-            when: s.logged(t, e)
-                & !s.left(n, t)
-                & s.has(n, own)
-                & safeguards.demand("own-disk-awaited", s.synced(n, own))
-                & no_longer(e, own)
-                & (epoch(own).is(epoch(e)) | epoch(own).is(t)),
-            then: Logs {
-                acked: s.acked.or(|(m, f)| m.is(n) & precedes(f, e) & epoch(f).is(t)),
-                ..s.clone()
+        action(
+            "acknowledge: {0} acknowledges the log of the leader of {1} up to {2}",
+            |(n, t, e, own)| Step {
+                when: s.logged(t, e)
+                    & !s.left(n, t)
+                    & s.has(n, own)
+                    & safeguards.demand("own-disk-awaited", s.synced(n, own))
+                    & no_longer(e, own)
+                    & (epoch(own).is(epoch(e)) | epoch(own).is(t)),
+                then: Logs {
+                    acked: s.acked.or(|(m, f)| m.is(n) & precedes(f, e) & epoch(f).is(t)),
+                    ..s.clone()
+                },
             },
-        })
+        )
         .obliged(),
-        action("answer: {0} tells a client the result of {1}", |(_, e): (Replica, Entry)| Step {
+        action("answer: {0} sends a client the result of {1}", |(_, e): (Replica, Entry)| Step {
             when: s.decided(e),
             then: Logs { acknowledged: s.acknowledged.with(e), ..s.clone() },
         })
@@ -300,6 +306,6 @@ pub(in crate::proof) fn reads(
             },
         })
         .obliged(),
-        action("return: {0} answers {2} with the store after {3}", step).obliged(),
+        action("return: {0} answers {2} from the state of the store after {3}", step).obliged(),
     ]
 }

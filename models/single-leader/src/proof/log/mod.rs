@@ -17,7 +17,7 @@ use holdfast_prove::prelude::*;
 use super::vocabulary::*;
 
 /// What theorems leave out.
-pub(super) const FORGETTING: &str = "disks that are lost or put back";
+pub(super) const FORGETTING: &str = "disks that are lost or restored from a backup";
 pub(super) const CLOCKS: &str = "leases and TTLs";
 
 /// The relations that belong to their first argument.

@@ -27,11 +27,11 @@ pub(in crate::proof) fn promises(s: &Logs) -> Statements {
             }),
         ),
         (
-            "clients are told only what is committed",
+            "a write is acknowledged to its client only after it is decided",
             forall(|e| implies(s.acknowledged(e), s.decided(e))),
         ),
         (
-            "committed entries are in one log",
+            "all committed entries lie on one path",
             forall(|(e, f)| implies(s.committed(e) & s.committed(f), on_one_path(e, f))),
         ),
         (
@@ -41,11 +41,11 @@ pub(in crate::proof) fn promises(s: &Logs) -> Statements {
             }),
         ),
         (
-            "an epoch has one leader",
+            "an epoch has at most one leader",
             forall(|(n, m, t)| implies(s.won(n, t) & s.won(m, t), n.is(m))),
         ),
         (
-            "a request is appended once",
+            "a log contains each request at most once",
             forall(|(e, f)| {
                 let same = request(e).is(request(f)) & !blank(e) & !blank(f);
                 implies(s.created(f) & precedes(e, f) & same, e.is(f))
@@ -64,11 +64,11 @@ fn about_votes(s: &Logs) -> Statements {
             }),
         ),
         (
-            "votes are counted, and go to candidates",
+            "a vote uses up the voter's vote in that epoch, and goes to a replica that has used up its own",
             forall(|(n, t, m)| implies(s.voted(n, t, m), s.spent(n, t) & s.spent(m, t))),
         ),
         (
-            "a candidate asks with one log",
+            "all vote requests of a candidate in one epoch name the same last entry",
             forall(|(n, t, e, f)| implies(s.asked(n, t, e) & s.asked(n, t, f), e.is(f))),
         ),
         (
@@ -86,31 +86,34 @@ fn about_votes(s: &Logs) -> Statements {
             forall(|(n, t, e)| implies(s.stands(n, t) & s.won(n, t), !s.logged(t, e))),
         ),
         (
-            "a candidate keeps its log, which is older than its epoch",
+            "a candidate's log does not change, and has only entries of older epochs",
             forall(|(n, t, e, f)| {
                 let ends = s.has(n, e) & implies(s.has(n, f), precedes(f, e));
                 implies(s.stands(n, t) & s.asked(n, t, e), ends & before(epoch(e), t))
             }),
         ),
-        ("a winner has voted", forall(|(n, t)| implies(s.won(n, t), s.spent(n, t)))),
+        (
+            "a winner has used up its vote in its epoch",
+            forall(|(n, t)| implies(s.won(n, t), s.spent(n, t))),
+        ),
     ]
 }
 
 fn about_candidates(s: &Logs) -> Statements {
     vec![
         (
-            "a winner had older entries, or they are dead",
+            "a winner began with every entry of an older epoch that is not dead",
             forall(|(n, t, f, e)| {
                 let is_first = s.began(t, f) | (s.won(n, t) & s.asked(n, t, f));
                 implies(is_first & before(epoch(e), t), precedes(e, f) | s.dead(e))
             }),
         ),
         (
-            "a winner had no entry of its own epoch",
+            "a winner began with no entry of its own epoch",
             forall(|(t, e)| implies(s.began(t, e), before(epoch(e), t) | e.is(root()))),
         ),
         (
-            "a candidate has what its voters acknowledged, or it is dead",
+            "a candidate has what its voters acknowledged in older epochs, except for dead entries",
             forall(|(n, t, m, f, e)| {
                 let voted = s.voted(n, t, m) & s.asked(m, t, f);
                 let older = s.acked(n, e) & before(epoch(e), t);
@@ -134,7 +137,7 @@ pub(in crate::proof) fn about_epochs(s: &Logs) -> Statements {
             forall(|(n, t)| implies(s.leads(n, t), s.won(n, t) & !s.left(n, t))),
         ),
         (
-            "an epoch is known to have its winner",
+            "an epoch that a replica has won is recorded as having a winner",
             forall(|(n, t)| implies(s.won(n, t), s.elected(t))),
         ),
     ]
@@ -144,7 +147,7 @@ pub(in crate::proof) fn about_logs(s: &Logs) -> Statements {
     vec![
         ("every disk has the root", s.created(root()) & forall(|n| s.synced(n, root()))),
         (
-            "a log and a disk have the prefix of each entry",
+            "a log or disk that has an entry also has that entry's prefix",
             forall(|(n, e, f)| {
                 implies(s.has(n, f) & precedes(e, f), s.has(n, e))
                     & implies(s.synced(n, f) & precedes(e, f), s.synced(n, e))
@@ -155,17 +158,17 @@ pub(in crate::proof) fn about_logs(s: &Logs) -> Statements {
             forall(|(n, e, f)| implies(s.has(n, e) & s.has(n, f), on_one_path(e, f))),
         ),
         (
-            "disks have what logs have, and logs what was appended",
+            "every synced entry is in the replica's log, and every entry in a log was appended",
             forall(|(n, e)| {
                 implies(s.synced(n, e), s.has(n, e)) & implies(s.has(n, e), s.created(e))
             }),
         ),
         (
-            "prefixes were appended, too",
+            "the prefix of an appended entry was appended too",
             forall(|(e, f)| implies(s.created(f) & precedes(e, f), s.created(e))),
         ),
         (
-            "entries come from leaders",
+            "every appended entry was in the log of the leader of its epoch",
             forall(|e: Entry| implies(s.created(e), s.logged(epoch(e), e))),
         ),
         (
@@ -173,18 +176,18 @@ pub(in crate::proof) fn about_logs(s: &Logs) -> Statements {
             forall(|(t, e, f)| implies(s.logged(t, e) & s.logged(t, f), on_one_path(e, f))),
         ),
         (
-            "a replica is not behind its log",
+            "a replica's epoch is at least that of every entry in its log",
             forall(|(n, e, t)| implies(s.has(n, e) & before(t, epoch(e)), s.left(n, t))),
         ),
         (
-            "leaders have what was appended",
+            "a leader's log has only appended entries, and none of a later epoch",
             forall(|(t, e)| {
                 implies(s.logged(t, e), s.created(e) & s.elected(t) & until(epoch(e), t))
                     & implies(s.began(t, e), s.created(e))
             }),
         ),
         (
-            "a leader keeps its log",
+            "a leader never removes an entry from its log",
             forall(|(n, t, e)| implies(s.leads(n, t) & s.logged(t, e), s.has(n, e))),
         ),
     ]
@@ -221,19 +224,19 @@ pub(in crate::proof) fn about_commits(s: &Logs) -> Statements {
 pub(in crate::proof) fn about_losses(s: &Logs) -> Statements {
     vec![
         (
-            "a leader has older entries, or they are dead",
+            "a leader has older entries in its log, except for dead ones",
             forall(|(n, t, e)| {
                 implies(s.leads(n, t) & before(epoch(e), t), s.has(n, e) | s.dead(e))
             }),
         ),
         (
-            "entries follow older ones, or those are dead",
+            "the prefix of an appended entry includes every entry of an older epoch that is not dead",
             forall(|(e, f)| {
                 implies(s.created(f) & before(epoch(e), epoch(f)), precedes(e, f) | s.dead(e))
             }),
         ),
         (
-            "the log of a leader fits older entries, or those are dead",
+            "each entry of a leader's log lies on one path with every entry of an older epoch that is not dead",
             forall(|(t, e, f)| {
                 implies(s.logged(t, f) & before(epoch(e), t), on_one_path(e, f) | s.dead(e))
             }),
@@ -244,7 +247,7 @@ pub(in crate::proof) fn about_losses(s: &Logs) -> Statements {
 /// What holds only while disks keep what they synced.
 fn about_disks(s: &Logs) -> Statements {
     vec![(
-        "a replica has synced what it acknowledged in its epoch, or it is dead",
+        "a replica that acknowledged an entry has reached the entry's epoch, and has synced the entry unless it is dead",
         forall(|(n, e, t)| {
             let joined = implies(before(t, epoch(e)), s.left(n, t));
             implies(s.acked(n, e), s.created(e) & joined & (s.synced(n, e) | s.dead(e)))
@@ -255,7 +258,10 @@ fn about_disks(s: &Logs) -> Statements {
 /// What readers rely on.
 pub(in crate::proof) fn about_results(s: &Logs) -> Statements {
     vec![
-        ("a read returns what was committed before it arrived", forall(|r| !s.stale(r))),
+        (
+            "a read reflects everything that was committed before it arrived",
+            forall(|r| !s.stale(r)),
+        ),
         (
             "a read returns only what is committed",
             forall(|(r, e)| implies(s.returned(r, e), s.committed(e))),
@@ -266,7 +272,7 @@ pub(in crate::proof) fn about_results(s: &Logs) -> Statements {
 /// Why they may, but for the quorums.
 pub(in crate::proof) fn about_reads(s: &Logs) -> Statements {
     let about_winners = vec![(
-        "a winner has asked nothing while it is a candidate",
+        "a winner has begun no round of read confirmations while it is a candidate",
         forall(|(n, t, k)| implies(s.stands(n, t) & s.won(n, t), !s.asks(t, k))),
     )];
     [about_rounds(s), about_winners].concat()
@@ -275,13 +281,13 @@ pub(in crate::proof) fn about_reads(s: &Logs) -> Statements {
 pub(in crate::proof) fn about_rounds(s: &Logs) -> Statements {
     vec![
         (
-            "a read that waits expects what is committed",
+            "a read that waits expects only committed entries",
             forall(|(n, r, e)| {
                 implies(s.expects(n, r, e), s.committed(e) & exists(|k| s.waits(n, r, k)))
             }),
         ),
         (
-            "confirmations follow a question of the leader",
+            "a replica confirms only a round that the leader has begun",
             forall(|(n, t, k)| {
                 implies(s.confirmed(n, t, k), s.asks(t, k))
                     & implies(s.asks(t, k), s.elected(t))
@@ -289,11 +295,11 @@ pub(in crate::proof) fn about_rounds(s: &Logs) -> Statements {
             }),
         ),
         (
-            "rounds are asked in order",
+            "a leader begins its rounds in order",
             forall(|(t, j, k)| implies(s.asks(t, k) & no_later(j, k), s.asks(t, j))),
         ),
         (
-            "reads wait at leaders",
+            "a read waits only at a leader",
             forall(|(n, r, k)| implies(s.waits(n, r, k), exists(|t| s.leads(n, t)))),
         ),
     ]

@@ -64,7 +64,11 @@ pub(crate) const RAFT_RECOVERY: Theorem = Theorem {
         ];
         let axioms = [epochs_and_entries(), axioms()].concat();
         System::from(Protocol { axioms, actions: actions.concat(), statements: statements::all })
-            .leaving_out(&["changes of members", "a disk that forgets and is not doubted", CLOCKS])
+            .leaving_out(&[
+                "changes of members",
+                "a disk that loses synced data without its replica going through recovery",
+                CLOCKS,
+            ])
             .with_terms(TERMS)
             .with_headings(HEADINGS)
     },
@@ -95,26 +99,29 @@ fn election(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
         when: when & safeguards.demand("no-vote-in-doubt", !s.is_in_doubt(n)),
         then: Logs { granted: s.granted.with((n, t, c, last)), ..then },
     };
-    let lead = action("lead: {0} wins {1} with {2}, and leads", |(n, t, q, last): Election| {
-        let has_voted = |m| {
-            if safeguards.has("bound-answers") {
-                s.granted(m, t, n, last)
-            } else {
-                exists(|any| s.granted(m, t, n, any))
+    let lead = action(
+        "lead: {0} wins {1} with the votes of {2}, and becomes its leader",
+        |(n, t, q, last): Election| {
+            let has_voted = |m| {
+                if safeguards.has("bound-answers") {
+                    s.granted(m, t, n, last)
+                } else {
+                    exists(|any| s.granted(m, t, n, any))
+                }
+            };
+            Step {
+                when: s.stands(n, t) & s.ends(n, last) & is_majority(q) & all_of(q, has_voted),
+                then: Logs {
+                    stands: s.stepped_down(n).stands,
+                    barred: s.barred.or(|(m, u)| (within(m, q) | m.is(n)) & before(u, t)),
+                    ..s.beginning(t, last).having_won(n, t).leading(n, t, last)
+                },
             }
-        };
-        Step {
-            when: s.stands(n, t) & s.ends(n, last) & is_majority(q) & all_of(q, has_voted),
-            then: Logs {
-                stands: s.stepped_down(n).stands,
-                barred: s.barred.or(|(m, u)| (within(m, q) | m.is(n)) & before(u, t)),
-                ..s.beginning(t, last).having_won(n, t).leading(n, t, last)
-            },
-        }
-    })
+        },
+    )
     .obliged();
     vec![
-        action("stand: {0} stands for election in {1}", |(n, t, last)| {
+        action("stand: {0} starts an election in {1}", |(n, t, last)| {
             granting(s.stand((n, t, last)), (n, t, n, last))
         })
         .obliged(),
@@ -129,16 +136,18 @@ fn election(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
 
 fn leading(s: &Logs) -> Vec<Action> {
     let usual = &Safeguards::all();
-    let commit =
-        action("commit: {0} commits {2} with {3}", |commit @ (n, t, e, q, _): Commit| Step {
+    let commit = action(
+        "commit: {0} commits {2}, acknowledged by {3}",
+        |commit @ (n, t, e, q, _): Commit| Step {
             when: s.may_commit(commit, usual) & is_majority(q),
             then: Logs {
                 committed: s.committed.or(|f| precedes(f, e) & epoch(f).is(t)),
                 doomed: s.doomed.or(|(u, last)| before(t, u) & !precedes(e, last)),
                 ..s.having_committed(n, e)
             },
-        })
-        .obliged();
+        },
+    )
+    .obliged();
     vec![
         action("append: {0} appends {3} in {1}", |append| Step {
             when: s.may_append(append, usual),
@@ -150,38 +159,43 @@ fn leading(s: &Logs) -> Vec<Action> {
 }
 
 fn doubt(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
-    let forget = action("forget: the disk of {0} returns to {1} and {2}", |(n, t, last, k)| {
-        let is_left = |(m, u): (Replica, Epoch)| m.is(n) & before(u, t);
-        let is_held = |(m, e): (Replica, Entry)| m.is(n) & precedes(e, last);
-        Step {
-            when: s.created(last) & until(epoch(last), t),
-            then: Logs {
-                left: s.left.and(|(m, _)| !m.is(n)).or(is_left),
-                spent: s.spent.and(|(m, _)| !m.is(n)).or(is_left),
-                chose: s.chose.and(|(m, _, _)| !m.is(n)),
-                has: s.has.and(|(m, _)| !m.is(n)).or(is_held),
-                synced: s.synced.and(|(m, _)| !m.is(n)).or(is_held),
-                doubts: s.doubts.and(|(m, _)| !m.is(n)).with((n, k)),
-                ..s.stepped_down(n)
-            },
-        }
-    });
+    let forget = action(
+        "forget: the disk of {0} loses synced data, and reverts to {1} and a log that ends with {2}",
+        |(n, t, last, k)| {
+            let is_left = |(m, u): (Replica, Epoch)| m.is(n) & before(u, t);
+            let is_held = |(m, e): (Replica, Entry)| m.is(n) & precedes(e, last);
+            Step {
+                when: s.created(last) & until(epoch(last), t),
+                then: Logs {
+                    left: s.left.and(|(m, _)| !m.is(n)).or(is_left),
+                    spent: s.spent.and(|(m, _)| !m.is(n)).or(is_left),
+                    chose: s.chose.and(|(m, _, _)| !m.is(n)),
+                    has: s.has.and(|(m, _)| !m.is(n)).or(is_held),
+                    synced: s.synced.and(|(m, _)| !m.is(n)).or(is_held),
+                    doubts: s.doubts.and(|(m, _)| !m.is(n)).with((n, k)),
+                    ..s.stepped_down(n)
+                },
+            }
+        },
+    );
     vec![
         // The contract: a nonce was never told to this replica before, so no leader has heard it.
         forget.assuming(|(_, _, _, k): (Replica, Epoch, Entry, Nonce)| {
             forall(|e| implies(s.created(e), !records(e, k)))
         }),
-        action("recall: the disk of {0} has a vote for {1} in {2}", |(n, c, t)| Step {
-            when: s.is_in_doubt(n) & !s.left(n, t),
-            then: s.having_voted(n, t, c),
+        action("recall: the restored disk of {0} contains a vote for {1} in {2}", |(n, c, t)| {
+            Step { when: s.is_in_doubt(n) & !s.left(n, t), then: s.having_voted(n, t, c) }
         }),
-        action("rejoin: {0} ends its doubt by {1}", |(n, e, k)| Step {
-            when: s.doubts(n, k)
-                & s.synced(n, e)
-                & s.committed(e)
-                & safeguards.demand("fresh-entry-awaited", records(e, k)),
-            then: Logs { doubts: s.doubts.and(|(m, _)| !m.is(n)), ..s.clone() },
-        })
+        action(
+            "rejoin: {0} ends its recovery, because it has synced {1}, which is committed",
+            |(n, e, k)| Step {
+                when: s.doubts(n, k)
+                    & s.synced(n, e)
+                    & s.committed(e)
+                    & safeguards.demand("fresh-entry-awaited", records(e, k)),
+                then: Logs { doubts: s.doubts.and(|(m, _)| !m.is(n)), ..s.clone() },
+            },
+        )
         .obliged(),
     ]
 }

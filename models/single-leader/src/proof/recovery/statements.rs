@@ -33,11 +33,11 @@ fn lacks(t: Epoch, last: Entry, e: Entry) -> Formula {
 fn about_doubt(s: &Logs) -> Statements {
     vec![
         (
-            "a replica has synced what it acknowledged, or is in doubt, or that is dead",
+            "a replica has synced what it acknowledged, or is recovering, or the entry is dead",
             forall(|(n, e)| implies(s.acked(n, e), s.synced(n, e) | s.is_in_doubt(n) | s.dead(e))),
         ),
         (
-            "a voter remembers, or is in doubt, or has an entry of that epoch, or the candidacy is doomed",
+            "a voter still has its vote, unless it has left the epoch, is recovering, has an entry of that epoch, or the candidacy is doomed",
             forall(|(n, t)| {
                 let remembers = forall(|(c, last, d)| {
                     let only = implies(s.chose(n, t, d), d.is(c) | s.won(d, t));
@@ -51,32 +51,32 @@ fn about_doubt(s: &Logs) -> Statements {
             }),
         ),
         (
-            "a replica that acknowledged or elected has left older epochs, or is in doubt",
+            "a replica that acknowledged an entry or elected a leader has left all older epochs, unless it is recovering",
             forall(|(n, t, e)| {
                 let has_acked = s.acked(n, e) & !s.dead(e) & before(t, epoch(e));
                 implies(has_acked | s.barred(n, t), s.left(n, t) | s.is_in_doubt(n))
             }),
         ),
         (
-            "what a replica in doubt has promised is older than its return",
+            "a recovering replica has acknowledged and voted for no entry that records its return",
             forall(|(n, k, e, t, c)| {
                 let has_promised = s.acked(n, e) | s.granted(n, t, c, e);
                 implies(s.doubts(n, k) & has_promised, !records(e, k))
             }),
         ),
         (
-            "no leader that a replica has helped to depose ends its doubt",
+            "no leader that a replica has helped to depose can end that replica's recovery",
             forall(|(n, t, e, k)| {
                 let is_later = !s.created(e) | s.doubts(n, k) & records(e, k);
                 implies(s.barred(n, t) & until(epoch(e), t) & is_later, s.dead(e))
             }),
         ),
         (
-            "a replica in doubt neither stands nor leads",
+            "a recovering replica is neither a candidate nor a leader",
             forall(|(n, t, k)| implies(s.doubts(n, k), !s.stands(n, t) & !s.leads(n, t))),
         ),
         (
-            "a replica acknowledges what was appended, with its prefix in that epoch",
+            "a replica acknowledges only appended entries, and with each entry the part of its prefix that has the same epoch",
             forall(|(n, e, f)| {
                 let is_prefix = precedes(f, e) & epoch(f).is(epoch(e));
                 implies(s.acked(n, e), s.created(e) & implies(is_prefix, s.acked(n, f)))
@@ -88,11 +88,11 @@ fn about_doubt(s: &Logs) -> Statements {
 fn about_candidates(s: &Logs) -> Statements {
     vec![
         (
-            "a log that lacks a committed entry is doomed",
+            "a log that lacks a committed entry of an earlier epoch makes a candidacy doomed",
             forall(|(t, last, e)| implies(s.committed(e) & lacks(t, last, e), s.doomed(t, last))),
         ),
         (
-            "of two votes in an epoch, one is for a doomed candidacy or the winner",
+            "if a replica votes for two candidates in an epoch, one of them is doomed or is the winner",
             forall(|(n, t, c, d, e, f)| {
                 let both = s.granted(n, t, c, e) & s.granted(n, t, d, f);
                 let is_harmless = s.doomed(t, e) | s.doomed(t, f) | s.won(c, t) | s.won(d, t);
@@ -100,14 +100,14 @@ fn about_candidates(s: &Logs) -> Statements {
             }),
         ),
         (
-            "a candidate has what its voters acknowledged, or that is dead, or it is doomed",
+            "a candidate has what its voters acknowledged, except for dead entries, or its candidacy is doomed",
             forall(|(n, t, c, last, e)| {
                 let misses = s.granted(n, t, c, last) & s.acked(n, e) & lacks(t, last, e);
                 implies(misses, s.dead(e) | s.doomed(t, last))
             }),
         ),
         (
-            "votes are for logs that were appended before their epoch",
+            "a vote is for a log whose entries were appended before the epoch of the vote",
             forall(|(n, t, c, last)| {
                 let is_earlier = before(epoch(last), t) | last.is(root()) & s.won(c, t);
                 implies(
@@ -125,7 +125,7 @@ fn about_candidates(s: &Logs) -> Statements {
             }),
         ),
         (
-            "a winner had older entries, or they are dead, and is not doomed",
+            "a winner is not doomed, and began with every entry of an older epoch that is not dead",
             forall(|(t, last, e)| {
                 implies(
                     s.began(t, last),
@@ -137,7 +137,10 @@ fn about_candidates(s: &Logs) -> Statements {
             "a winner has deposed all earlier leaders",
             forall(|(n, t, u)| implies(s.won(n, t) & before(u, t), s.barred(n, u))),
         ),
-        ("only winners begin", forall(|(t, last)| implies(s.began(t, last), s.elected(t)))),
+        (
+            "only an epoch with a winner has a log with which it began",
+            forall(|(t, last)| implies(s.began(t, last), s.elected(t))),
+        ),
     ]
 }
 
@@ -146,7 +149,7 @@ fn about_majorities(s: &Logs) -> Statements {
         |holds: &dyn Fn(Replica) -> Formula| exists(|q| is_majority(q) & all_of(q, holds));
     vec![
         (
-            "a majority voted for the winner, and otherwise for doomed candidacies",
+            "a majority voted for the winner, and any other votes of those voters in that epoch went to doomed candidacies",
             forall(|t| {
                 let elects = exists(|(c, last)| {
                     let only = |n| {
@@ -162,7 +165,7 @@ fn about_majorities(s: &Logs) -> Statements {
             }),
         ),
         (
-            "a majority has an entry that a doomed candidacy lacks, and never votes for it",
+            "a majority acknowledged an entry that a doomed candidacy lacks, and never votes for that candidacy",
             forall(|(t, last)| {
                 let refuses = |n, e| s.acked(n, e) & forall(|c| !s.granted(n, t, c, last));
                 let is_refused =

@@ -97,9 +97,11 @@ impl SingleLeader {
             None
         } else {
             let (was, is) = (Machine::of(step.before), Machine::of(step.after));
-            let is = is.ok_or("its disk has lost what was synced")?;
+            let is = is.ok_or("its disk has lost synced data")?;
             if is.counts_beyond_its_log() {
-                return Err("it takes for acknowledged or committed what its log lacks".to_owned());
+                return Err(
+                    "it treats an entry as acknowledged or committed that its log lacks".to_owned()
+                );
             }
             let heard = message.and_then(|(_, message)| Chain::in_message(message));
             let forgets = is.nonce.filter(|_| was.is_some_and(|was| was.nonce != is.nonce));

@@ -17,7 +17,7 @@ pub(super) fn take(
     step: &Handled<'_, SingleLeader>,
     things: &mut Things<'_>,
 ) -> Result<(), String> {
-    let is = stored(step.after).ok_or("its disk has lost what was synced")?;
+    let is = stored(step.after).ok_or("its disk has lost synced data")?;
     let (me, new) = (things.me, things.version(is.version));
     things.account.show(Side::After, "holds", &[me, new]);
     things.show_registry(Side::After, is);

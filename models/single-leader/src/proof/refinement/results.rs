@@ -16,9 +16,10 @@ pub(super) fn of_update(is: Machine<'_>, client: ClientId, reply: &Reply) -> Res
     match store.answered(client).filter(|it| it.request == reply.request) {
         Some(logged) if logged.outcome != reply.outcome => Err(differs(reply, &logged.outcome)),
         Some(logged) if logged.token == reply.token => Ok(()),
-        Some(_) | None => {
-            Err(format!("it answers with position {}, where the request is not", reply.token.0))
-        }
+        Some(_) | None => Err(format!(
+            "it answers with position {}, but the request is not at that position",
+            reply.token.0
+        )),
     }
 }
 
@@ -57,7 +58,8 @@ pub(super) fn holds_the_request(
         Command::NewEpoch => false,
     });
     if differs {
-        Err("it appends another operation than the client has asked for".to_owned())
+        Err("it appends an operation that differs from the one that the client requested"
+            .to_owned())
     } else {
         Ok(())
     }
