@@ -131,8 +131,6 @@ pub struct Driver<P: Hosted, D> {
     repeats: Repeats,
     recent_commits: RecentCommits,
     resuming: Resuming,
-    /// The durable state of this start, while another replica may still show that it came from an old copy of the disk.
-    at_start: Option<P::Durable>,
     pacing: Pacing,
     caught_up: CaughtUp,
     heartbeats: Heartbeats<P::Message>,
@@ -174,7 +172,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             settings,
             shows_durable: machine.durable().is_some(),
             resuming: Resuming::Begun { was_recovering: machine.is_in_doubt() },
-            at_start: P::NAMES_UPDATES.then(|| store.durable().cloned()).flatten(),
             workers: Workers { writing: store.writing(), wake: Arc::new(|| ()) },
             protocol,
             machine,

@@ -6,7 +6,7 @@ use holdfast_models::protocol::Input;
 
 use super::Driver;
 use crate::disk::{Disk, DiskError};
-use crate::gateway::{first_request, latest_start};
+use crate::gateway::latest_start;
 use crate::hosted::{Hosted, SavedWrite};
 use crate::moment::Moment;
 
@@ -51,15 +51,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Fails if another replica has heard more of this one than its disk holds. The node then restarts, and recovers.
     pub(super) fn check_disk(&mut self) -> Result<(), DiskError> {
-        let Some(heard) = self.wire.lacking() else {
-            self.at_start.take_if(|_| !self.wire.is_inquiring());
-            return Ok(());
-        };
-        if let Some((at_start, durable)) = self.at_start.as_ref().zip(self.store.durable()) {
-            let (me, recent) = (self.settings.me, first_request(self.store.boot()));
-            let writes = P::unreplicated_since(at_start, durable, me, recent);
-            self.store.save_writes(writes, SavedWrite::identity)?;
-        }
+        let Some(heard) = self.wire.lacking() else { return Ok(()) };
         self.store.was_outlived(heard.count)?;
         Err(DiskError::forgotten())
     }

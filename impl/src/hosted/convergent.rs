@@ -8,7 +8,9 @@ use holdfast_models::vocabulary::{ClientId, Context, Refusal, ReplicaId, Request
 
 use super::cells::CellObserver;
 use super::plausible::Plausible;
-use super::{CellFacts, Contents, Coordination, Facts, Hosted, Observation, SavedWrite, Service};
+use super::{
+    Baseline, CellFacts, Contents, Coordination, Facts, Hosted, Observation, SavedWrite, Service,
+};
 use crate::config::{Patience, Timers};
 
 /// Updates longer than this are sent one message at a time: a replica that misses others asks for them.
@@ -52,17 +54,22 @@ impl Hosted for Convergent {
         replica.durable.answered.get(&client).map(|last| last.request)
     }
 
-    fn unreplicated(durable: &Durable, me: ReplicaId, recent: RequestId) -> Vec<SavedWrite> {
-        SavedWrite::all_in(durable, me, recent, None)
-    }
-
-    fn unreplicated_since(
-        at_start: &Durable,
+    fn unreplicated(
         durable: &Durable,
         me: ReplicaId,
         recent: RequestId,
+        baseline: Option<&Baseline>,
     ) -> Vec<SavedWrite> {
-        SavedWrite::all_in(durable, me, recent, Some(at_start))
+        SavedWrite::all_in(durable, me, recent, baseline)
+    }
+
+    fn new_baseline(
+        durable: &Durable,
+        me: ReplicaId,
+        stored: Option<&Baseline>,
+    ) -> Option<Baseline> {
+        let is_valid = stored.is_some_and(|it| it.reaches(durable, me));
+        (!is_valid).then(|| Baseline::of(durable, me))
     }
 
     fn repetition(replica: &Replica, write: &SavedWrite) -> Option<(ClientId, Request)> {

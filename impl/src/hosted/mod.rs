@@ -33,7 +33,7 @@ pub use facts::{
     RegisterFacts,
 };
 pub use printed::Printed;
-pub use saved_write::SavedWrite;
+pub use saved_write::{Baseline, SavedWrite};
 pub use variants::{variant, variants};
 
 pub use guarantee::guaranteed_followers;
@@ -168,18 +168,19 @@ pub trait Hosted:
         _durable: &Self::Durable,
         _me: ReplicaId,
         _recent: RequestId,
+        _baseline: Option<&Baseline>,
     ) -> Vec<SavedWrite> {
         Vec::new()
     }
 
-    /// The same, if the state `at_start` of that run is still known. It gives the amount of the first addition to each counter.
-    fn unreplicated_since(
-        _at_start: &Self::Durable,
-        durable: &Self::Durable,
-        me: ReplicaId,
-        recent: RequestId,
-    ) -> Vec<SavedWrite> {
-        Self::unreplicated(durable, me, recent)
+    /// The baseline that replica `me` has to store before it serves clients from a disk that may be an old copy. Returns `None` if
+    /// the `stored` one is still valid, or if the protocol needs none.
+    fn new_baseline(
+        _durable: &Self::Durable,
+        _me: ReplicaId,
+        _stored: Option<&Baseline>,
+    ) -> Option<Baseline> {
+        None
     }
 
     /// Whether a replica that has recovered lacks such a write.

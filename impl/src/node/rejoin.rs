@@ -34,11 +34,12 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
         && let Some(blank) = blank_in_doubt(protocol, me)
     {
         tracing::error!(
-            "forgotten writes: this disk has lost synced data, and the replica has run on it since. The replica now copies the state of the \
+            "this disk has lost synced data, and the replica has run on it since. The replica now copies the forgotten writes from the \
              other replicas, and repeats the updates that it has acknowledged meanwhile. It serves no client until it has finished"
         );
         let recent = first_request(store.lineage().last_count().unwrap_or_default());
-        store.save_writes(P::unreplicated(durable, me, recent), SavedWrite::identity)?;
+        let writes = P::unreplicated(durable, me, recent, store.baseline()?.as_ref());
+        store.save_writes(writes, SavedWrite::identity)?;
         store.count_from(starts_before())?;
         store.replace(&blank)?;
         return store.sync();
@@ -53,13 +54,13 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     match (evidence, &doubting) {
         (Some(evidence), Some(_)) => tracing::error!(
             %evidence,
-            "forgotten writes: this disk has lost synced data: the replica serves no client until it has recovered from the other replicas. GET \
-             /readyz shows what it is waiting for. See spec-docs/runbook.md#a-disk-has-lost-synced-data"
+            "this disk has lost synced data. The replica serves no client until it has recovered the forgotten writes from the other \
+             replicas. GET /readyz shows what it is waiting for. See spec-docs/runbook.md#a-disk-has-lost-synced-data"
         ),
         (Some(evidence), None) => tracing::error!(
             %evidence,
-            "forgotten writes: this disk has lost synced data, but the replica takes part without recovering: the next failover may lose \
-             acknowledged writes. See `rejoin` in spec-docs/runbook.md#a-disk-has-lost-synced-data"
+            "this disk has lost synced data, but the replica takes part without recovering the forgotten writes, so the next failover \
+             may lose acknowledged writes. See `rejoin` in spec-docs/runbook.md#a-disk-has-lost-synced-data"
         ),
         (None, Some(_)) => tracing::info!(
             "the replica is recovering: it neither votes nor acknowledges until the other replicas have committed an entry without it"
@@ -69,6 +70,21 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     let Some(durable) = doubting.or(first) else { return Ok(()) };
     store.write(&durable)?;
     store.sync()
+}
+
+/// Keeps a baseline of the replica's counters on disk for as long as the replica boots without an answer from every peer. Any of
+/// those peers may still report that the disk is an old copy, and the additions made since then have to be repeated.
+pub(super) fn keep_baseline<P: Hosted, D: Disk>(
+    me: ReplicaId,
+    store: &Store<D, P::Durable>,
+    is_confirmed: bool,
+) -> Result<(), DiskError> {
+    let Some(durable) = store.durable().filter(|_| P::NAMES_UPDATES) else { return Ok(()) };
+    if is_confirmed {
+        return store.remove_baseline();
+    }
+    let baseline = P::new_baseline(durable, me, store.baseline()?.as_ref());
+    baseline.map_or(Ok(()), |baseline| store.save_baseline(&baseline))
 }
 
 /// The durable state with which a replica returns after losing its disk: an empty state in recovery. Returns `None` if the protocol

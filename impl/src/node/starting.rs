@@ -170,6 +170,7 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
             wire.inquire(store.lineage());
             wire
         });
+        rejoin::keep_baseline::<P, D>(origin.me, &store, !wire.is_inquiring())?;
         Ok(Started { store, wire, boot: Boot { count, salt: origin.salt } })
     }
 }

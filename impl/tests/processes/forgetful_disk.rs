@@ -127,6 +127,42 @@ fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers(
     }
 }
 
+/// Only the file `baseline` shows that the addition on the copy was 5, because its event has the total of 105.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn an_addition_on_an_old_copy_is_kept_although_the_node_restarts_before_it_detects_the_loss() {
+    let mut processes = Processes::of("multi-leader/convergent", "added-on-a-copy", 3, "");
+    processes.is_traced = false;
+    processes.start_all();
+    let (folder, copy) = (processes.data(1), processes.data(1).with_extension("copy"));
+    let all_count = |of: &Processes, total: &str| {
+        of.wait("all have the total", |of| {
+            (0..3).all(|at| of.ask(at, &["GET", "n"]).is_ok_and(|it| it == total))
+        });
+    };
+    assert_eq!(processes.ask_again(1, &["INCRBY", "n", "100"]), ":100");
+    processes.wait("its event is dropped", |of| of.state(1).is_some_and(|it| it["untold"] == 0));
+    // The next synced write also puts that on disk.
+    assert_eq!(processes.ask_again(1, &["SET", "other", "1"]), "+OK");
+    processes.signal(1, "STOP");
+    copy_files(&folder, &copy);
+    processes.signal(1, "CONT");
+    assert_eq!(processes.ask_again(1, &["INCRBY", "n", "20"]), ":120");
+    all_count(&processes, "120");
+    [0, 2].into_iter().for_each(|other| processes.signal(other, "STOP"));
+    let restart_from = |processes: &mut Processes, copy: Option<&Path>| {
+        processes.kill(1);
+        copy.into_iter().for_each(|copy| copy_files(copy, &folder));
+        processes.start(1);
+        processes.wait("it takes its disk for whole", |of| of.readiness(1).1 == "ok\n");
+    };
+    restart_from(&mut processes, Some(&copy));
+    assert_eq!(processes.ask_again(1, &["INCRBY", "n", "5"]), ":105");
+    restart_from(&mut processes, None);
+    [0, 2].into_iter().for_each(|other| processes.signal(other, "CONT"));
+    all_count(&processes, "125");
+}
+
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_cluster_that_has_grown_from_one_member_doubts_an_older_copy() {

@@ -1,5 +1,5 @@
 //! Keeps acknowledged writes in a separate file while a replica discards its state and recovers from its peers. The replica repeats
-//! those writes after the recovery.
+//! those writes after the recovery. A second file holds the baseline from which the amounts of saved additions are computed.
 
 use std::collections::BTreeSet;
 
@@ -12,18 +12,16 @@ use super::super::{Disk, DiskError, Journal};
 use super::Store;
 
 const SAVED: &str = "saved-writes";
+const BASELINE: &str = "baseline";
 
 impl<D: Disk, J: Journal> Store<D, J> {
     pub(crate) fn has_saved_writes(&self) -> Result<bool, DiskError> {
-        Ok(list(&self.disk)?.iter().any(|name| name == SAVED))
+        self.has_file(SAVED)
     }
 
     /// The saved writes, oldest first, if their file exists.
     pub(crate) fn saved_writes<W: DeserializeOwned>(&self) -> Result<Option<Vec<W>>, DiskError> {
-        if !self.has_saved_writes()? {
-            return Ok(None);
-        }
-        decode(&read(&self.disk, SAVED)?, SAVED, self.identity).map(Some)
+        self.read_file(SAVED)
     }
 
     /// Adds writes to the saved ones, and syncs them. A write with the `identity` of a saved one is left out.
@@ -39,11 +37,42 @@ impl<D: Disk, J: Journal> Store<D, J> {
             return Ok(());
         }
         saved.extend(writes);
-        replace(&self.disk, SAVED, &encode(&Head::new(self.identity, 0), 0, &saved))
+        self.write_file(SAVED, &saved)
     }
 
     pub(crate) fn remove_saved_writes(&self) -> Result<(), DiskError> {
-        let removed = self.disk.remove(SAVED).and_then(|()| self.disk.sync_names());
-        removed.map_err(DiskError::failed("removing", SAVED))
+        self.remove_file(SAVED)
+    }
+
+    pub(crate) fn baseline<B: DeserializeOwned>(&self) -> Result<Option<B>, DiskError> {
+        self.read_file(BASELINE)
+    }
+
+    pub(crate) fn save_baseline(&self, baseline: &impl Serialize) -> Result<(), DiskError> {
+        self.write_file(BASELINE, baseline)
+    }
+
+    pub(crate) fn remove_baseline(&self) -> Result<(), DiskError> {
+        if self.has_file(BASELINE)? { self.remove_file(BASELINE) } else { Ok(()) }
+    }
+
+    fn has_file(&self, name: &str) -> Result<bool, DiskError> {
+        Ok(list(&self.disk)?.iter().any(|other| other == name))
+    }
+
+    fn read_file<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, DiskError> {
+        if !self.has_file(name)? {
+            return Ok(None);
+        }
+        decode(&read(&self.disk, name)?, name, self.identity).map(Some)
+    }
+
+    fn write_file(&self, name: &str, content: &impl Serialize) -> Result<(), DiskError> {
+        replace(&self.disk, name, &encode(&Head::new(self.identity, 0), 0, content))
+    }
+
+    fn remove_file(&self, name: &str) -> Result<(), DiskError> {
+        let removed = self.disk.remove(name).and_then(|()| self.disk.sync_names());
+        removed.map_err(DiskError::failed("removing", name))
     }
 }

@@ -4,6 +4,7 @@
 //! peers. It recovers from an empty state instead. To avoid losing the updates, the node saves them first, and afterwards repeats
 //! those that the recovered state lacks.
 
+mod baseline;
 mod update;
 
 #[cfg(test)]
@@ -17,6 +18,7 @@ use holdfast_models::vocabulary::{
 };
 use serde::{Deserialize, Serialize};
 
+pub use baseline::Baseline;
 use update::Update;
 
 /// An update that some other replica may lack.
@@ -45,13 +47,14 @@ impl SavedWrite {
     /// The updates of replica `me`, in the order in which to repeat them. A replica keeps an event until all others have it. Updates
     /// that were overwritten since are left out.
     ///
-    /// Its last run numbered requests from `recent` on, and began with the state `at_start`, if that is known.
+    /// Its last run numbered requests from `recent` on.
     pub(super) fn all_in(
         durable: &Durable,
         me: ReplicaId,
         recent: RequestId,
-        at_start: Option<&Durable>,
+        baseline: Option<&Baseline>,
     ) -> Vec<Self> {
+        let baseline = baseline.filter(|it| it.reaches(durable, me));
         let events = durable.events.iter().filter(|(dot, _)| dot.replica == me);
         let mut by_key = BTreeMap::<&Key, Vec<&Event>>::new();
         events.for_each(|(_, event)| by_key.entry(&event.key).or_default().push(event));
@@ -67,7 +70,7 @@ impl SavedWrite {
             });
             saved.extend(writes);
             let Some(events) = by_key.get(key) else { continue };
-            saved.extend(Update::all_in(cell, events, at_start).into_iter().map(
+            saved.extend(Update::all_in(cell, events, baseline).into_iter().map(
                 |(event, update)| {
                     let Event { dot, stamp, author, .. } = *event;
                     let last = durable.answered.get(&author.client).map(|last| last.request);

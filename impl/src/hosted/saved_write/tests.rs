@@ -57,8 +57,8 @@ fn repeated(
     (at_start, copy): (Option<&Replica>, &Replica),
     mut recovered: Replica,
 ) -> Vec<String> {
-    let at_start = at_start.map(|replica| &replica.durable);
-    let mut saved = SavedWrite::all_in(&copy.durable, ME, RequestId(2 << 44), at_start);
+    let baseline = at_start.map(|replica| Baseline::of(&replica.durable, ME));
+    let mut saved = SavedWrite::all_in(&copy.durable, ME, RequestId(2 << 44), baseline.as_ref());
     saved.retain(|write| write.is_missing(policy.register, &recovered.durable));
     for write in saved {
         if let Some((from, request)) = write.repetition(&recovered.durable) {
@@ -134,6 +134,22 @@ fn an_addition_of_unknown_amount_is_repeated_as_far_as_it_is_certain() {
     assert_eq!(repeated(KEEPING_ALL, (None, &copy), start.clone()), ["106"]);
     let lost = after(KEEPING_ALL, &start, 3, &[add(20)]);
     assert_eq!(repeated(KEEPING_ALL, (None, &copy), lost), ["121"]);
+}
+
+#[test]
+fn an_addition_is_repeated_although_the_copy_has_restarted_since() {
+    let start = replicated(&[add(100)]);
+    let copy = after(KEEPING_ALL, &after(KEEPING_ALL, &start, 1, &[add(5)]), 2, &[add(1)]);
+    let mut lost = after(KEEPING_ALL, &start, 1, &[add(20)]);
+    lost.durable.answered = start.durable.answered.clone();
+    assert_eq!(repeated(KEEPING_ALL, (Some(&start), &copy), lost), ["126"]);
+}
+
+#[test]
+fn a_baseline_is_ignored_once_a_later_event_was_dropped() {
+    let (outdated, start) = (replicated(&[add(100)]), replicated(&[add(100), add(30)]));
+    let copy = after(KEEPING_ALL, &start, 2, &[add(5)]);
+    assert_eq!(repeated(KEEPING_ALL, (Some(&outdated), &copy), start), ["135"]);
 }
 
 #[test]

@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_models::multi_leader::convergent::{
-    Cell, Change, Durable, Element, Event, Stamp, Sum, Text,
-};
+use holdfast_models::multi_leader::convergent::{Cell, Change, Element, Event, Stamp, Sum, Text};
 use holdfast_models::vocabulary::{Dot, Edit, Key, Operation, Place, ReplicaId, Value};
 use serde::{Deserialize, Serialize};
+
+use super::baseline::Baseline;
 
 /// An update of a counter, set or text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -40,14 +40,14 @@ impl Update {
     pub(super) fn all_in<'a>(
         cell: &Cell,
         events: &[&'a Event],
-        at_start: Option<&Durable>,
+        baseline: Option<&Baseline>,
     ) -> Vec<(&'a Event, Self)> {
         let (mut updates, mut insertions, mut last_sum) = (Vec::new(), BTreeMap::new(), None);
         for &event in events {
             let update = match &event.change {
                 Change::Add(amount) => Some(Self::Add(*amount)),
                 Change::Bring(sum) => {
-                    let before = last_sum.replace(*sum).or_else(|| sum_at_start(event, at_start?));
+                    let before = last_sum.replace(*sum).or_else(|| baseline?.share_before(event));
                     let amount = before.and_then(|it| i64::try_from(sum.total() - it.total()).ok());
                     Some(amount.map_or(Self::Reach(*sum), Self::Add))
                 }
@@ -109,12 +109,6 @@ impl Update {
         };
         Some(Operation::Edit { key, edit })
     }
-}
-
-/// The sum of an event's replica at the event's key when its last run began, if the event was made in that run.
-fn sum_at_start(event: &Event, at_start: &Durable) -> Option<Sum> {
-    let sum = at_start.cells.get(&event.key).map(|cell| cell.counter.of(event.dot.replica));
-    (event.dot.counter > at_start.taken).then(|| sum.unwrap_or_default())
 }
 
 /// The `insertions` that are not erased, from left to right.
