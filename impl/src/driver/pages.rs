@@ -7,7 +7,8 @@
 //! sender    --message-->  receiver
 //! ```
 //!
-//! Nothing is retransmitted here, because the protocol repeats its messages.
+//! Nothing is retransmitted here, because the protocol repeats its messages. While clients write, each repetition has another digest.
+//! So the sender answers `Wanted` with its latest message, which on a distant link is not the one that the receiver has compared.
 
 use std::collections::BTreeMap;
 
@@ -25,11 +26,11 @@ use crate::wire::{Dropped, WITH_PAGES, Way};
 /// The beginning of an offer. No message of a protocol begins so: it would be its variant 2³² − 3.
 const MARK: [u8; 5] = [0xFD, 0xFF, 0xFF, 0xFF, 0x0F];
 
-/// What the two sides send each other, with the digest of a whole message. `Offered` is followed by the message without its page.
+/// What the two sides send each other. `Offered` has the digest of a whole message, and is followed by the message without its page.
 #[derive(Serialize, Deserialize)]
 enum Offer {
     Offered([u8; 16]),
-    Wanted([u8; 16]),
+    Wanted,
 }
 
 impl Offer {
@@ -38,8 +39,8 @@ impl Offer {
     }
 }
 
-/// The last message that was offered to each replica, with its digest.
-pub(super) type Offers<M> = BTreeMap<ReplicaId, ([u8; 16], M)>;
+/// The last message that was offered to each replica, until it is sent whole.
+pub(super) type Offers<M> = BTreeMap<ReplicaId, M>;
 
 impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Offers a message with a page that does not fit a datagram. Returns any other message, and those for a replica of an
@@ -55,10 +56,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if self.wire.version(to) < WITH_PAGES || whole.len() <= self.wire.room() {
             return Some(message);
         }
-        let digest = short_digest(&whole);
-        let offer = Offer::Offered(digest).followed_by(&encode(&rest));
+        let offer = Offer::Offered(short_digest(&whole)).followed_by(&encode(&rest));
         self.hand_over(to, P::kind(&message), offer, Way::Usual, now);
-        self.offers.insert(to, (digest, message));
+        self.offers.insert(to, message);
         None
     }
 
@@ -70,10 +70,11 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         };
         match offer {
             Offer::Offered(digest) => self.on_page_offered(from, digest, rest, now),
-            Offer::Wanted(wanted) => {
-                let offered = self.offers.get(&from).filter(|(digest, _)| *digest == wanted);
-                if let Some((_, message)) = offered.cloned() {
-                    self.send(from, &message, now);
+            // Each repetition of the offer is answered, but one copy of the page in flight is enough.
+            Offer::Wanted if self.wire.is_bulk_under_way(from) => {}
+            Offer::Wanted => {
+                if let Some(message) = self.offers.remove(&from) {
+                    self.hand_over(from, P::kind(&message), encode(&message), Way::Bulk, now);
                 }
             }
         }
@@ -90,7 +91,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if short_digest(&whole) == digest {
             self.receive(from, own, whole.len(), now);
         } else {
-            self.wire.queue(from, Offer::Wanted(digest).followed_by(&[]), Way::Usual, now);
+            self.wire.queue(from, Offer::Wanted.followed_by(&[]), Way::Usual, now);
         }
     }
 }

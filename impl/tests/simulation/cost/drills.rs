@@ -273,7 +273,7 @@ impl<P: Subject> Run<P> {
             .map_err(|last| format!("no progress: `{}` at {site} gets {last}", commands[0][0]))
     }
 
-    fn repair(&mut self, fault: Fault) -> Outcome {
+    pub(super) fn repair(&mut self, fault: Fault) -> Outcome {
         self.world.fail(fault);
         let is_ready = self.world.run_until(BOUND, |world| world.repair.is_none());
         demand(is_ready, || format!("no recovery: {fault}"))

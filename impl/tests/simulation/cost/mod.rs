@@ -20,6 +20,7 @@ use holdfast_node::redis::commands::COMMANDS;
 
 use super::chance::any;
 use super::commands::Habits;
+use super::fault::Fault;
 use super::link::Capacity;
 use super::plan::Plan;
 use super::policies::{Guarantees, Lines, drawn};
@@ -153,6 +154,27 @@ fn large_states_reach_a_replica_that_has_been_silent() {
     assert_eq!(run.write(0, "large", 60, LONG).and_then(|()| run.expect(&["large"], 1)), Ok(()));
     run.world.settle(Duration::from_secs(30));
     assert_eq!(run.write(1, "late", 1, 1).and_then(|()| run.expect(&["late"], 1)), Ok(()));
+}
+
+/// The sender's batch of keys changes several times before the answer to its digest arrives.
+#[test]
+fn a_distant_leaderless_replica_recovers_while_a_client_writes() {
+    let policy: Leaderless = deployed(3, &[]);
+    let link = Capacity { bytes_a_second: 1_000_000, queue: Duration::ZERO };
+    let mut plan = calm(0, policy, Duration::from_millis(120));
+    // Updates overtake each other, so no two replicas ever hold the same.
+    plan.slow = Duration::from_millis(60);
+    plan.sessions.push(Habits {
+        pipelined: 16,
+        padding: 40,
+        pause: Duration::from_millis(5),
+        ..steady_writer(link)
+    });
+    let (world, members) = (World::new(&plan), policy.members());
+    let mut run = Run { world, link, length: LONG, outlives_one: true, members };
+    assert_eq!(run.write(0, "page", 3, LONG), Ok(()));
+    let moved = Fault::PutBack { replica: ReplicaId(FAR as u8), after: Duration::ZERO };
+    assert_eq!(run.repair(moved), Ok(()));
 }
 
 /// Lists the violation of each of `SEEDS` seeds from `SEED` on.
