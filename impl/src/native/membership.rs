@@ -5,12 +5,15 @@
 
 use std::time::{Duration, Instant};
 
+use holdfast_models::multi_leader::certification::Certification;
+use holdfast_models::single_leader::Election;
 use holdfast_models::vocabulary::{
-    Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Terms,
+    Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Terms,
 };
 
 use super::Client;
 use super::turn::Turn;
+use crate::config::{Cluster, Family};
 
 /// The time limit for one replica's answer.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -67,6 +70,36 @@ pub enum Procedure {
 }
 
 impl Procedure {
+    /// Refuses a replacement whose second step can never succeed, so that its first step does not change the members either. Call it
+    /// before [`Self::execute`] if the cluster file is at hand.
+    ///
+    /// # Errors
+    /// With the reason in words.
+    pub fn check(
+        self,
+        cluster: &Cluster,
+        operator: &mut dyn Operator,
+        deadline: Instant,
+    ) -> Result<(), String> {
+        let Self::Replace { lost, .. } = self else { return Ok(()) };
+        let unlisted =
+            Some(ReplicaId(ReplicaSet::CAPACITY - 1)).filter(|id| cluster.member(*id).is_none());
+        let reason = if cluster.member(lost).is_none() {
+            "the cluster file does not list it"
+        } else if let Some(unlisted) = unlisted
+            && has_fixed_leader(&cluster.family)
+            && leader(operator, unlisted, deadline)? == lost
+        {
+            "it is the leader, and with `election = \"never\"` no other replica can take over"
+        } else {
+            return Ok(());
+        };
+        Err(format!(
+            "refused: replica {} cannot be replaced, because {reason}. Nothing was changed",
+            lost.0
+        ))
+    }
+
     /// Makes the change, and gives each of its steps to `done` once it is committed.
     ///
     /// # Errors
@@ -114,6 +147,38 @@ impl Procedure {
         };
         ending.map(drop)
     }
+}
+
+fn has_fixed_leader(family: &Family) -> bool {
+    match family {
+        Family::SingleLeader(log) | Family::Certification(Certification { log, .. }) => {
+            log.election == Election::Never
+        }
+        Family::Leaderless(_)
+        | Family::Convergent(_)
+        | Family::HomeRegion(_)
+        | Family::Locking(_) => false,
+    }
+}
+
+/// Finds the leader by asking to add an `unlisted` replica. The leader refuses that as impossible, and followers redirect it.
+fn leader(
+    operator: &mut dyn Operator,
+    unlisted: ReplicaId,
+    deadline: Instant,
+) -> Result<ReplicaId, String> {
+    let (change, terms) = (Operation::AddReplica(unlisted), Terms::knowing(Context::default()));
+    for whom in (0..operator.replicas()).map(ReplicaId).cycle() {
+        if operator.now() >= deadline {
+            break;
+        }
+        match operator.ask(whom, (&change, &terms), PATIENCE).map(|reply| reply.outcome) {
+            Some(Outcome::Refused(Refusal::ChangeImpossible)) => return Ok(whom),
+            Some(_) => operator.pause(PAUSE),
+            None => {}
+        }
+    }
+    Err("no leader answered before the deadline, so nothing was changed".to_owned())
 }
 
 /// Decides whether to put off a change that the leader keeps refusing because too few replicas answer.

@@ -8,7 +8,7 @@ use holdfast_node::native::{Body, ClientKey, Numbers, Operator, Procedure};
 use super::plan::told;
 use super::sockets::{Address, Sent, instant};
 use super::subject::Subject;
-use super::world::{NAME, World};
+use super::world::{NAME, World, cluster};
 
 /// What the operator knows.
 pub(crate) struct Desk {
@@ -31,7 +31,7 @@ struct Run<'a, P: Subject> {
     joins_meanwhile: Option<ReplicaId>,
 }
 
-/// The deadline of each of the second operator's attempts.
+/// The deadline of each of the second operator's attempts, in addition to three round trips.
 const ATTEMPT: Duration = Duration::from_millis(150);
 
 impl Desk {
@@ -53,14 +53,17 @@ impl Desk {
             self.found = self.members;
         }
         let (found, deadline) = (live(self.found, world), instant(world.now + patience));
+        let file = cluster(&world.plan);
         let mut run = Run::new(world, self.joins_meanwhile);
-        let done = procedure.execute(&mut run, deadline, &mut |step| {
+        let checked = procedure.check(&file, &mut run, deadline);
+        let mut note = |step: &Operation| {
             if let Operation::AddReplica(new) = *step {
                 self.members = self.members.with(new);
             } else if let Operation::RemoveReplica(member) = *step {
                 self.members = self.members.without(member);
             }
-        });
+        };
+        let done = checked.and_then(|()| procedure.execute(&mut run, deadline, &mut note));
         if let Some(joined) = self.joins_meanwhile.take_if(|_| run.joins_meanwhile.is_none()) {
             self.members = self.members.with(joined);
         }
@@ -173,7 +176,8 @@ impl<P: Subject> Operator for Run<'_, P> {
     }
 
     fn pause(&mut self, duration: Duration) {
-        let (until, deadline) = (self.world.now + duration, instant(self.world.now + ATTEMPT));
+        let attempt = ATTEMPT + self.world.plan.round_trip() * 3;
+        let (until, deadline) = (self.world.now + duration, instant(self.world.now + attempt));
         self.joins_meanwhile.take_if(|new| {
             let second = &mut Run::new(self.world, None);
             Procedure::Join(*new).execute(second, deadline, &mut |_| ()).is_ok()

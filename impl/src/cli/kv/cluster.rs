@@ -35,6 +35,8 @@ pub(crate) struct Whom {
 pub(crate) struct Replicas {
     addresses: Vec<SocketAddr>,
     key: ClientKey,
+    /// The cluster file, unless the addresses are from the command line.
+    pub(super) file: Option<Cluster>,
 }
 
 impl Whom {
@@ -54,7 +56,11 @@ impl Whom {
         match (&self.name, &self.cluster) {
             (Some(name), _) => {
                 let addresses: Result<_, _> = self.nodes.iter().map(|node| address(node)).collect();
-                Ok(Replicas { addresses: addresses?, key: ClientKey::derive(name, None) })
+                Ok(Replicas {
+                    addresses: addresses?,
+                    key: ClientKey::derive(name, None),
+                    file: None,
+                })
             }
             (None, Some(file)) => {
                 let cluster = Cluster::load(file).map_err(|error| error.to_string())?;
@@ -79,7 +85,8 @@ impl Whom {
                 let secret = cluster.clients.key.as_deref().map(Keys::load_one).transpose();
                 let secret = secret.map_err(|error| error.to_string())?;
                 let key = ClientKey::derive(&cluster.name, secret.as_ref().map(|of| &of.0[..]));
-                Ok(Replicas { addresses, key: key.encrypting(cluster.tls.is_some()) })
+                let key = key.encrypting(cluster.tls.is_some());
+                Ok(Replicas { addresses, key, file: Some(cluster) })
             }
             (None, None) => {
                 Err("which cluster? Give --cluster FILE, or --nodes HOST:PORT,... with --name NAME"

@@ -211,7 +211,9 @@ fn execute(arguments: CommandLine) -> Result<(), Problem> {
         }
         Command::Members { key } => Operation::Read { key: Key::from(key.as_str()) },
         Command::Edit(edit) => return edit.execute(connect()?, patience),
-        Command::Replace(replace) => return replace.execute(&mut connect()?, patience),
+        Command::Replace(replace) => {
+            return replace.execute(cluster.file.as_ref(), &mut connect()?, patience);
+        }
         Command::Join(join) => return join.execute(&mut connect()?, patience),
         Command::Leave(leave) => return leave.execute(&mut connect()?, patience),
         Command::WatchStale(watch) => return watch.execute(&mut connect()?),

@@ -6,6 +6,7 @@ use clap::Args;
 use holdfast_models::vocabulary::{Operation, ReplicaId};
 
 use super::Problem;
+use crate::config::Cluster;
 use crate::native::{Client, Procedure};
 
 /// Options of `kv replace`.
@@ -18,13 +19,22 @@ pub(crate) struct Replace {
 }
 
 impl Replace {
-    pub(crate) fn execute(&self, client: &mut Client, patience: Duration) -> Result<(), Problem> {
+    pub(crate) fn execute(
+        &self,
+        file: Option<&Cluster>,
+        client: &mut Client,
+        patience: Duration,
+    ) -> Result<(), Problem> {
         if self.lost == self.new {
             let problem = "the two ids must differ: a replica that has lost its disk must not come back under its id";
             return Err(Problem::Usage(problem.to_owned()));
         }
         let (lost, new) = (ReplicaId(self.lost), ReplicaId(self.new));
-        execute(Procedure::Replace { lost, new }, client, patience)
+        let (procedure, deadline) = (Procedure::Replace { lost, new }, Instant::now() + patience);
+        if let Some(cluster) = file {
+            procedure.check(cluster, client, deadline).map_err(Problem::No)?;
+        }
+        execute(procedure, client, deadline.saturating_duration_since(Instant::now()))
     }
 }
 

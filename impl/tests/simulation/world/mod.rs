@@ -374,7 +374,7 @@ impl<P: Subject> Drop for World<P> {
 pub(crate) const NAME: &str = "simulated";
 
 /// The cluster file of a plan.
-fn cluster<P: Subject>(plan: &Plan<P>) -> Cluster {
+pub(crate) fn cluster<P: Subject>(plan: &Plan<P>) -> Cluster {
     let mut text = format!("name = \"{NAME}\"\nprotocol = \"single-leader\"\nkey = \"unused\"\n");
     for id in (0..plan.policy.replicas()).map(ReplicaId) {
         let (peers, client) = (Address::Replica(id).socket(), Address::Gateway(id).socket());
