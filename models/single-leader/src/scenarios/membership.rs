@@ -95,6 +95,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Membership";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERYBODY_KNOWS_THE_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED;
 
+    "asynchronous-leader-leaves-a-lagging-follower" [A60]
+        "Can the only follower take over after an asynchronous leader has removed itself, although messages were lost?"
+        SingleLeader { ack: AckRule::Asynchronous, ..SingleLeader::majority(2) }, suspicions(1).in_order(),
+        &[client(&[remove(0, 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_LEADER_STEPS_DOWN, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
     "leader-that-shows-what-is-appended-leaves" [A60]
         "Does a leader finish its own removal if readers see appended entries at once?"
         SingleLeader { visibility: Visibility::Appended, ..MAJORITY }, CALM.alike(&[1, 2]),

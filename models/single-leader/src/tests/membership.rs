@@ -136,11 +136,14 @@ fn the_last_member_is_not_removed() {
 }
 
 #[test]
-fn an_asynchronous_leader_tells_the_others_that_it_is_removed() {
+fn an_asynchronous_leader_leaves_only_once_a_majority_of_the_others_has_its_removal() {
     let policy = SingleLeader { ack: AckRule::Asynchronous, ..MAJORITY };
     let mut bench = Bench::start(policy, 0);
     let effects = bench.ask(1, 1, remove(0));
-    assert_eq!(effects.send.len(), 2);
+    assert_eq!((effects.send.len(), effects.reply.len()), (2, 0));
+    assert!(bench.receive(1, appended(1, 1)).reply.is_empty());
+    let effects = bench.receive(2, appended(1, 1));
+    assert_eq!((effects.send.len(), effects.reply.len()), (2, 1));
 }
 
 #[test]

@@ -41,8 +41,18 @@ pub(crate) fn reached_by<T: Copy + Default + Ord>(
 impl Leading<'_> {
     /// The last position that the leader may acknowledge to clients. After a fallback to asynchronous replication, only its own log
     /// counts.
+    ///
+    /// A leader steps down for good once its own removal is committed. If no majority had that entry, the others would still need the
+    /// leader's vote, which it refuses because their logs are shorter.
+    ///
+    /// # Other settings
+    /// - `ack async`, `ack k=N`: if leaders are elected by a majority, a leader whose own removal is in its log commits (rule 3.7)
+    ///   only what a majority of the remaining members has stored. Otherwise those members might be unable to elect its successor.
     pub(crate) fn acknowledged_position(&self) -> LogPosition {
-        if self.leader.degraded { self.held_here() } else { self.held_by_rule() }
+        let held = if self.leader.degraded { self.held_here() } else { self.held_by_rule() };
+        let is_leaving =
+            !self.replica.members.contains(self.me) && self.policy.elects_by_majority();
+        if is_leaving { held.min(self.held_by_majority()) } else { held }
     }
 
     /// The last position that has the acknowledgements that the `ack` setting requires.
