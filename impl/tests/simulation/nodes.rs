@@ -74,13 +74,14 @@ fn rare_worlds_are_kept() {
 
 /// The same with random policies: a recovering replica with a later epoch, a client of a controller under certification, a witness and an
 /// arbiter that join, and a convergent replica that goes on sending a backlog which the receiver already has. Then a star without
-/// its hub's disk, and an inquiry that arrives late.
+/// its hub's disk, an inquiry that arrives late, the replacement of a fixed leader, and an asynchronous leader that leaves.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_policies_are_kept() {
-    assert_each([65, 324, 367, 599, 2532, 13_812, 14_753].into_iter(), |seed| {
-        broken(seed, Policies::Any, true)
-    });
+    assert_each(
+        [65, 324, 367, 599, 2532, 13_812, 14_753, 21_957, 34_775, 43_075].into_iter(),
+        |seed| broken(seed, Policies::Any, true),
+    );
 }
 
 #[test]

@@ -89,11 +89,13 @@ fn liveness<P: Subject>(
     world.is_calm = true;
     let core = core(world, desk, random);
     let mut fates = Vec::new();
+    let deafness =
+        if world.plan.policy.replaces_a_deaf_leader() { "cannot receive" } else { "is down" };
     for id in ReplicaSet::first(world.plan.policy.replicas()).iter() {
         let fate = if core.contains(id) {
             "is healed"
         } else {
-            any(random, &["is down", "is down", "cannot send", "cannot receive"])
+            any(random, &["is down", "is down", "cannot send", deafness])
         };
         heal(world, index(id), fate);
         fates.push(format!(

@@ -38,6 +38,8 @@ pub(crate) struct Site<P: Subject> {
     pub(crate) is_restored: bool,
     /// Whether its disk was replaced, and no start has noticed that.
     pub(crate) has_forgotten: bool,
+    /// The number of times that its disk was replaced or put back.
+    pub(crate) losses: u32,
     /// The replicas that it has ever heard, as in the label of a folder.
     pub(crate) met: Arc<Mutex<ReplicaSet>>,
     /// The clock's skew.
@@ -148,6 +150,7 @@ impl<P: Subject> Site<P> {
             is_new: true,
             is_restored: false,
             has_forgotten: false,
+            losses: 0,
             met: Arc::default(),
             ahead: millis(random, plan.skew.as_millis() as u64),
             link: Link::new(plan.narrow.filter(|(to, _)| to.0 == id).map(|(_, link)| link)),
@@ -216,8 +219,11 @@ impl<P: Subject> Site<P> {
     /// The node after its greeting.
     fn host(&mut self, started: Started<P, FaultyDisk>, own: Moment) -> Result<Node<P>, Stopped> {
         let (Started { store, wire, boot }, me, cluster) = (started, self.me, &*self.cluster);
-        if let Some(evidence) = store.evidence().filter(|_| !self.has_forgotten && !self.may_refuse)
-        {
+        // A policy that never syncs also never removes the evidence of an earlier loss. After a second loss, a peer that
+        // answers late may know a boot of the disk in between, and the replica then recovers once more.
+        let may_doubt_again = self.losses > u32::from(self.policy.is_live());
+        let is_whole = !self.has_forgotten && !self.may_refuse && !may_doubt_again;
+        if let Some(evidence) = store.evidence().filter(|_| is_whole) {
             return Err(Stopped::Doubted(evidence));
         }
         self.has_forgotten &= !self.is_restored && store.evidence().is_none();

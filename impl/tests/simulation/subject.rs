@@ -58,6 +58,11 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
         true
     }
 
+    /// Whether the cluster makes progress although its leader, if it has one, can send but not receive.
+    fn replaces_a_deaf_leader(&self) -> bool {
+        true
+    }
+
     /// Whether a replica is neither a witness nor an arbiter.
     fn keeps_data(&self, _: ReplicaId) -> bool {
         true
@@ -209,7 +214,14 @@ impl Subject for SingleLeader {
         let forgets = [Persistence::Nothing, Persistence::EpochOnly, Persistence::LogOnly];
         let splits = [Election::Anyone, Election::BestReachable];
         let is_misappointed = self.controller().is_some() && !self.gives_up().is_empty();
-        !forgets.contains(&self.persistence) && !splits.contains(&self.election) && !is_misappointed
+        let reuses_positions =
+            self.election == Election::Never && self.persistence == Persistence::Lazy;
+        let stalls = forgets.contains(&self.persistence) || splits.contains(&self.election);
+        !(stalls || is_misappointed || reuses_positions)
+    }
+
+    fn replaces_a_deaf_leader(&self) -> bool {
+        self.election == Election::PreVote
     }
 
     fn keeps_data(&self, replica: ReplicaId) -> bool {
@@ -392,6 +404,10 @@ impl Subject for Certification {
 
     fn is_live(&self) -> bool {
         self.log.is_live()
+    }
+
+    fn replaces_a_deaf_leader(&self) -> bool {
+        self.log.replaces_a_deaf_leader()
     }
 
     fn trusting(self) -> Option<Self> {

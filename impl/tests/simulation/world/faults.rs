@@ -104,6 +104,7 @@ impl<P: Subject> World<P> {
             None => self.reference.is_void = true,
         }
         (self.sites[site].disk, self.sites[site].has_forgotten) = (disk, true);
+        self.sites[site].losses += 1;
         *self.sites[site].met.lock().expect("there is one thread") = met;
     }
 
