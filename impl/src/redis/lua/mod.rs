@@ -1,8 +1,10 @@
 //! The sandbox for Lua scripts. It has no access to the store: `redis.call` invokes a function that the caller provides.
 //!
-//! Each run gets a new Lua state, so no script can see what another script has left behind. `prelude.lua` removes every function
-//! that reaches outside that state. It also wraps the functions that could run for a long time without the interpreter checking the
-//! time limit.
+//! `prelude.lua` removes every function that reaches outside the Lua state. It also wraps the functions that could run for a long
+//! time without the interpreter checking the time limit.
+//!
+//! Building a state takes much longer than a typical script, so each thread reuses one. Every run gets its own globals and its own
+//! copies of the libraries, so no script can see what another script has left behind.
 
 mod convert;
 mod json;
@@ -40,6 +42,30 @@ const NO_MEMORY: &[u8] = b"not enough memory";
 static PRELUDE: LazyLock<Vec<u8>> = LazyLock::new(|| {
     bytecode(include_bytes!("prelude.lua"), "@prelude").expect("the tests compile the prelude")
 });
+
+/// The size of a state's heap above which the state is not reused, because its garbage would count against the next run's limit.
+const REUSED_UP_TO: usize = 256 << 10;
+
+thread_local! {
+    /// The state that the last run on this thread has left.
+    static IDLE: Cell<Option<Sandbox>> = const { Cell::new(None) };
+}
+
+/// A Lua state in which the prelude has run.
+struct Sandbox {
+    /// The prelude's function that runs a script.
+    start: Function,
+    lua: Lua,
+}
+
+impl Sandbox {
+    fn new() -> mlua::Result<Self> {
+        let libraries = StdLib::TABLE | StdLib::STRING | StdLib::MATH;
+        let lua = Lua::new_with(libraries, LuaOptions::default())?;
+        let start = load(&lua, &PRELUDE)?.call(Value::NULL)?;
+        Ok(Self { start, lua })
+    }
+}
 
 /// A compiled script.
 #[derive(Debug)]
@@ -131,10 +157,14 @@ impl Program {
         call: Call<'_>,
     ) -> Result<Response, Stop> {
         let run = Rc::new(Run::new(limits));
-        let result = self.run_in(&run, (keys, arguments), call);
+        let sandbox = IDLE.take().map_or_else(Sandbox::new, Ok).map_err(|_| Stop::Memory)?;
+        let result = self.run_in(&sandbox, &run, (keys, arguments), call);
         match (run.stop.take(), result) {
             (Some(stop), _) => Err(stop),
-            (None, Ok(response)) => Ok(response),
+            (None, Ok(response)) => {
+                IDLE.set(Some(sandbox).filter(|it| it.lua.used_memory() <= REUSED_UP_TO));
+                Ok(response)
+            }
             // Functions of the sandbox report other failures to the script, as values.
             (None, Err(_)) => Err(Stop::Memory),
         }
@@ -142,27 +172,24 @@ impl Program {
 
     fn run_in(
         &self,
+        Sandbox { start, lua }: &Sandbox,
         run: &Rc<Run>,
         (keys, arguments): (&[Vec<u8>], &[Vec<u8>]),
         call: Call<'_>,
     ) -> mlua::Result<Response> {
-        let libraries = StdLib::TABLE | StdLib::STRING | StdLib::MATH;
-        let lua = Lua::new_with(libraries, LuaOptions::default())?;
         lua.set_memory_limit(run.limits.memory)?;
-        let load = |code: &[u8]| lua.load(code).set_mode(ChunkMode::Binary).into_function();
         let call = RefCell::new(call);
         lua.scope(|scope| {
             let host = scope.create_function(|lua, (service, first, second)| {
                 run.serve(lua, service, (first, second), &mut *call.borrow_mut())
             })?;
-            let (keys, arguments) = (strings(&lua, keys)?, strings(&lua, arguments)?);
-            let script = load(&self.bytecode)?;
-            let start: Function = load(&PRELUDE)?.call((host, Value::NULL, keys, arguments))?;
+            let (keys, arguments) = (strings(lua, keys)?, strings(lua, arguments)?);
+            let script = load(lua, &self.bytecode)?;
             let (triggers, watched) = (HookTriggers::new(), Rc::clone(run));
             lua.set_hook(triggers.every_nth_instruction(CHECKED_EVERY), move |_, _| {
                 watched.check_time().map(|()| VmState::Continue)
             })?;
-            match start.call(script)? {
+            match start.call((script, host, keys, arguments))? {
                 (true, value) => convert::to_response(value, run.limits.memory),
                 (false, failure) => self.failure(failure, run.line.get()),
             }
@@ -191,6 +218,10 @@ fn bytecode(code: &[u8], name: &str) -> mlua::Result<Vec<u8>> {
     // The parser of Lua 5.1.5 does not protect the chunk's name from the garbage collector (CVE-2025-49844).
     lua.gc_stop();
     Ok(lua.load(code).set_name(name).set_mode(ChunkMode::Text).into_function()?.dump(false))
+}
+
+fn load(lua: &Lua, bytecode: &[u8]) -> mlua::Result<Function> {
+    lua.load(bytecode).set_mode(ChunkMode::Binary).into_function()
 }
 
 fn strings(lua: &Lua, strings: &[Vec<u8>]) -> mlua::Result<Table> {

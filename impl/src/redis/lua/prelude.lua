@@ -1,13 +1,16 @@
 -- Builds the sandbox in a new Lua state. Returns the function that runs a script in it.
 --
--- `host(service, a, b)` is written in Rust: see `Run::serve`. It returns a result, or nil and a message.
-local host, null, keys, arguments = ...
+-- The state is reused for many runs. A script therefore never gets a table of this state, but only copies of the libraries.
+local null = ...
+
+-- `host(service, a, b)` is written in Rust, and is set for each run: see `Run::serve`. It returns a result, or nil and a message.
+local host
 
 local error, select, setfenv, tonumber, tostring, type = error, select, setfenv, tonumber, tostring, type
 local raw_pcall, raw_xpcall, raw_unpack, floor = pcall, xpcall, unpack, math.floor
 
 -- These reach files, bytecode or other functions' environments. Finalisers (newproxy) and coroutines would escape the time limit.
-coroutine, dofile, getfenv, load, loadfile, loadstring, newproxy, print, _G.setfenv = nil
+coroutine, dofile, gcinfo, getfenv, load, loadfile, loadstring, newproxy, print, _G.setfenv = nil
 string.dump, string.gfind, table.foreach, table.foreachi = nil
 
 local function served(service, a, b)
@@ -90,6 +93,14 @@ function unpack(t, ...)
   return raw_unpack(t, ...)
 end
 
+-- The settings of the collector would outlast the run, and uncollected garbage would show how much memory earlier runs have used.
+local collect = collectgarbage
+function collectgarbage(option)
+  if option ~= nil and option ~= "collect" and option ~= "count" and option ~= "step" then return 0 end
+  collect()
+  return option == "step" or collect(option)
+end
+
 function math.randomseed(seed) host("seed", tonumber(seed)) end
 function math.random(first, last)
   local fraction = host("random")
@@ -137,22 +148,32 @@ end
 function redis.setresp(version)
   if version ~= 2 then error({ err = "NOTSUPPORTED redis.setresp: scripts get replies in RESP2" }) end
 end
-KEYS, ARGV = keys, arguments
 
-local globals = setmetatable(_G, {
-  __index = function(_, name)
-    error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
+-- Methods such as `("a"):rep(2)` still work, but the metatable of strings would lead to the original of `string`.
+getmetatable("").__metatable = false
+
+local globals, next, setmetatable = _G, next, setmetatable
+
+-- The globals that a run has used so far. A library is copied when the run first uses it. No library contains another table.
+local copying = {
+  __index = function(used, name)
+    local value = globals[name]
+    if value == nil then error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2) end
+    if type(value) ~= "table" then return value end
+    local copy = {}
+    for key, member in next, value do copy[key] = member end
+    used[name] = copy
+    return copy
   end,
-})
-local environment = setmetatable({}, {
-  __index = globals,
-  __newindex = function() error("Attempt to modify a readonly table", 2) end,
-  __metatable = false,
-})
-globals._G = environment
+}
 
-return function(script)
-  setfenv(script, environment)
+local function refuse() error("Attempt to modify a readonly table", 2) end
+
+return function(script, its_host, keys, arguments)
+  host = its_host
+  local used = setmetatable({ KEYS = keys, ARGV = arguments }, copying)
+  used._G = setmetatable({}, { __index = used, __newindex = refuse, __metatable = false })
+  setfenv(script, used._G)
   local succeeded, result = raw_xpcall(script, function(failure)
     host("note line")
     return failure

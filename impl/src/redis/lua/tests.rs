@@ -33,13 +33,53 @@ fn a_script_reaches_no_file_no_bytecode_and_no_other_environment() {
     assert!(Program::compile(&bytecode, String::new()).is_err());
 }
 
+/// Runs a script on this thread, and so in the state that the last one has left.
+fn run_here(code: &str) -> Result<Response, Stop> {
+    let program = Program::compile(code.as_bytes(), String::new()).expect("it is Lua");
+    let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
+    program.run((&[], &[]), limits, &mut |_| Ok(Response::OK))
+}
+
 #[test]
 fn a_script_leaves_nothing_for_the_next() {
-    let leaving = "rawset(_G, 'x', 1); string.x = 1; getmetatable('').x = 1; math.randomseed(7)";
-    assert_eq!(run(leaving), Ok(Response::Nil));
-    assert_eq!(run("return rawget(_G, 'x') or string.x or getmetatable('').x"), Ok(Response::Nil));
+    assert_eq!(run_here("math.randomseed(7)"), Ok(Response::Nil));
+    // Every table that a script can reach, by the names of all globals of the state.
+    let sandbox = IDLE.take().expect("the state is kept");
+    let globals = sandbox.lua.globals();
+    let names = globals.pairs::<String, Value>().map(|it| it.expect("a name").0);
+    let roots = Vec::from_iter(names).join(", ");
+    IDLE.set(Some(sandbox));
+    let visiting = |action: &str| {
+        format!(
+            "local seen, count = {{}}, 0
+             local function visit(t)
+               if type(getmetatable(t)) == 'table' then visit(getmetatable(t)) end
+               if type(t) ~= 'table' or seen[t] then return end
+               seen[t] = true
+               for _, member in next, t do visit(member) end
+               {action}
+             end
+             for _, root in ipairs({{ '', KEYS, ARGV, {roots} }}) do visit(root) end
+             return count"
+        )
+    };
+    let marked = run_here(&visiting("rawset(t, 'left', 1) count = count + 1"));
+    assert_eq!(marked, Ok(Response::Integer(8)), "five libraries, _G, KEYS and ARGV");
+    let found = run_here(&visiting("count = count + (rawget(t, 'left') or 0)"));
+    assert_eq!(found, Ok(Response::Integer(0)));
     let draw = "return math.random(1e15)";
-    assert_ne!(run(draw), run(&format!("math.randomseed(7); {draw}")));
+    let seeded = run_here(&format!("math.randomseed(7); {draw}"));
+    assert_eq!(run_here("math.randomseed(7)"), Ok(Response::Nil));
+    assert_ne!(run_here(draw), seeded);
+}
+
+#[test]
+fn a_script_takes_no_memory_from_the_next() {
+    let churning = "for i = 1, 1e5 do local _ = {i, i, i} end return #('x'):rep(1e6)";
+    for code in ["collectgarbage('stop')", "collectgarbage('setpause', 1e6)", churning] {
+        assert!(run_here(code).is_ok(), "{code}");
+        assert_eq!(run_here(churning), Ok(Response::Integer(1_000_000)), "after {code}");
+    }
 }
 
 #[test]
