@@ -154,6 +154,7 @@ pub struct LockFacts {
     /// The number of keys locked here by a transaction that is not prepared.
     pub locked: usize,
     /// The number of updates that wait here for a lock.
+    #[serde(rename = "waiting_for_lock")]
     pub waiting: usize,
     /// The number of prepared keys. They cannot be read before the decision is known.
     pub prepared: usize,

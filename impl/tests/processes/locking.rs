@@ -7,7 +7,7 @@ use crate::processes::cluster::Processes;
 /// Whether no replica has unfinished updates.
 fn is_settled(of: &Processes) -> bool {
     let is_idle = |state: serde_json::Value| {
-        let counts = ["pending", "locked", "waiting", "prepared", "decided"];
+        let counts = ["pending", "locked", "waiting", "waiting_for_lock", "prepared", "decided"];
         counts.iter().all(|what| state[*what] == 0)
     };
     (0..3).all(|id| of.state(id).is_some_and(is_idle))
