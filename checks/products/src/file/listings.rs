@@ -116,11 +116,17 @@ fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
         } else if let Some((setting, _)) = line.split_once(" sensitive=") {
             items.extend(assigned(setting));
         } else if let Some(factor) = after("ReplicationFactor:") {
-            let (line, least) = fewest_replicas(lines, number, factor);
+            let partitions: Vec<_> = partitions(lines, number).collect();
+            // The heading's factor is only that of the first partition.
+            let fewest = partitions.iter().min();
+            let (line, least) =
+                match fewest.filter(|it| factor.parse().is_ok_and(|n: usize| it.0 < n)) {
+                    Some((least, line)) => (*line, least.to_string()),
+                    None => (number, factor.to_owned()),
+                };
             // Fewer replicas are not always worse: with `acks=1`, a single one has no failover that could lose a message.
             let differ = "partitions with different numbers of replicas";
-            let is_mixed = least != factor
-                || partitions(lines, number).any(|(count, _)| count.to_string() != least);
+            let is_mixed = partitions.iter().any(|(count, _)| count.to_string() != factor);
             items.extend(is_mixed.then(|| Item::Unread(line, differ.to_owned())));
             let topic = Item::Scope(format!("topic {}", after("Topic:").unwrap_or_default()));
             items.extend([Item::Report, topic, Item::Fact(line, "replication-factor", least)]);
@@ -131,16 +137,6 @@ fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
         }
     }
     Some(items)
-}
-
-/// The fewest replicas of any partition of the topic in line `heading`, with the line that shows them. The heading's `factor` is only
-/// that of the first partition.
-fn fewest_replicas(lines: &[(&str, usize)], heading: usize, factor: &str) -> (usize, String) {
-    let fewest = partitions(lines, heading).min();
-    match fewest.filter(|(least, _)| factor.parse().is_ok_and(|it: usize| *least < it)) {
-        Some((least, number)) => (number, least.to_string()),
-        None => (heading, factor.to_owned()),
-    }
 }
 
 /// The number of replicas and the line of each partition of the topic in line `heading`.
