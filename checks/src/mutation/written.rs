@@ -84,7 +84,7 @@ pub fn selected(faults: Vec<Fault>, wanted: &[String]) -> Result<Vec<Fault>, Str
     if let Some(unknown) =
         wanted.iter().find(|name| !faults.iter().any(|fault| is_variant(fault, name)))
     {
-        return Err(format!("there is no fault called \"{unknown}\""));
+        return Err(format!("there is no mutant called \"{unknown}\""));
     }
     let is_wanted =
         |fault: &Fault| wanted.is_empty() || wanted.iter().any(|name| is_variant(fault, name));

@@ -93,8 +93,9 @@ pub(super) fn replay_of<P: Hosted>(
         });
         return say(&format!("{found}\n"));
     }
-    let mut text =
-        format!("{starts} starts and {steps} steps agree, {states} of them in the whole state\n");
+    let mut text = format!(
+        "the replay matches the trace: boots {starts}, steps {steps}, comparisons of the whole state {states}\n"
+    );
     if traces.len() > 1 {
         let _ = writeln!(
             text,

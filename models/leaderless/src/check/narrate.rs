@@ -111,7 +111,7 @@ impl Narrate for Leaderless {
         let promised =
             durable.promised.iter().map(|(key, ballot)| format!("{key}: {}", ballot_of(*ballot)));
         Description::default()
-            .with_some("in doubt", durable.doubt.map(|_| "yes"))
+            .with_some("recovering", durable.doubt.map(|_| "yes"))
             .with_some("homes", (durable.homes.changes > 0).then_some(durable.homes.members))
             .with_items("promised", promised.map(Item::new))
             .with_items("hints", hints.map(Item::new))
@@ -145,7 +145,7 @@ impl Narrate for Leaderless {
             told.extend(register.map(|register| format!("holds {key} = {}", content(register))));
         }
         let gone = registers().filter(|(_, now)| now.is_none());
-        told.extend(gone.map(|(key, _)| format!("forgets {key}")));
+        told.extend(gone.map(|(key, _)| format!("drops {key}")));
         let hints = || was.hints.differences(&is.hints);
         for (Hint { key, owner }, kept) in hints() {
             told.extend(kept.map(|kept| format!("keeps {key} = {} for {owner}", content(kept))));

@@ -115,14 +115,17 @@ fn recovery(s: &Recovering, safeguards: &Safeguards) -> Vec<Action> {
 fn statements(s: &Recovering) -> Statements {
     vec![
         (
-            "each replica of its quorum holds an acknowledged write, or is in doubt",
+            "each replica in the quorum of an acknowledged write has that write, or is recovering",
             forall(|(v, q, n)| {
                 implies(s.acknowledged(v, q) & stores(n, q), s.holds(n, v) | s.doubts(n))
             }),
         ),
-        ("one replica is in doubt", forall(|(n, m)| implies(s.doubts(n) & s.doubts(m), n.is(m)))),
         (
-            "a coordinator counts what is stored, until it has heard of a doubt",
+            "at most one replica is recovering",
+            forall(|(n, m)| implies(s.doubts(n) & s.doubts(m), n.is(m))),
+        ),
+        (
+            "a coordinator counts a replica only if it has the write, or if the coordinator has not yet heard that it is recovering",
             forall(|(c, n, v)| {
                 implies(
                     s.counts(c, n, v),
@@ -131,11 +134,11 @@ fn statements(s: &Recovering) -> Statements {
             }),
         ),
         (
-            "replicas answer once all disregard the one in doubt",
+            "replicas answer once all coordinators disregard the earlier acknowledgements of the recovering replica",
             forall(|(r, n, c)| implies(s.doubts(r) & s.answered(n), r.is(c) | s.disregards(c))),
         ),
         (
-            "the answers of its quorum have what the replica in doubt lacks",
+            "the answers of its quorum contain each acknowledged write that a recovering replica lacks",
             forall(|(v, q, r, n)| {
                 let lacks = s.acknowledged(v, q) & stores(r, q) & s.doubts(r) & !s.holds(r, v);
                 implies(lacks & stores(n, q) & !n.is(r) & s.answered(n), s.told(n, v))

@@ -77,7 +77,7 @@ impl Narrate for Convergent {
         let shown =
             durable.cells.iter().map(|(key, cell)| Item::new(format!("{key} = {}", cell.shown())));
         Description::default()
-            .with_some("in doubt", durable.doubt.map(|_| "yes"))
+            .with_some("recovering", durable.doubt.map(|_| "yes"))
             .with("updates", durable.delivered.to_string().replace("-1,", ",").replace("-1}", "}"))
             .with_items("versions", versions)
             .with_items("shows", shown)

@@ -74,7 +74,7 @@ impl Narrate for HomeRegion {
             })
         });
         Description::default()
-            .with_some("in doubt", durable.doubt.map(|_| "yes"))
+            .with_some("recovering", durable.doubt.map(|_| "yes"))
             .with_items("homes", homes)
             .with_items("versions", versions)
     }

@@ -95,7 +95,7 @@ impl Narrate for Locking {
             .iter()
             .filter_map(|(key, cell)| Some(Item::new(format!("{key} = {}", cell.value.as_ref()?))));
         Description::default()
-            .with_some("in doubt", durable.doubt.map(|_| "yes"))
+            .with_some("recovering", durable.doubt.map(|_| "yes"))
             .with_items("committed", durable.decided.iter().map(|(it, _)| Item::new(short(it))))
             .with_items("prepared", prepared)
             .with_items("holds", held)
