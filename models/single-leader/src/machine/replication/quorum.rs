@@ -46,8 +46,9 @@ impl Leading<'_> {
     /// leader's vote, which it refuses because their logs are shorter.
     ///
     /// # Other settings
-    /// - `ack async`, `ack k=N`: if leaders are elected by a majority, a leader whose own removal is in its log commits (rule 3.7)
-    ///   only what a majority of the remaining members has stored. Otherwise those members might be unable to elect its successor.
+    /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`: if leaders are elected by a majority, a leader whose own removal is in
+    ///   its log commits (rule 3.7) only what a majority of the remaining members has stored too. Otherwise those members might be
+    ///   unable to elect its successor.
     pub(crate) fn acknowledged_position(&self) -> LogPosition {
         let held = if self.leader.degraded { self.held_here() } else { self.held_by_rule() };
         let is_leaving =
