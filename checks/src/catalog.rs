@@ -1,4 +1,4 @@
-//! The catalogue of all families. A family is one protocol with its settings and scenarios.
+//! The catalogue of all protocol families. A family is one protocol with its settings and scenarios.
 
 use std::sync::OnceLock;
 

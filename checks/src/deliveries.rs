@@ -1,4 +1,5 @@
-//! Finds the messages, timers and field values that a protocol can produce, but that a stage of the run never delivered.
+//! Finds the messages, timers and field values that a protocol can produce, but that were never delivered to a replica in one stage of
+//! `check run`. The stages are the single-replica check and the scenarios.
 //!
 //! A check passes trivially for an input that it never sees. For example, if a change adds a field to heartbeats and the
 //! simulated peers always send 0 in it, the single-replica check says nothing about the code that reads the field.

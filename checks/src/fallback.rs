@@ -1,5 +1,5 @@
-//! Handles a scenario that is too large to finish. The run explores the largest smaller version that it can finish, and takes random
-//! walks through the original scenario. Either can find a violation, but neither verifies the scenario.
+//! Handles a scenario that is too large to finish. `check run` reduces the scenario's bounds, explores the largest version that it can
+//! finish, and takes random walks through the original scenario. Either can find a violation, but neither verifies the scenario.
 
 use std::iter::successors;
 use std::panic::{AssertUnwindSafe, catch_unwind};

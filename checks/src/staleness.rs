@@ -1,7 +1,7 @@
 //! Computes how often reads are stale when read and write quorums do not overlap, and compares that with measurements.
 //!
 //! `cargo bench -p holdfast-node --bench nodes -- staleness --write` measures real nodes, and writes the counts to a file. The expected
-//! values are never recorded, but computed each time.
+//! rates of stale reads are not stored in that file, but computed each time.
 
 use std::iter::once;
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! Properties that all decoders must have for arbitrary input.
 //!
-//! Both the fuzz targets in `impl/fuzz/` and the tests below check these properties. Where a checksum or a key would reject nearly
-//! all random inputs, a second function bypasses that check to test the code behind it.
+//! Both the fuzz targets in `impl/fuzz/` and the tests below check the decoders' properties. Where a checksum or authentication would
+//! reject nearly all random inputs, a second function bypasses that check to test the code behind it.
 
 use std::fmt::Debug;
 use std::path::Path;

@@ -10,7 +10,7 @@
 //! | the disk | [`disk`] |
 //! | `node replay` | [`trace`] |
 //!
-//! [`node`] starts all of them.
+//! [`node`] starts all of these parts.
 
 pub mod admin;
 pub mod bounds;

@@ -1,8 +1,8 @@
-//! The lineage of a disk: its recent boots, each with the number of records that were synced when the boot began. If what a peer has
-//! seen from this replica does not fit the lineage, the disk has lost synced data.
+//! The lineage of a disk: the replica's recent starts (boots) on it, each with the number of log records that were synced at that
+//! start. If what a peer has seen from this replica does not fit the lineage, the disk has lost synced data.
 //!
-//! Comparing only the number of synced records would not be enough, because a replica that runs on an older copy soon writes as many
-//! new records as it has lost.
+//! Comparing only the number of synced records would not be enough, because a replica that runs on an older copy of its disk soon
+//! writes as many new records as it has lost.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,9 +1,9 @@
 //! Defines how requests pass from the code that talks to clients (a *gateway*) to the event loop that owns the state machine (the
 //! *driver*).
 //!
-//! A gateway submits a request together with a callback for the answer. The callback runs at most once, on the driver's thread, and
-//! must not block. A state machine may never answer a request. The callback is then dropped without being called, which is why
-//! gateways have deadlines.
+//! The code that talks to clients (a gateway) submits a request together with a callback for the answer. The callback runs at most
+//! once, on the event loop's thread, and must not block. A state machine may never answer a request. The callback is then dropped
+//! without being called, which is why gateways have deadlines.
 //!
 //! Each client has at most one outstanding request. Submitting the same request again replaces its callback.
 

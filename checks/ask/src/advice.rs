@@ -1,10 +1,10 @@
-//! Finds the smallest change to a configuration that makes a violated guarantee hold. Each candidate change is verified by exploring
-//! it.
+//! Finds the smallest change to a configuration that makes a violated guarantee hold. Each candidate change is verified by
+//! model-checking the changed configuration.
 //!
-//! Advice is found by trying each setting, because a fixed list of recommendations would go out of date; for a real database, its
-//! package supplies the possible changes and their costs. The search stops after ten seconds (thirty for a real database, two with
-//! `--only-small`, or as set by `--time`), and after that only changes that a theorem covers are recommended. `--no-advice` skips the
-//! search.
+//! Advice is found by trying each setting, because a fixed list of recommendations would go out of date. For a real database, the
+//! description of that database supplies the possible changes and their costs. The search stops after ten seconds (thirty for a real
+//! database, two with `--only-small`, or as set by `--time`). After that, only changes that a theorem covers are recommended.
+//! `--no-advice` skips the search.
 
 use std::time::{Duration, Instant};
 

@@ -1,8 +1,7 @@
-//! Chooses the scenarios to explore first when a configuration switches a safeguard off.
+//! Chooses the scenarios to explore first when a configuration switches off a safety mechanism (a safeguard).
 //!
-//! A safeguard is a safety mechanism that the model can disable, and the protocol's table has scenarios that fail without it. These
-//! scenarios are tried first, with their own size limits for logs and messages, because a safeguard often matters only when those
-//! limits are small.
+//! A safeguard is a safety mechanism that the model can disable, and some handwritten scenarios fail without it. These scenarios are
+//! tried first, with their own size limits for logs and messages, because a safeguard often matters only when those limits are small.
 
 use holdfast_cluster::{Environment, Verdict};
 

@@ -1,9 +1,10 @@
-//! Keeps the known *ways* to violate each property, so that `check ask` can try them on the user's configuration.
+//! Keeps the known *ways* to violate each property (the requests and faults of counterexamples), so that `check ask` can try them on
+//! the user's configuration.
 //!
 //! Each scenario that violates the property contributes one way, which consists of the faults and requests in its shortest
 //! counterexample.
 //!
-//! Searching for these counterexamples would use up the time limit of a question, so they are stored in a table. If a stored trace
+//! Searching for the known counterexamples would use up the time limit of `check ask`, so they are stored in a table. If a stored trace
 //! does not lead to the violation any more, it is searched for again. An outdated table therefore makes answers slower, but never
 //! wrong.
 //!

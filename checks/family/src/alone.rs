@@ -1,4 +1,5 @@
-//! Presents the single-replica check as ordinary scenarios, with names such as `single-leader:alone/votes-among-5`.
+//! Presents the single-replica check, which tests one replica against simulated peers, as ordinary scenarios, with names such as
+//! `single-leader:alone/votes-among-5`.
 
 use holdfast_cluster::{Alone, Conditions, Property, Scenario, Verdict, interned};
 

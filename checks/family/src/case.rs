@@ -1,4 +1,4 @@
-//! A *case* is a cluster together with a name and the properties to check in it.
+//! A *case* is a model of a cluster, together with a name and the properties to check in it.
 
 use std::fmt;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! An entry of the catalogue, which is a scenario whose protocol type has been erased.
+//! An entry in the catalogue of all scenarios. An entry wraps one scenario and hides the Rust type of its protocol.
 
 use std::sync::Arc;
 

@@ -2,7 +2,7 @@
 //! every network and fault that the user's flags allow.
 //!
 //! To be cited, a theorem has to cover every kind of network, and crashes, unless a flag rules them out. No theorem is cited if the
-//! configuration never acknowledges a write, or if the loss of one replica can lose a write.
+//! configuration never acknowledges a write, or if losing one replica can lose a write.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};

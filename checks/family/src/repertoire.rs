@@ -1,4 +1,5 @@
-//! The information that a protocol gives to the generator of scenarios, such as which events apply to it and which numbers to try.
+//! The information that a protocol gives to the generator of scenarios, such as which faults and requests apply to it, and which values
+//! to try for numeric settings.
 
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 

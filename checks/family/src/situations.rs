@@ -1,4 +1,4 @@
-//! Applies the environments and clients of a family's handwritten scenarios to other configurations.
+//! Applies the environments and clients of a protocol's handwritten scenarios to other configurations.
 //!
 //! A scenario consists of a configuration and a *situation*, which is an environment and clients with their scripts. If a scenario
 //! violates a property, its situation is known to put that property at risk. So a new configuration is explored in the situations of

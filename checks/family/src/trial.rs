@@ -1,9 +1,9 @@
 //! Evaluates the statements of a theorem in the reachable states of small clusters, to find false statements before a proof is
 //! attempted.
 //!
-//! This module has a small search of its own over whole states, because the main search takes each property as a function pointer, and
-//! a theorem's statements are data. It visits up to 5,000 states of a scenario. If that refutes too few wrong statements, consider
-//! using the main search.
+//! The main search cannot evaluate a theorem's statements, because they are data and it takes each property as a function pointer. So
+//! this module has a small search of its own, which visits up to 5,000 whole states of a scenario. If that misses too many false
+//! statements, consider adapting the main search.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};

@@ -1,4 +1,5 @@
-//! The limits on time and memory. A search that exceeds one of them ends with the verdict *undecided*.
+//! The limits on time and memory. A search for a valid order of operations that exceeds one of these limits ends with the verdict
+//! *undecided*.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! The command `judge`, which checks each file, prints a report, and returns an exit code.
+//! The command `judge`, which checks the recorded history in each file, prints a report, and returns an exit code.
 
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};

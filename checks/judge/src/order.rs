@@ -1,4 +1,4 @@
-//! Sorting functions, compiled once for all callers.
+//! Sorting functions that all callers share, so that the sorting code is compiled only once.
 
 /// Sorts places by two numbers each. Equal ones keep their order.
 pub(crate) fn by_key(places: &mut [usize], key: &dyn Fn(usize) -> (u64, u64)) {

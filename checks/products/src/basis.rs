@@ -1,5 +1,5 @@
-//! The assumptions behind an answer about a product: its release, its replicas, how failover works, and the conditions under which
-//! the answer *yes* is valid.
+//! The assumptions behind an answer of `check ask` about a database product: the product's release, its replicas, how failover works,
+//! and the conditions under which the answer *yes* (the guarantee holds) is valid.
 
 use super::Chosen;
 use super::change::SINCE;

@@ -1,9 +1,10 @@
-//! Facts about a deployment that no configuration file shows, such as its servers, its disks, and what clients and operators do. Both
-//! a *yes* and a *no* depend on these facts.
+//! Facts about a deployment that no configuration file shows, such as its servers, its disks, and what clients and operators do.
+//! Whether `check ask` answers that a guarantee holds or is violated depends on these facts.
 //!
 //! An answer never depends on a guess about a fact that the user has not stated. The answer "the guarantee holds" needs all facts to be
-//! stated, and "it is violated" must be true for both a single server and a cluster, with the safest value of each unstated fact. A
-//! test deletes lines and flags from sample configurations, and requires that this never produces a new "holds".
+//! stated. The answer "it is violated" is given only if the violation occurs even with the safest value of each unstated fact, for both
+//! a single server and a cluster. A test deletes lines and flags from sample configurations, and requires that this never produces a
+//! new "holds".
 
 use super::setting::{Setting, TEXT, count, fact};
 use super::{Chosen, Product, Translation};

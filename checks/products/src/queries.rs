@@ -1,5 +1,5 @@
-//! The queries that look up a fact on a running server. `check ask` prints the query beside each placeholder that the user has to
-//! fill in.
+//! The queries that look up a fact about a deployment on a running database server. If the user's input lacks a fact, `check ask`
+//! prints the query beside a placeholder for that fact.
 
 use super::Product;
 

@@ -1,5 +1,6 @@
-//! Recipes, which list every step that an operator must take to run a product with the chosen settings. `check ask` prints a recipe
-//! with its answer, and `reenact` runs the same steps on real servers.
+//! A *recipe* lists every step that an operator must take to run a database product, such as PostgreSQL, with the chosen settings.
+//! `check ask` prints the recipe when it reports which guarantees those settings give, and `check reenact` runs the same steps on real
+//! servers.
 
 use std::fmt::{self, Display, Formatter};
 

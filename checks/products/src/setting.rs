@@ -1,4 +1,5 @@
-//! A product's settings: their names, the values that users may give, and how each is spelt in the product's own configuration.
+//! The settings of a database product: their names, the values that users may give, and how each is spelt in the product's own
+//! configuration.
 
 /// A setting of a product, or a fact about how it is run.
 #[derive(Clone, Copy, Debug)]

@@ -1,4 +1,4 @@
-//! Rewords a trace of the model, so that it describes what happens in the real product.
+//! Rewords a counterexample from the model, so that it describes what happens in the real database product, such as PostgreSQL.
 
 use super::{Chosen, Product};
 

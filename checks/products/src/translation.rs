@@ -1,4 +1,5 @@
-//! Translates a product's settings to the flags of a protocol.
+//! Translates the settings of a database product, such as PostgreSQL, to the command-line flags of the Holdfast protocol that models
+//! it.
 
 use std::collections::BTreeMap;
 

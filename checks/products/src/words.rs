@@ -1,4 +1,4 @@
-//! The terms that a product's manual uses for its replicas, for the data that clients write, and for its guarantees.
+//! The terms that the manual of a database product uses for its replicas, for the data that clients write, and for its guarantees.
 
 use super::{Chosen, Product};
 

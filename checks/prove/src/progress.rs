@@ -1,11 +1,11 @@
 //! Proves progress with an inductive invariant: from every state that satisfies a starting condition, the required actions reach a goal.
 //!
 //! A required action (`obliged` in the code) is one that a replica must take when it can. A [`Run`] lists such actions, each with a
-//! condition for being *ready* and a condition for being *done*. An action is *due* while it is ready and not yet done.
+//! condition for being *ready* and a condition for being *done*.
 //!
-//! Three statements are added to the run's own statements: the guard of every due action holds, some action is due until the goal is
-//! reached, and an action that was taken stays done. The goal is therefore reached, provided that only finitely many actions can ever be
-//! ready, and that replicas take the due actions and no others.
+//! An action is *due* if it is ready and not yet done. The proof adds three statements to the invariant: the guard of every due action
+//! holds, some action is due until the goal is reached, and an action that was taken stays done. The goal is therefore reached,
+//! provided that only finitely many actions can ever be ready, and that replicas take the due actions and no others.
 
 use std::panic::Location;
 

@@ -1,4 +1,5 @@
-//! Finite structures, and the evaluation of a formula in such a structure.
+//! Finite structures of first-order logic (sets of objects with relations and functions), and the evaluation of a formula in such a
+//! structure.
 
 use std::cell::Cell;
 

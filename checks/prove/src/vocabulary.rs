@@ -1,4 +1,5 @@
-//! A representation of formulas that is fast to evaluate: nodes, sorts, relations, functions and variables are all identified by numbers.
+//! A representation of formulas that is fast to evaluate: syntax nodes, sorts, relations, functions and variables are all identified by
+//! numbers.
 
 use rustc_hash::FxHashMap;
 

@@ -1,9 +1,10 @@
-//! The interface between a model and the search. It uses only numbers, and none of the model's types.
+//! The interface between a model and the search. The interface identifies the parts of a state by numbers, and uses none of the model's
+//! types.
 //!
 //! A state consists of one *node* for each replica, and a *front* that holds everything else, such as the clients. The model stores
-//! each of these parts once, and gives it a number. The search works with rows of these numbers. It looks up steps in plain tables
-//! ([`Tables`]), and calls the model only once for each new part or pair of parts. So the search is compiled once for all protocols,
-//! and a protocol's own code runs rarely.
+//! each of these parts once, and gives it a number. The search represents a state as the row (array) of its parts' numbers. It looks up
+//! steps in plain tables ([`Tables`]), and calls the model only once for each new part or pair of parts. So the search is compiled once
+//! for all protocols, and a protocol's own code runs rarely.
 
 use crate::tables::{Charged, Front, FrontStep, Node, Step, Tables};
 

@@ -1,4 +1,5 @@
-//! The tables of a model's parts and steps. Each entry is computed once, and the search reads these tables for every step.
+//! The tables that cache the parts of a model's states, such as a replica with its inbox, and the steps of each part. Each entry is
+//! computed once, and the search reads these tables for every step.
 
 use std::hash::{Hash, Hasher};
 use std::sync::OnceLock;

@@ -1,4 +1,4 @@
-//! Finds the shortest counterexample for a product that can be reproduced on real servers.
+//! Finds the shortest counterexample that can be reproduced on the real servers of a database product.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! Compares the defaults and valid values of an installed server's settings with those in the table of products.
+//! Compares the defaults and valid values of an installed server's settings with those in Holdfast's table of database products.
 
 use holdfast_products::file::{Statement, statements};
 use holdfast_products::{Setting, find};

@@ -1,5 +1,5 @@
 //! Tests Holdfast's answers about a database on real servers of that database, which run on this machine. It reproduces
-//! counterexamples, and runs rounds of failovers for settings that should lose no writes.
+//! counterexamples, and runs repeated failovers for settings that should lose no writes.
 //!
 //! Each database has a module that starts its servers, delays their replication, and promotes one of them. The module
 //! `counterexample` finds a trace that real servers can reproduce, `stage` performs that trace, and [`seen`] checks what the clients

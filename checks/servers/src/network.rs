@@ -1,4 +1,5 @@
-//! A network for servers that all use the same list of members. It can cut any server off from the others.
+//! A network for database servers that are all configured with the same list of member addresses. The network can cut any server off
+//! from the others.
 
 use std::fs;
 use std::io;

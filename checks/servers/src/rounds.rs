@@ -1,4 +1,4 @@
-//! Runs rounds of failovers on real servers, for settings that should lose no writes. Every acknowledged write must survive the
+//! Runs repeated failovers on real servers, for settings that should lose no writes. Every acknowledged write must survive the
 //! failovers.
 
 use std::io::{Write, sink};

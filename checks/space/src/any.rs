@@ -1,5 +1,5 @@
-//! Implements [`Explorable`] for a cluster whose protocol type has been erased. The implementation for typed clusters forwards to this
-//! one.
+//! Implements [`Explorable`] for a cluster whose protocol type has been erased. The implementation for clusters that still have their
+//! protocol's types forwards to this implementation.
 
 mod audited;
 

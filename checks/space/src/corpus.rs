@@ -1,8 +1,9 @@
 //! Random runs that work like a coverage-guided fuzzer. They save each state in which they find new behaviour, and later continue from
 //! there.
 //!
-//! Behaviour counts as new if two kinds of steps follow each other for the first time with a given set of kinds enabled next. The
-//! enabled kinds of steps approximate a replica's role and how far it has got, so this measure needs no knowledge of the protocol.
+//! Behaviour counts as new if a run produces a new combination of three things: the kinds of its last two steps, and the set of kinds
+//! that are enabled next. The enabled kinds of steps approximate a replica's role and how far it has got, so this measure needs no
+//! knowledge of the protocol.
 
 use std::collections::BTreeMap;
 use std::mem::{Discriminant, discriminant};

@@ -1,4 +1,5 @@
-//! The result of a search, with a trace for each violation or witness that it found.
+//! The result of a search, with a trace for each violation that it found, and for each witness (an example that a desired state is
+//! reachable).
 
 use std::time::Duration;
 

@@ -1,4 +1,5 @@
-//! Separates the messages in flight from the rest of each part of a state, for the search that merges sets of messages.
+//! Separates the messages in flight from the rest of each part of a state, for the search that treats states as one if they differ only
+//! in those messages.
 
 use std::sync::atomic::Ordering;
 

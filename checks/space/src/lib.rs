@@ -1,4 +1,5 @@
-//! Represents the states of a cluster as rows of numbers for the search, and turns the search's results back into traces.
+//! Encodes each state of a cluster for the search, as a row of numbers that identify the state's parts, and turns the search's results
+//! back into traces.
 //!
 //! [`explore`] is the interface of this package. The search itself is in [`holdfast_search`], which is independent of any protocol.
 //! This package gives the search the steps and the results of properties, which the cluster model computes once for each part of a

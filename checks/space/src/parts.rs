@@ -1,10 +1,11 @@
-//! The parts that a state consists of. Each distinct part is stored once.
+//! The parts that a cluster's state consists of, such as one replica with its inbox. Each distinct part is stored once.
 //!
 //! A state has one *node* for each replica, and one *front*. A node is a replica together with the messages in flight to it. The front
 //! is everything else: the clients, the replies in flight, the history, the fault budget and the partition.
 //!
-//! A step changes one node or the front. It affects the other parts only through the messages that it sends and the faults that it uses
-//! up. So the cluster model computes each step once for each part, on a state that contains only that part.
+//! A step changes one part: either a replica with its inbox (a node), or the rest of the state (the front). It affects the other parts
+//! only through the messages that it sends and the faults that it uses up. So the cluster model computes each step once for each part,
+//! on a state that contains only that part.
 
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::AtomicBool;

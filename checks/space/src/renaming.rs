@@ -1,4 +1,4 @@
-//! Applies the renamings of a cluster's symmetry to the parts of a state.
+//! Renames interchangeable replicas and clients in the parts of a state, for symmetry reduction.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash};

@@ -1,4 +1,5 @@
-//! Computes the steps of one part of a state. The cluster model does this once for each part, on a state that contains only that part.
+//! Computes the steps of one part of a state, such as a replica with its inbox. The cluster model does this once for each part, on a
+//! state that contains only that part.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

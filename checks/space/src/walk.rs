@@ -1,8 +1,8 @@
 //! Random walks through a cluster that has too many states for an exhaustive search.
 //!
-//! [`holdfast_search::walk`] takes the walks, on rows of numbers. When a walk finds a violation, this module replays the walk on the
-//! cluster model and shortens it. If the cluster has properties about progress, each walk ends with a calm period, which is a run
-//! without faults.
+//! [`holdfast_search::walk`] takes the walks, on states that are encoded as rows of numbers. When a walk finds a violation, this module
+//! replays the walk on the cluster model and shortens it. If the cluster has properties about progress, each walk ends with a calm
+//! period, which is a run without faults.
 
 use std::collections::BTreeSet;
 use std::ops::Range;

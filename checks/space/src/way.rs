@@ -1,4 +1,5 @@
-//! Rebuilds the path to a violation or witness as whole states and actions, from the numbers that the search has stored.
+//! Rebuilds the path to a violation, or to a witness (an example that a desired state is reachable). The search stores only numeric
+//! ids, and this module turns them back into whole states and actions.
 
 use holdfast_search::found::{self, Row};
 use holdfast_search::{NO_SYMMETRY, Representatives};

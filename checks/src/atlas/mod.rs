@@ -1,11 +1,13 @@
-//! An atlas is a table of the guarantees that hold in every configuration of a family. Unlike a scenario, it claims no expected results.
-//! It only reports what the search finds.
+//! An atlas is a table of the guarantees that hold in every configuration of a protocol. Unlike a scenario, an atlas states no expected
+//! results, and only reports what the search finds.
 //!
-//! Each line or cell is a question that [`crate::decide`] answers in the same way as for `check ask`, and the atlas prints the command
-//! line for that question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies the rules for conflicts.
+//! Each line or cell of an atlas asks which guarantees one configuration has. [`crate::decide`] answers in the same way as for
+//! `check ask`, and the atlas prints the command line for that question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies
+//! the rules for conflicts.
 //!
-//! Because each cell is an ordinary question, `check ask` can explain it. The flags of a cell's question rule out the faults that other
-//! grids cover. An atlas has no expected results, so tests explore a part of it again to detect an outdated record.
+//! Each cell of an atlas is an ordinary `check ask` question, so that command can explain the cell. An atlas has one grid for each
+//! fault, and a cell's question excludes the faults of the other grids. An atlas has no expected results, so tests explore a part of it
+//! again to detect that its recorded results are outdated.
 
 pub mod leaderless;
 pub mod multi_leader;

@@ -1,4 +1,4 @@
-//! Measures a lower bound on the cost of a search, by running only the hash set of visited states.
+//! Measures a lower bound on the cost of a search, by inserting random states into a hash set without computing any steps.
 
 use hashbrown::HashSet;
 use rustc_hash::FxBuildHasher;

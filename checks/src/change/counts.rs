@@ -1,8 +1,8 @@
-//! The number of states that each scenario had when a change was last accepted. A run uses these numbers to order its searches and to
-//! detect a state explosion. No verdict depends on them.
+//! The number of states that each scenario had when the results of a change were last accepted with `--accept`. `check run` uses these
+//! numbers to order its searches and to detect a state explosion. No verdict depends on them.
 //!
-//! The same file records how many combinations of features the generated scenarios covered. Those scenarios are planned by running the
-//! handlers, so an edit to a handler can reduce the coverage.
+//! The file with the state counts also records how many combinations of features the generated scenarios covered. Those scenarios are
+//! planned by running the protocol's handlers, so an edit to a handler can reduce the coverage.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

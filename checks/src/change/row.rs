@@ -1,4 +1,5 @@
-//! Finds the rows of `scenarios!` and the lists of `claims!` in Rust source code, and writes new verdicts into them.
+//! Finds the entries (rows) of the macro `scenarios!` and the expected verdicts in the macro `claims!` in Rust source code, and writes
+//! new verdicts into them.
 
 use std::ops::Range;
 

@@ -1,5 +1,5 @@
-//! For `--since`, finds the checks that demand less than they did at an earlier commit. A weaker check passes more easily, so a reviewer
-//! has to see it before any verdict. Both commits are described by the JSON output of `check run`.
+//! For `--since`, finds the checks that demand less than they did at an earlier commit. A weaker check passes more easily, so a
+//! reviewer has to see such a check before reading any verdict. Both commits are described by the JSON output of `check run`.
 
 use std::collections::BTreeMap;
 use std::fs;

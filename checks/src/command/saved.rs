@@ -1,5 +1,5 @@
-//! Turns a violation that a command has found into the source code of a scenario. The result is a row of `scenarios!` that can be
-//! pasted among the protocol's handwritten scenarios.
+//! Turns a violation that a command has found into the source code of a scenario. The result is an entry (row) for the macro
+//! `scenarios!` that can be pasted among the protocol's handwritten scenarios.
 
 use std::time::Duration;
 

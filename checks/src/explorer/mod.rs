@@ -1,4 +1,4 @@
-//! The web server behind `explore`. It accepts connections only from this machine.
+//! The web server behind the command `check explore`. It accepts connections only from this machine.
 //!
 //! ```text
 //! browser ──► this server ──► Stateright's Explorer     its page; states and successors, at /.states and /.status
@@ -8,8 +8,8 @@
 //! Stateright's page shows a property as holding wherever Stateright's own search has found no counterexample, and that search has not
 //! begun when the page opens. So this server acts as a proxy, and puts the real status of each property into Stateright's responses.
 //!
-//! A request selects its scenario by the query parameter `scenario`, either in its own address or in the address of the page that sends
-//! it. Without that parameter, the request refers to the scenario that was named on the command line.
+//! An HTTP request selects its scenario by the query parameter `scenario`, either in its own address or in the address of the page that
+//! sends it. Without that parameter, the request refers to the scenario that was named on the command line.
 //!
 //! Stateright's Explorer can serve only one model, so this server is also what lets a user switch between scenarios.
 

@@ -1,8 +1,8 @@
 //! Corrects the status of properties in the responses of Stateright's Explorer.
 //!
 //! Stateright's page receives each property as an expectation, a name, and the path to a *discovery*, which is a counterexample or an
-//! example. The page shows the property as violated or reached in the last state of that path, and points to that state from the earlier
-//! states of the path. In all other states, it shows the property as holding.
+//! example. In the last state of that path, the page shows the property as violated or reached. In the earlier states of the path, it
+//! points to that last state. In all other states, it shows the property as holding.
 
 use std::sync::Arc;
 

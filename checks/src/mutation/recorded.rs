@@ -1,5 +1,5 @@
-//! The recorded results of `seed-faults --derived`: how many mutants of the handlers the scenarios detect, and which functions each
-//! scenario reaches.
+//! The recorded results of `seed-faults --derived`: how many mutants (inserted bugs) in the protocols' handlers the scenarios detect,
+//! and which functions each scenario reaches.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

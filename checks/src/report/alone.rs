@@ -1,4 +1,4 @@
-//! Reports the results of the single-replica check.
+//! Reports the results of the single-replica check, which tests one replica against simulated peers.
 
 use std::io::{self, Write};
 use std::time::Duration;

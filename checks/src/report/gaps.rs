@@ -1,5 +1,5 @@
-//! Reports the messages, timers and field values that a protocol can produce, but that a stage of the run never delivered to a
-//! replica.
+//! Reports the messages, timers and field values that a protocol can produce, but that the single-replica check or the scenarios never
+//! delivered to a replica.
 
 use std::fmt;
 

@@ -1,4 +1,5 @@
-//! The interface through which a report finds the file and line of a handler or a check. Outside a checkout, it finds nothing.
+//! The interface through which a report finds the file and line of a handler or a check. When the program runs outside a checkout of
+//! its sources, no location is found.
 
 use holdfast_cluster::diagnosis::Trigger;
 

@@ -1,5 +1,5 @@
-//! Replays a protocol's test vectors to find where its behaviour has changed, and rewrites the vectors when the user accepts the
-//! change.
+//! Replays a protocol's test vectors (recorded inputs and outputs of a replica) to find where its behaviour has changed, and rewrites
+//! the vectors when the user accepts the change.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! The files of a protocol's test vectors.
+//! The files that hold a protocol's test vectors, which are recorded inputs and outputs of a replica.
 
 use std::path::{Path, PathBuf};
 

@@ -1,7 +1,8 @@
 //! Determines which rules of a specification a step exercises.
 //!
-//! `check` can determine only the rule that handles a step's input. `seed-faults` records all rules of a step, because its instrumented
-//! copy of the code can see which functions run. The alternative, markers in the handlers, would state each rule a second time.
+//! The model checker `check` can determine only the rule that handles a step's input. The mutation tester `seed-faults` records all
+//! rules of a step, because its instrumented copy of the code can see which functions run. Markers in the handlers could show the same,
+//! but would name each rule a second time.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -1,7 +1,7 @@
 //! Runs of a whole cluster. A test vector is made from such a run by keeping the steps of one replica.
 //!
 //! A run is a list of actions. An action identifies a message by its kind and not by its content, so most actions remain possible when
-//! shrinking removes earlier actions. The remaining actions still form a real run, in which every delivered message was actually sent.
+//! shrinking removes earlier actions. The remaining actions still form a valid run, in which every delivered message was actually sent.
 
 use std::rc::Rc;
 

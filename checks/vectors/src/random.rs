@@ -1,7 +1,7 @@
 //! Random runs of a cluster. With the same code, the same seed always gives the same run.
 //!
-//! Each run chooses its own mixture of requests and faults, and leaves out most kinds (Groce et al., *Swarm Testing*, 2012). A run
-//! targets one section of the specification, and uses no feature that a later section introduces.
+//! Each run chooses its own mixture of requests and faults, and leaves out most kinds of them (Groce et al., *Swarm Testing*, 2012). A
+//! run targets one section of the specification, and uses no feature that a later section introduces.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;

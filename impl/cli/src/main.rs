@@ -1,4 +1,4 @@
-//! `holdfast`: the commands of `check`, `node` and `kv` in one program.
+//! The program `holdfast`, which combines the commands of the model checker `check`, the server `node` and the client `kv`.
 
 use std::ffi::OsString;
 use std::process::ExitCode;

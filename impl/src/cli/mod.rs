@@ -1,4 +1,4 @@
-//! The command lines of the programs `node` and `kv`.
+//! The command lines of the server `node` and the client `kv`.
 
 pub mod kv;
 pub mod node;

@@ -1,9 +1,9 @@
 //! Writes a configuration as canonical text. That text depends neither on the layout of the cluster file, nor on whether the file
 //! spells out default values.
 //!
-//! Two replicas exchange messages only if their canonical texts have the same digest. The digests have to match during a rolling
-//! upgrade too, so the lists of names below must never change. A setting that a later release adds appears in the text only if it
-//! differs from its default. That default has to be the behaviour of the older releases.
+//! Two replicas exchange messages only if the canonical texts of their configurations have the same digest. The digests have to match
+//! during a rolling upgrade too, so the lists of names below must never change. A setting that a later release adds appears in the text
+//! only if it differs from its default. That default has to match how the older releases behave.
 
 use holdfast_models::multi_leader::locking::{LockLife, Locking};
 use holdfast_models::settings::Configured;

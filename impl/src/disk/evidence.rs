@@ -1,11 +1,11 @@
 //! Detects that a disk has lost data that was already synced.
 //!
-//! The file `synced` holds the number of synced records, and a stamp derived from its own inode. The node writes it after each sync
-//! of the log, before it sends any message that depends on that sync. So if the log has fewer records than this number, the end of
-//! the log was lost. If the stamp does not match the file's inode, the folder is a copy.
+//! The file `synced` holds the number of synced records, and a fingerprint (stamp) of the file's own inode. The node writes it after
+//! each sync of the log, before it sends any message that depends on that sync. So if the log has fewer records than this number, the
+//! end of the log was lost. If the fingerprint does not match the file's inode, the folder is a copy.
 //!
-//! The file itself is never synced, because that would cost as much as syncing the log. After a power failure its number may
-//! therefore be too low, but it is never too high.
+//! The file `synced` is itself never synced, because that would cost as much as syncing the log. After a power failure the count of
+//! synced records in it may therefore be too low, but it is never too high.
 
 use std::fmt;
 

@@ -1,7 +1,7 @@
-//! The label of a data folder. It records which protocol wrote the folder, the initial members of the cluster, and every peer from
-//! which the replica has ever received a message.
+//! The label (metadata) of a data folder. The label records which protocol wrote the folder, the initial members of the cluster, and
+//! every peer from which the replica has ever received a message.
 //!
-//! If a folder from an earlier release lacks some of these entries, the node adds them.
+//! If a folder from an earlier release lacks some entries of the label, the node adds them.
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 

@@ -9,7 +9,7 @@
 //! snapshot-…0003       the whole state when segment 3 began; the first segment has no snapshot
 //! ```
 //!
-//! The last segment ends with zeros, reserved for later records.
+//! The last segment of the log ends with zeros, which reserve space for later records.
 //!
 //! A record holds the difference between two durable states, a checksum, and the number of bytes of the segment that were synced
 //! when the record was written. With that number, a starting node can distinguish two kinds of damage. If a crash has damaged

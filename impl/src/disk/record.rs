@@ -8,8 +8,8 @@
 //! `synced` is the number of bytes of the segment that were synced when the record was written. A record without a payload serves
 //! only to store that number.
 //!
-//! Payloads are whitened (scrambled so that they do not contain runs of zeros), and padded to a multiple of eight bytes. So if a
-//! sector begins with eight zero bytes, that sector was never written.
+//! The payloads of records are whitened (scrambled so that they do not contain runs of zeros), and padded to a multiple of eight bytes.
+//! So if a sector begins with eight zero bytes, that sector was never written.
 
 use super::DiskError;
 

@@ -1,8 +1,8 @@
 //! Limits the rate of large messages that are sent in full, rather than as differences. These are long updates of convergent (CRDT)
 //! replicas, copies of a small data set, and copies of any data set for a replica that runs an earlier release.
 //!
-//! Encoding such a message takes a long time, so a background job does it. Protocols resend these messages with every heartbeat
-//! until they are acknowledged, and this module drops most of those repetitions.
+//! Encoding a large message takes a long time, so a background job does it. Protocols resend these messages with every heartbeat until
+//! they are acknowledged, and this module drops most of those repetitions.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::task::Poll;

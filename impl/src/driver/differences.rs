@@ -9,8 +9,8 @@
 //! sender    --Poll-->     receiver   repeated while no answer comes
 //! ```
 //!
-//! The receiving state machine gets the whole message once `Rest` has arrived. To the protocol, the transfer is just a slow
-//! message.
+//! The receiving state machine gets the whole message once the last message of the transfer (`Rest`) has arrived. To the protocol, the
+//! transfer is just a slow message.
 
 use std::collections::BTreeMap;
 use std::task::Poll;

@@ -4,7 +4,8 @@
 //! heartbeats. This is safe because the network may duplicate any message anyway. The heartbeats were sent before, so they claim
 //! nothing that is not on disk.
 //!
-//! After a while the node stops sending these heartbeats and all other messages, so that a leader whose disk hangs is deposed.
+//! If a sync takes too long, the node stops repeating heartbeats and sends no other messages either, so that a leader whose disk hangs
+//! is deposed.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

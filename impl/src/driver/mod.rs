@@ -1,14 +1,14 @@
 //! The driver: the event loop around `Protocol::step`. It contains no protocol logic.
 //!
-//! The driver passes each input to the state machine as it arrives, and holds back the resulting messages and replies.
-//! [`Driver::commit`] then writes the durable state, starts a sync, and releases the messages and replies whose state is already on
-//! disk. So nothing is sent before the state that it depends on is durable.
+//! The driver (the node's event loop) passes each input to the state machine as it arrives, and holds back the resulting messages and
+//! replies. [`Driver::commit`] then writes the durable state, starts a sync, and releases the messages and replies whose state is
+//! already on disk. So nothing is sent before the state that it depends on is durable.
 //!
-//! The driver never waits for the disk. A separate thread syncs the log, and one sync covers all inputs since the previous sync
+//! The event loop never waits for the disk. A separate thread syncs the log, and one sync covers all inputs since the previous sync
 //! began (group commit).
 //!
-//! The driver opens no socket and reads no clock. On a real node [`run`] does that, and in tests a simulation does, so both use the
-//! same driver.
+//! The event loop itself opens no socket and reads no clock. On a real node, [`run`] supplies the network and the time, and in tests a
+//! simulation supplies them. So nodes and tests run the same event loop.
 
 mod admission;
 mod bulk;

@@ -1,7 +1,8 @@
 //! The outbox, in which messages and replies wait for the disk.
 //!
-//! The output of a step is released once the state that the step persisted is on disk, with the durability that the step asked for.
-//! The state from earlier steps has to be on disk too, because later steps rely on it. Output is released in the order of the steps.
+//! The messages and replies of a state machine's step are sent once the state that the step persisted is on disk, with the durability
+//! that the step asked for. The state from earlier steps has to be on disk too, because later steps rely on it. Output is released in
+//! the order of the steps.
 
 use std::collections::{BTreeMap, VecDeque};
 

@@ -7,8 +7,9 @@
 //! sender    --message-->  receiver
 //! ```
 //!
-//! Nothing is retransmitted here, because the protocol repeats its messages. While clients write, each repetition has another digest.
-//! So the sender answers `Wanted` with its latest message, which on a distant link is not the one that the receiver has compared.
+//! This module retransmits nothing, because the protocol repeats its messages. While clients write, each repetition has another digest.
+//! So when the receiver asks for the full message (`Wanted`), the sender sends its latest one. On a distant link, that message is newer
+//! than the one whose digest the receiver has compared.
 
 use std::collections::BTreeMap;
 

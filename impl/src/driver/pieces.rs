@@ -1,8 +1,9 @@
 //! Splits a snapshot into pieces, and reassembles it. The pieces carry first the registers (keys with their values) in key order,
 //! then the log entries, and then the rest of the message.
 //!
-//! Neither side ever holds the whole encoded snapshot. The sender encodes each piece directly from its persistent (copy-on-write)
-//! map. The receiver applies the pieces to a clone of its own map, so it needs extra memory only for the registers that differ.
+//! Neither the sender nor the receiver ever holds the whole encoded snapshot. The sender encodes each piece directly from its
+//! persistent (copy-on-write) map. The receiver applies the pieces to a clone of its own map, so it needs extra memory only for the
+//! registers that differ.
 
 use holdfast_models::vocabulary::{Content, Key, LogEntry, Map, Sequence};
 use serde::de::DeserializeOwned;

@@ -1,6 +1,6 @@
-//! Does the work that is due once after each boot: skips boot numbers that were already used, and repeats any writes that were
-//! saved before a recovery. If the replica is recovering from a lost or restored disk, this work waits until the recovery has
-//! ended.
+//! Does the work that is due once after each start of a node. It advances the restart counter (the boot number) past values that were
+//! already used, and repeats any writes that were saved before a recovery. If the replica is recovering from a lost or restored disk,
+//! this work waits until the recovery has ended.
 
 use holdfast_models::protocol::Input;
 

@@ -1,4 +1,4 @@
-//! Tests of the driver in isolation, and of the main loop.
+//! Tests of the node's event loop (the driver), both in isolation and as part of the main loop.
 
 #![expect(clippy::disallowed_methods, reason = "tests look into replicas")]
 

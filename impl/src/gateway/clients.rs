@@ -1,19 +1,19 @@
 //! Allocates client ids and request numbers. Although there are only a few ids, no combination of an id and a request number is
 //! ever used twice, even by another node or after a restart.
 //!
-//! Replicas remember the last update of every client id, so ids are reused to keep that table small. Each replica has a fixed range
-//! of ids. One half of the range is for the operations of its Redis connections. Each such operation takes the lowest free id, so
-//! that the table grows only to the highest number of concurrent operations. The other half is handed out to native clients in
-//! rotation.
+//! Replicas remember the last update of every client id, so ids are reused to keep that table small. Each replica has a fixed range of
+//! ids. One half of the range is for the operations of its Redis connections. Each such operation takes the lowest free id, so that the
+//! table grows only to the highest number of concurrent operations. The other half is handed out in rotation to clients of Holdfast's
+//! native UDP protocol.
 //!
 //! ```text
 //! client id        replica << 32 | index within the replica's range
 //! request number   boot number: 20 bits | how often the id was reassigned: 20 bits | count: 24 bits
 //! ```
 //!
-//! The request numbers of an id only increase, even when the id passes to another client. If a native client still uses an id that
-//! was given to another client, its numbers are too low, so replicas ignore its requests and it gets no answers. No client ever gets
-//! the answer to another client's request.
+//! The request numbers of a client id only increase, even when the id passes to another client. If a native client still uses an id
+//! that was given to another client, its numbers are too low, so replicas ignore its requests and it gets no answers. No client ever
+//! gets the answer to another client's request.
 
 use holdfast_models::vocabulary::{ClientId, ReplicaId, RequestId};
 

@@ -1,11 +1,11 @@
 //! The gateway, which serves clients on one thread: the Redis protocol over TCP, and the native protocol over UDP.
 //!
-//! To the replicas, the gateway is itself a client. It submits operations to its own node, under client ids that it owns. If another
-//! replica is the leader, it forwards the operations there by the native protocol. So every node answers every command, with the
-//! same result.
+//! To the replicas, the gateway (the part of a node that serves clients) is itself a client. It submits operations to its own node,
+//! under client ids that it owns. If another replica is the leader, it forwards the operations there by the native protocol. So every
+//! node answers every command, with the same result.
 //!
-//! All resources are bounded: connections, unanswered commands, unread responses, queued operations, and the replicas' client table.
-//! At a limit, the gateway either answers `BUSY`, which means that nothing was changed, or stops reading from the connection.
+//! All resources are bounded: connections, unanswered commands, unread responses, queued operations, and the replicas' client table. At
+//! a limit, the node either answers `BUSY`, which means that nothing was changed, or stops reading from the connection.
 
 mod clients;
 mod connection;

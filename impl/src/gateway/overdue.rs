@@ -1,8 +1,9 @@
 //! Removes expired keys that no client reads. A leader deletes an expired key when the key is read, so the leader's node scans for
 //! expired keys and reads them.
 //!
-//! While any key has a TTL, this module also makes the leader write the cluster time to the log periodically. A restarted replica
-//! continues from the last logged time, so without these entries a long TTL could start again from the beginning.
+//! While any key has a TTL, this module also makes the leader write the cluster time (the clock by which keys expire) to the log
+//! periodically. A restarted replica resumes that clock from the last logged time, so without these entries a long TTL could start
+//! again from the beginning.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};

@@ -1,4 +1,5 @@
-//! The pipelined commands of one connection. They run concurrently where the client cannot observe that, and are answered in order.
+//! The pipelined commands of one connection. The commands run concurrently if the client cannot observe the difference, and are
+//! answered in order.
 //!
 //! A command on keys may start before earlier commands have finished, on two conditions. The commands must have no key in common,
 //! and they must be either all reads or all updates. Any other command waits for all earlier commands.

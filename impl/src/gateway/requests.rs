@@ -1,10 +1,10 @@
 //! The operations that are in progress for Redis connections. Each operation has a client id to itself until it is answered or times
 //! out.
 //!
-//! Replicas keep each client's last result in order to answer retries, and a long result wastes memory there. To replace such a
-//! result with a short one, an idle client id sends a deletion of an unused key. An ordinary deletion needs no extra rule in the
-//! five protocols, and has the same effect on replicas of every release. Each id has its own unused key, because deletions of one
-//! shared key would wait for each other's locks.
+//! Replicas keep each client's last result in order to answer retries, and a long result wastes memory there. To replace such a result
+//! with a short one, an idle client id sends a deletion of an unused key. A deletion is used because all five protocols already support
+//! it, and it has the same effect on replicas of every release. Each id has its own unused key, because deletions of one shared key
+//! would wait for each other's locks.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap, VecDeque};

@@ -1,8 +1,8 @@
 //! Executes the commands of all Redis connections.
 //!
 //! A replica sometimes replies to a client that sent its request to another node. Such a reply is passed to that other node as an
-//! ordinary answer of the native protocol. Nodes of older versions understand that message, and all other replies cost nothing
-//! extra.
+//! ordinary answer of Holdfast's native client protocol. This design works with nodes of older versions, and adds no cost to the
+//! replies that need no forwarding.
 
 use std::io::{Read, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};

@@ -1,5 +1,5 @@
-//! Rejects impossible messages between convergent replicas, because such a message would do lasting damage. For example, a timestamp
-//! far in the future wins over all later writes, and an update that claims to have seen future updates hides those updates.
+//! Rejects impossible messages between convergent (CRDT) replicas, because such a message would do lasting damage. For example, a
+//! timestamp far in the future wins over all later writes, and an update that claims to have seen future updates hides those updates.
 
 use holdfast_models::multi_leader::convergent::{
     Between, Cell, Change, Convergent, CounterRule, Event, Limit, RegisterRule, Stamp, Told, Want,

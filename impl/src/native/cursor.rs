@@ -1,4 +1,4 @@
-//! Keeps an author's cursor in place while other authors change the text.
+//! Keeps a user's cursor in place in a shared text, while other users edit that text.
 
 use holdfast_models::vocabulary::Value;
 use similar::{Algorithm, DiffOp, capture_diff_slices};

@@ -12,8 +12,8 @@
 //!   |<-------------------------------|
 //! ```
 //!
-//! This protocol needs no window against replayed datagrams. A replica recognises a repeated request by its number, and a client
-//! ignores a second answer.
+//! The client protocol needs no anti-replay window. A replica recognises a repeated request by its number, and a client ignores a
+//! second answer.
 
 use holdfast_models::vocabulary::{
     ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Timed, Value,

@@ -1,12 +1,12 @@
 //! Authentication and encryption of client datagrams.
 //!
-//! A datagram consists of a header and a body. The header has 4 bytes that name the protocol, the version, and a 16-byte HMAC tag
-//! over the version and the body. The HMAC key is derived from the cluster's name and its client key. If the cluster has no client
-//! key, the HMAC key depends only on the name, which prevents accidents but not attacks. Datagrams between two gateways use the
-//! secret that their replicas share.
+//! A datagram consists of a header and a body. The header has 4 bytes that name the protocol, the version, and a 16-byte HMAC tag over
+//! the version and the body. The HMAC key is derived from the cluster's name and its client key. If the cluster has no client key, the
+//! HMAC key depends only on the name, which prevents accidents but not attacks. Datagrams that one node forwards to another use the
+//! secret that the two replicas share.
 //!
-//! In version 2, the body is also encrypted with AES-256-GCM, under a key that is derived from the tag. So two different bodies
-//! never share a key, and sending the same body again produces the same datagram.
+//! In version 2 of the datagram format, the body is also encrypted with AES-256-GCM, under a key that is derived from the body's HMAC
+//! tag. So two different bodies never share a key, and sending the same body again produces the same datagram.
 
 use std::fmt;
 

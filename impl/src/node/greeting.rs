@@ -1,14 +1,14 @@
 //! The greeting: the questions that a starting node asks its peers before it takes part in the protocol.
 //!
-//! At its first boot, a replica asks for the peers' configuration. Peers with a different configuration would drop its messages, and
-//! several new replicas with the same wrong file would form a separate cluster, which serves clients without having the data. The
-//! peers also report whether they have heard from this replica before. If they have, the replica is not new, but has lost its disk.
+//! At its first start, a replica asks for the peers' configuration. Peers with a different configuration would drop its messages, and
+//! several new replicas with the same wrong file would form a separate cluster, which serves clients without having the data. The peers
+//! also report whether they have heard from this replica before. If they have, the replica is not new, but has lost its disk.
 //!
-//! At every later boot, the replica asks how many records it had reported as synced. If its disk has fewer, the disk has lost data,
-//! even if it looks intact. The replica keeps asking slow peers while it runs.
+//! At every start but the first, a replica asks its peers how many records it had reported as synced. If its disk has fewer, the disk
+//! has lost data, even if it looks intact. The replica keeps asking slow peers while it runs.
 //!
-//! A replica whose disk was restored asks for the highest boot number that the peers have seen from it, because they drop messages
-//! with a lower number.
+//! A replica whose disk was restored asks for the highest boot number (its restart counter) that the peers have seen from it. It needs
+//! that number because the peers drop messages with a lower number.
 
 use std::time::Duration;
 

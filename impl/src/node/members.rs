@@ -1,8 +1,8 @@
-//! Determines the members of a cluster whose file has changed since its first start.
+//! Determines the members of a cluster whose cluster file has been edited since the cluster first started.
 //!
-//! Quorums consist of the initial members until the log records a membership change. If newly listed replicas counted themselves as
-//! members, they could outvote the replicas that have the data. The same danger arises if the file lists a former witness (a
-//! replica that votes but stores no data) as a full replica.
+//! Quorums consist of the initial members until the log records a membership change. If replicas that were added to the cluster file
+//! later counted themselves as members, they could outvote the replicas that have the data. The same danger arises if the file lists a
+//! former witness (a replica that votes but stores no data) as a full replica.
 
 use std::borrow::Cow;
 use std::sync::mpsc::{Sender, channel};

@@ -1,4 +1,4 @@
-//! The core of `node restore`: computes and writes the contents of a new disk for a replica that has lost its own.
+//! The main logic of `node restore`: computes and writes the contents of a new disk for a replica that has lost its own.
 
 use holdfast_models::multi_leader::convergent::{self, Convergent};
 use holdfast_models::protocol::Protocol;

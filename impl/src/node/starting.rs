@@ -1,7 +1,7 @@
-//! Handles the phase of a replica's start between opening its disk and the first step of its state machine. The replica asks its
-//! peers what they have seen from it, in order to choose its boot number and to detect a loss of synced data.
+//! Handles the phase of a replica's start between opening its disk and the first step of its state machine. The replica asks its peers
+//! what they have seen from it, in order to choose its boot number (its restart counter) and to detect a loss of synced data.
 //!
-//! This module only decides what to ask, and what the answers mean. Its caller owns the sockets, and sends and receives the
+//! This module only decides what to ask the peers, and what the answers mean. Its caller owns the sockets, and sends and receives the
 //! datagrams.
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};

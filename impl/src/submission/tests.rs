@@ -1,4 +1,4 @@
-//! Tests of the queue between gateways and the driver.
+//! Tests of the queue between the code that serves clients (gateways) and the node's event loop (the driver).
 
 use std::sync::atomic::AtomicUsize;
 

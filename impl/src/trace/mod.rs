@@ -1,8 +1,8 @@
 //! Step traces. A trace records the inputs of one replica with digests of their effects, so that the run can be replayed and
 //! compared.
 //!
-//! A trace is a sequence of checksummed records. Each boot has a record with the durable state, and each step has a record with its
-//! input and a digest of its effects. Only some steps also have a digest of the whole state, because computing it takes time
+//! A trace is a sequence of checksummed records. Each start of the node has a record with the durable state, and each step has a record
+//! with its input and a digest of its effects. Only some steps also have a digest of the whole state, because computing it takes time
 //! proportional to the size of the store. Disk writes and replies to clients have their own records, because the node, and not the
 //! state machine, decides when they happen.
 

@@ -1,4 +1,4 @@
-//! The writer of step traces.
+//! Writes a replica's trace, which records each input of its state machine for a later replay.
 
 use std::io::Write;
 use std::marker::PhantomData;

@@ -1,8 +1,8 @@
-//! What a replica knows about the earlier boots of a peer, and how a starting replica asks its peers for that knowledge.
+//! What a replica knows about a peer's earlier starts (boots), and how a starting replica asks its peers for that knowledge.
 //!
-//! There are two ways to ask. A *greeting* is sent only while the node starts, so a peer that is down never answers it. An *inquiry*
-//! is repeated until the peer answers, however late, and until then the two replicas exchange no protocol messages. So a replica
-//! that has lost synced data never works with a peer that has seen that data.
+//! A replica has two ways to ask what its peers have seen from it. A *greeting* is sent only while the node starts, so a peer that is
+//! down never answers it. An *inquiry* is repeated until the peer answers, however late, and until then the two replicas exchange no
+//! protocol messages. So a replica that has lost synced data never works with a peer that has seen that data.
 
 use std::time::Duration;
 

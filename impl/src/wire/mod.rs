@@ -8,14 +8,14 @@
 //! ```
 //!
 //! Replicas are identified by their keys, not by their addresses. Each ordered pair of replicas has a key, which is derived from the
-//! pair's secret and the sender's boot. So a nonce (the sequence number) is never reused with the same key. Invalid datagrams are
-//! counted and dropped, and only authentic datagrams change any state.
+//! pair's secret and the sender's restart counter (boot number). So a nonce (the sequence number) is never reused with the same key.
+//! Invalid datagrams are counted and dropped, and only authentic datagrams change any state.
 //!
 //! Replicas of different releases can communicate. Each begins with the oldest wire version and announces the newest one that it
 //! supports. Both then continue with the newest version that they have in common.
 //!
-//! Each message is addressed to one boot of its receiver: the latest boot that the sender knows. As with a TCP connection, a replica
-//! that has restarted therefore never receives the answer to a question from before the restart.
+//! Each message is addressed to one incarnation (boot) of its receiver: the latest one that the sender knows. As with a TCP connection,
+//! a replica that has restarted therefore never receives the answer to a question from before the restart.
 //!
 //! Short messages to the same peer share a datagram. A long message is split into pieces, with acknowledgements and flow control:
 //! see `transfer`. The protocols tolerate message loss, so a message is dropped if the queue is full.

@@ -1,13 +1,14 @@
 //! Decides whether a configuration satisfies some properties.
 //!
-//! Each property gets one of three results. It is *violated* if a search found a trace. It is *kept* if the searches explored their
-//! scenarios completely without finding one. Otherwise it is *open*, and the result lists the scenarios whose search did not finish.
+//! Each property gets one of three results. It is *violated* if a search found a counterexample. It is *kept* if the searches explored
+//! their scenarios completely without finding one. Otherwise it is *open*, and the result lists the scenarios whose search did not
+//! finish.
 //!
-//! Two kinds of scenarios (`worlds` in the code) are explored: those that are generated for the configuration, and those that repeat
-//! a known way to violate the property. A known way comes from a scenario in the protocol's table that violates the property. The
-//! scenarios are explored in small batches, so that the answer does not depend on the number of threads.
+//! Two kinds of scenarios (`worlds` in the code) are explored: those that are generated for the configuration, and those that repeat a
+//! known way to violate the property. A known way is the requests and faults with which a handwritten scenario violates the property.
+//! The scenarios are explored in small batches, so that the answer does not depend on the number of threads.
 //!
-//! A configuration of five replicas is explored with fewer, usually three, if the protocol's `enough_replicas` allows it, which it does
+//! A configuration of five replicas is explored with fewer, usually three, if the protocol's `enough_replicas` allows that. It does so
 //! where majorities decide or a controller tracks the in-sync replicas. Further replicas would multiply the states without adding a new
 //! way for quorums to intersect. If more than one replica may crash, all five are explored.
 

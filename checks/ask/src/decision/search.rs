@@ -1,4 +1,4 @@
-//! The search of one scenario. It can be paused when its time is up, and resumed in the next round.
+//! Searches the states of one scenario. The search can be paused when its time is up, and resumed later with a longer time limit.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};

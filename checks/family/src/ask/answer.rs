@@ -1,4 +1,4 @@
-//! Combines the results of several small test clusters (workloads) into one answer for each property.
+//! Combines the results of several workloads (small scenarios generated for a configuration) into one answer for each property.
 
 use std::cmp::{Ordering, Reverse};
 

@@ -1,4 +1,4 @@
-//! Explores the small test clusters (workloads) for a configuration, as a thin layer over the scheduler. This module is kept because
+//! Model-checks a configuration in several small generated scenarios (workloads). This module is deprecated, and is kept only because
 //! it is part of the published API. `check ask` itself uses `holdfast_ask::Decision`.
 #![allow(deprecated)]
 

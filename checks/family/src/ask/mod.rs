@@ -1,4 +1,5 @@
-//! Questions about any configuration of a protocol. A question is built from command-line flags, and needs no handwritten scenario.
+//! Represents a question of `check ask`: which properties hold in a given configuration of a protocol? A question is built from
+//! command-line flags, and needs no handwritten scenario.
 //!
 //! [`Question`] holds the configuration and its properties, and [`World`] holds the network and the faults. [`workloads`] builds the
 //! small clusters that are explored, and [`Answer`] combines their results.

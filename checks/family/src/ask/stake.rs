@@ -1,4 +1,4 @@
-//! Determines which guarantees a workload can test at all, given what its clients read and write.
+//! Determines which guarantees a small generated scenario (a workload) can test at all, given what its clients read and write.
 
 use holdfast_cluster::{Ask, Client};
 use holdfast_contract::consistency::Guarantee;

@@ -1,4 +1,5 @@
-//! Groups the properties that `check ask` reports by their subject, in the order of their importance to users.
+//! Groups the properties that `check ask` reports by subject, such as updates or reads. The subjects are ordered by their importance to
+//! users.
 
 use holdfast_cluster::Property;
 use holdfast_contract::protocol::Protocol;

@@ -1,11 +1,12 @@
-//! Builds the *workloads* of a question, which are the small clusters that are explored to answer it.
+//! Builds the *workloads* for `check ask`. A workload is a small scenario (replicas, clients and faults) that is explored to answer the
+//! user's question.
 //!
 //! Invariants are checked without clients that read, because reads multiply the states and do not change any log. Consistency
 //! guarantees are checked in several workloads that differ in which replicas the clients contact, on networks that do not duplicate
 //! messages. Convergence is checked in a workload that retransmits lost messages, and liveness in one whose clients also retry.
 //!
 //! Unlike the search, this module is compiled once for each protocol, because it needs the protocol's typed properties before a cluster
-//! exists. It accounts for about an eighth of a protocol's compiled code, so erase its types if it grows.
+//! exists. It accounts for about an eighth of a protocol's compiled code, so make it independent of the protocol's types if it grows.
 
 mod members;
 mod reads;

@@ -1,5 +1,5 @@
-//! A configuration of any protocol, together with its clients, network and faults. It is a value that can be compared, changed and
-//! explored.
+//! A configuration of any protocol, together with its clients, network and faults. Callers can compare, change and model-check such a
+//! configuration without knowing its protocol.
 
 mod asked;
 

@@ -1,8 +1,9 @@
-//! Builds the scenario for long random walks. It has all faults, requests and operator actions at once, with budgets for thousands of
-//! steps.
+//! Builds the scenario for long random walks through a cluster's states. The scenario allows all faults, requests and operator actions
+//! at once, in numbers that last for thousands of steps.
 //!
-//! Further events select variants of it. A size chooses the number of replicas, and a kind of update chooses the requests. Lost disks
-//! and disks that lose synced data are separate events, because fewer properties are guaranteed when they can happen.
+//! Further features (*events*) select variants of the random-walk scenario, for example its number of replicas or its kind of updates.
+//! Lost disks and disks that lose synced data have to be selected separately, because fewer properties are guaranteed when they can
+//! happen.
 
 use holdfast_cluster::script::Limited;
 use holdfast_cluster::{

@@ -1,8 +1,9 @@
 //! Chooses which scenarios to generate, as a greedy covering array (Cohen, Dalal, Fredman and Patton, *The AETG system*, 1997).
 //!
-//! A scenario *covers* a combination of features if all of them take effect in one run, and if the scenario's other features give up no
-//! guarantee that the combination would have by itself. A combination of events counts as covered only under the nodes' default
-//! settings. A scenario that is permanently partitioned, or has lost a member, covers only the combinations that include that feature.
+//! A scenario *covers* a combination of features if all of them take effect in one run, and if the scenario's other features do not
+//! weaken the guarantees that the combination would have by itself. A combination of events (features other than settings, such as a
+//! crash) counts as covered only under the nodes' default settings. A scenario that is permanently partitioned, or has lost a member,
+//! covers only the combinations that include that feature.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

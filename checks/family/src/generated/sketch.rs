@@ -1,5 +1,5 @@
-//! Makes a *sketch* of a generated scenario from its events. The sketch has the replicas, and the scripted run that prepares the
-//! initial state.
+//! Makes a *sketch* of a generated scenario from its events, such as a crash or a join. The sketch consists of the replicas, and a
+//! scripted run that prepares the initial state.
 //!
 //! Events refer to roles, and not to replica ids. The first member *serves*, which means that it is the leader or the coordinator. The
 //! *second* replica takes over after a failure, receives the requests that go to another replica, and may also crash. The last member

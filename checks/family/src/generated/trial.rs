@@ -1,4 +1,5 @@
-//! Takes a few random runs (*trials*) through a generated scenario, to confirm that its features take effect together.
+//! Takes a few random runs (*trials*) through a generated scenario, to confirm that its features (settings, and events such as a crash)
+//! all take effect in the same run.
 //!
 //! An event takes effect when it happens. A setting takes effect when the same steps produce different messages, replies or disk
 //! contents than they do with the nodes' default value.

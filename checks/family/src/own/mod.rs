@@ -1,7 +1,7 @@
 //! Makes a protocol from outside this project available on the command line.
 //!
 //! `Own` derives the settings and the wording of traces from the serialization and `Debug` output of the protocol's types. The built-in
-//! protocols implement `Protocols` instead, which lets them choose better words.
+//! protocols implement `Protocols` instead, which lets them choose better wording for settings and traces.
 
 mod configuration;
 pub mod policies;

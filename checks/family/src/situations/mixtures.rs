@@ -1,7 +1,7 @@
 //! Builds scenarios for random walks. They are too large for an exhaustive search, and differ from every handwritten scenario.
 //!
-//! Each takes the requests of a handwritten scenario, distributes them at random among clients that may contact any replica, and allows
-//! all kinds of faults. This tests a configuration in ways that the handwritten scenarios do not.
+//! Each scenario for random walks takes the requests of a handwritten scenario, distributes them at random among clients that may
+//! contact any replica, and allows all kinds of faults. This tests a configuration in ways that the handwritten scenarios do not.
 
 use std::collections::BTreeSet;
 

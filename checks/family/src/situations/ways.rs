@@ -1,8 +1,8 @@
 //! Tests whether the requests and faults of a known counterexample also violate the same property in another configuration.
 //!
 //! A handwritten scenario that violates a property shows one *way* to violate it. The way consists of the scenario's clients, network
-//! and faults, reduced to those that the shortest trace uses. The result is small, so a configuration can be explored completely in
-//! every way.
+//! and faults, reduced to those that the shortest trace uses. The reduced scenario is small, so it can be explored completely with any
+//! configuration.
 //!
 //! If a protocol's replicas do not recognise duplicate requests, a client that retries a write at another replica writes twice. Such
 //! retries are explored only if the user asks for them, because otherwise every quorum configuration would be reported as returning

@@ -1,4 +1,4 @@
-//! Prints a scenario as a row of the macro `scenarios!`.
+//! Prints a scenario as Rust source code, in the form of one entry (row) of the macro `scenarios!`.
 
 use holdfast_cluster::Verdict;
 

@@ -1,4 +1,4 @@
-//! Translates the requests of a scenario into Redis commands.
+//! Translates the requests of a scenario's clients into Redis commands.
 
 use holdfast_cluster::{At, Step};
 use holdfast_contract::vocabulary::Operation;

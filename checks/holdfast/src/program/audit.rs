@@ -1,7 +1,8 @@
-//! The audit, which tests that a program's digest covers all relevant state.
+//! The audit, which tests that the digest (hash) that a checked program computes of its state includes everything that affects its
+//! behaviour.
 //!
-//! The search merges two histories of events into one state if they lead to the same digest. The audit takes the known next steps of
-//! that state after the second history too, and checks that the results are the same.
+//! The search merges two histories of events into one state if they lead to the same digest. The audit runs the same next steps after
+//! both histories, and checks that the results are the same.
 
 use super::interface::Program;
 use super::table::{

@@ -1,6 +1,7 @@
 //! The adapter that lets the model checker treat a `Program` as a `Protocol`.
 //!
-//! The budgets that apply only to black boxes are kept in the adapter, because new fields would break the checker's public types.
+//! The limits (budgets) that apply only to a wrapped `Program` are kept in the adapter, because adding them as fields would break the
+//! checker's public types.
 
 use std::fmt::{self, Debug};
 use std::hash::{Hash, Hasher};

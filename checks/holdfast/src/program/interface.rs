@@ -1,4 +1,4 @@
-//! The interface between a program and its environment.
+//! The interface between a user's program under test and its simulated environment.
 
 use std::fmt::{self, Debug};
 use std::hash::Hash;

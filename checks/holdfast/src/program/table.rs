@@ -3,8 +3,8 @@
 //! A program cannot be copied, so each state is represented by the first history of events that led to it. To compute a new step from
 //! a state, that history is replayed first.
 //!
-//! There is one table for each configuration, and it lives as long as the process, because scenarios are constants and cannot own a
-//! table.
+//! There is one cache for each configuration. Scenarios are constants and cannot own a cache, so each cache lives as long as the
+//! process.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};

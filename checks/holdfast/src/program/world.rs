@@ -1,5 +1,5 @@
-//! The scenarios that a sweep generates (`World` in the code). Each consists of clients and faults. The name of a scenario encodes
-//! all of its contents, so a command can rebuild the scenario from the name alone.
+//! The scenarios (`World` in the code) that are generated to check a program without handwritten scenarios. Each consists of clients
+//! and faults. The name of a scenario encodes all of its contents, so a command can rebuild the scenario from the name alone.
 
 use std::fmt;
 

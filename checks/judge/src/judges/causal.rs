@@ -1,4 +1,4 @@
-//! Checks causal and sequential consistency of registers, if each value is written only once.
+//! Checks causal and sequential consistency of registers, for histories in which each value is written only once.
 
 use super::facts::{Fact, Source};
 use super::transactional;

@@ -1,4 +1,4 @@
-//! Checks linearizability of objects, separately for each key.
+//! Checks linearizability of objects such as registers or counters, separately for each key.
 
 use rustc_hash::FxHashMap;
 

@@ -1,8 +1,8 @@
 //! Checks the session guarantees (Terry et al. 1994), for registers in which each value is written only once.
 //!
-//! Each guarantee defines which writes a read must not miss. The read must either return such a write, or return a write that
-//! overwrote it, which forces an order between the two writes. The guarantee holds if these forced orders form no cycle with the
-//! order of each client's own writes. For writes-follow-reads, each write must also come after the writes that its client had read.
+//! Each session guarantee defines which writes a read must not miss. The read must either return such a write, or return a write that
+//! overwrote it. The second case forces an order between the two writes. The guarantee holds if these forced orders form no cycle with
+//! the order of each client's own writes. For writes-follow-reads, each write must also come after the writes that its client had read.
 //! Different clients may see different orders.
 
 use std::collections::BTreeMap;

@@ -10,9 +10,9 @@
 //! - An operation that only observes the object, such as a read, takes effect in the first state that matches its result. This is
 //!   safe because the operation changes nothing.
 //! - If several pending operations have the same effect, the one that returns first takes effect first.
-//! - A write *hides* every pending operation that is possible in any state, such as another write. A hidden operation can be placed
-//!   directly before the write, where its effect is overwritten before any read sees it.
-//! - Operations with an unknown outcome are not tracked individually, but counted for each effect. If two configurations are
+//! - A write *hides* every pending operation that can succeed whatever the object's state is, such as another write. A hidden operation
+//!   can be placed directly before the write, where its effect is overwritten before any read sees it.
+//! - Operations with an unknown outcome are not tracked individually, but counted by effect. If two search states (configurations) are
 //!   otherwise equal, the search keeps the one that has used fewer of these operations.
 
 mod configuration;

@@ -1,5 +1,4 @@
-//! Computes the transitive closure of the known order between transactions, and derives the orders of writes that this closure
-//! forces.
+//! Computes the transitive closure of the known order between transactions, and derives from it which writes must precede which others.
 
 use super::frame::Moments;
 use super::graph::{Graph, Why};

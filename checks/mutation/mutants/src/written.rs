@@ -2,7 +2,7 @@
 //! original and its mutated form, and the switch selects one of them.
 //!
 //! A handwritten mutant replaces a piece of text that must occur exactly once in its file, so a refactoring may have to update it. Add
-//! one only for a realistic bug that no mutation operator produces.
+//! a handwritten mutant only for a realistic bug that no mutation operator produces.
 
 use std::ops::Range;
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! Reads `harmless.toml`, which lists the surviving mutants that do no harm, each with the reason why.
+//! Reads `harmless.toml`, which lists the mutants that no check detects and that do no harm, each with the reason why it is harmless.
 
 use std::collections::BTreeSet;
 use std::fs;

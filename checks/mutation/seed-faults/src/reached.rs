@@ -1,7 +1,7 @@
 //! Measures coverage with all mutants switched off: which mutants each scenario reaches, and how expensive the scenario is to explore.
 //!
-//! If a scenario reaches no state in which a mutant makes a difference, the scenario has the same result with that mutant, so it is
-//! skipped.
+//! If a scenario reaches no state in which a mutant makes a difference, the scenario cannot detect that mutant. The scenario is then
+//! skipped for that mutant.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -1,4 +1,4 @@
-//! Replays test vectors and random runs in the worker process, with one mutant switched on.
+//! Replays test vectors (recorded inputs and outputs of a replica) and random runs in the worker process, with one mutant switched on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

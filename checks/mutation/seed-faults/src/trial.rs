@@ -1,4 +1,5 @@
-//! Tries each mutant in the scenarios that reach it, beginning with the cheapest, until one scenario detects it.
+//! Tries each mutant in the scenarios that reach the mutated code, beginning with the cheapest scenario, until one of them detects the
+//! mutant.
 
 use std::collections::BTreeMap;
 use std::path::Path;

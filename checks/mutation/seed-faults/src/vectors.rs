@@ -1,5 +1,5 @@
-//! Runs the test vectors against mutants. It finds out which mutants the vectors detect, generates new cases for the other mutants, and
-//! records which rules of the specification each step runs.
+//! Runs the test vectors (recorded inputs and outputs of a replica) against mutants. This module finds out which mutants the vectors
+//! detect, generates new cases for the other mutants, and records which rules of the specification each step runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

@@ -1,4 +1,4 @@
-//! Known answers for PostgreSQL, MySQL, MariaDB and Galera Cluster.
+//! Configurations of PostgreSQL, MySQL, MariaDB and Galera Cluster for which the correct answer of `check ask` is known.
 
 use super::{Known, LOST, OWN, STALE, holds, violated};
 

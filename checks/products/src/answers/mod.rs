@@ -1,4 +1,4 @@
-//! Configurations for which the correct answer is known from manuals, incident reports or real servers.
+//! Database configurations for which the correct answer of `check ask` is known from manuals, incident reports or real servers.
 
 mod databases;
 mod stores;

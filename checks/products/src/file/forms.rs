@@ -1,5 +1,5 @@
-//! Detects the format in which settings are given, and converts every format to the same list of items. The code for a product sees
-//! only those items.
+//! Detects the format in which settings are given, and converts every format to the same list of items. The code for each database
+//! product sees only those items.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,5 @@
-//! Reads Compose files, Kubernetes manifests and Terraform files. Only the commands and environment variables of servers are read.
-//! The settings of each service, container or topic are kept in a separate scope.
+//! Reads Compose files, Kubernetes manifests and Terraform files. Only the commands and environment variables of servers are read. The
+//! settings of each service, container or Kafka topic are kept apart from those of the others, in a group called a scope.
 
 use super::tree::Leaf;
 use super::{Item, Origin, Pair, commands, lines, modelled};

@@ -1,4 +1,4 @@
-//! Reads a user's configuration files, and extracts the product's settings from them.
+//! Reads a user's configuration files, and extracts the settings of a database product, such as PostgreSQL, from them.
 
 mod commands;
 mod forms;

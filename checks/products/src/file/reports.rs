@@ -1,4 +1,4 @@
-//! Reads what running servers report about their cluster: `rs.conf()`, `pg_stat_replication`, `SHOW STATUS` and the settings of a
+//! Reads what running servers report about their cluster: `rs.conf()`, `pg_stat_replication`, `SHOW STATUS` and the settings of a NATS
 //! stream.
 //!
 //! A fact is derived only from what a report shows, never from what it omits. For example, if `pg_stat_replication` has no rows,

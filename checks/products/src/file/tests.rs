@@ -1,4 +1,4 @@
-//! Configuration files as people save them.
+//! Tests the reading of configuration files in the forms in which people really save them.
 
 use super::{Statement, pasted, read, statements, typed};
 use crate::{find, release};

@@ -1,4 +1,4 @@
-//! Checks that a theorem's actions are local, so that a step can be checked using only what the replica that takes it knows.
+//! Checks that a theorem's actions are local to one replica. A replica's step can then be checked using only what that replica knows.
 
 use super::Relation;
 use crate::formula::{Formula, Term, Variable, implies};

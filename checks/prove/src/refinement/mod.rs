@@ -6,14 +6,15 @@
 //! * A replica's *own* relations have the replica as their first argument, and its state determines them completely.
 //! * *Facts* stay true once they hold, such as "this entry is committed". A replica knows some facts, and each message claims some.
 //!
-//! An [`Account`] describes one step. It has the replica's relations and the facts that the replica knows or receives before the step,
-//! the actions that the replica takes, and its relations and claims afterwards. The step is allowed if the guards of the actions hold,
-//! the replica's own relations are exactly those that the actions compute, and every claim follows. By induction on the steps of a run,
-//! every fact that is known or claimed then holds in the theorem's state.
+//! An [`Account`] describes one step. It lists the replica's relations and its known or received facts before the step, the theorem's
+//! actions that the replica takes, and afterwards its relations and the facts that it claims. The step is allowed if the guards of the
+//! actions hold, the replica's own relations are exactly those that the actions compute, and every claimed fact can be derived. By
+//! induction on the steps of a run, every fact that is known or claimed then holds in the theorem's state.
 //!
-//! This argument requires that further facts cannot make a guard false, and that no guard reads another replica's relations.
-//! [`Refinement::of`] checks both conditions. For the relations that no action changes, the check trusts the account. Quantifiers range
-//! over the objects that the account names (`things` in the code), such as the replicas and entries of the step.
+//! Checking each step at only one replica is sound only if further facts cannot make a guard false, and if no guard reads another
+//! replica's relations. [`Refinement::of`] checks both conditions. For the relations that no action changes, the check trusts the
+//! step's description (the account). Quantifiers range over the objects that the account names (`things` in the code), such as the
+//! replicas and entries of the step.
 
 mod advice;
 mod evaluation;

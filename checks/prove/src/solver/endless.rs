@@ -1,4 +1,5 @@
-//! Explains why the solver may not terminate, by finding a cycle of sorts through functions and "for all … exists …" quantifiers.
+//! Explains why the solver may not terminate, by finding a chain of functions and "for all … exists …" quantifiers that leads from a
+//! sort (a type) back to the same sort.
 
 use super::Solver;
 use crate::vocabulary::{Node, NodeId, SortId};

@@ -4,9 +4,9 @@
 //! solver runs again. The loop ends when no structure is left, or when a structure violates nothing (Ge & de Moura, *Complete
 //! instantiation for quantified formulas*, 2009).
 //!
-//! The loop terminates if no chain of functions and "for all … exists …" quantifiers leads from a sort back to the same sort, because
-//! then there are only finitely many terms (Padon and others, *Paxos made EPR*, 2017). Otherwise it may not terminate, so it gives up
-//! after a fixed amount of work. The answer "unsatisfiable" is always correct, because every clause follows from the formulas.
+//! The solver's loop terminates if no chain of functions and "for all … exists …" quantifiers leads from a sort back to the same sort,
+//! because then there are only finitely many terms (Padon and others, *Paxos made EPR*, 2017). Otherwise it may not terminate, so it
+//! gives up after a fixed amount of work. The answer "unsatisfiable" is always correct, because every clause follows from the formulas.
 
 mod endless;
 mod proposal;

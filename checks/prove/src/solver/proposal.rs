@@ -1,4 +1,5 @@
-//! Interprets a solution of the SAT solver as a finite structure. That works only if the solution respects the laws of equality.
+//! Interprets a solution of the SAT solver as a finite structure (a candidate model of the first-order formulas). That works only if
+//! the solution respects the laws of equality.
 
 use rustc_hash::FxHashMap;
 

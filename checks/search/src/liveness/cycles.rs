@@ -1,13 +1,13 @@
 //! Checks liveness properties on the strongly connected components of the *due graph*, which is the graph of all steps except faults.
 //!
-//! A run without further faults ends up in one component, because there are finitely many components and the run never returns to one
-//! that it has left. Under weak fairness, the run can stay in that component forever, unless some action is enabled in all of the
-//! component's states and always leads out of it. A component in which a run can stay is called *fair*, and the run can visit all of
-//! its states infinitely often.
+//! A run without further faults ends up in one strongly connected component, because there are finitely many components and the run
+//! never returns to one that it has left. Under weak fairness, the run can stay in that component forever, unless some action is
+//! enabled in all of the component's states and always leads out of it. A component in which a run can stay is called *fair*, and the
+//! run can visit all of its states infinitely often.
 //!
-//! So a property that must eventually hold forever is violated exactly if a fair component contains a state that violates its
-//! condition. A "recoverable" property is violated exactly if, from some state, no reachable component contains a state that satisfies
-//! its condition.
+//! A property "eventually the condition holds forever" is violated exactly if a fair component (one in which a run can stay) contains a
+//! state that violates the condition. A "recoverable" property is violated exactly if, from some state, no state that satisfies its
+//! condition is reachable without further faults.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::iter::successors;

@@ -1,5 +1,5 @@
 //! Computes the *core* of a state, which is the state without its messages in flight. The module also has the tables that number the
-//! rows of the merged search.
+//! states of the merged search, which explores all states with the same core as one.
 
 use hashbrown::HashTable;
 

@@ -1,5 +1,5 @@
-//! The merged search. It expands each core (a state without its messages) together with all messages that the core has been reached
-//! with, until no core gains another message.
+//! The merged search. It expands each core (a state without its messages) together with all messages that were in flight in any state
+//! with that core, until no core gains another message.
 //!
 //! ```text
 //! merged[core of the initial state] = the initial state

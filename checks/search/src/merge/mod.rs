@@ -1,11 +1,11 @@
-//! Merging is a search that visits each *core* once, instead of once for each set of messages in flight.
+//! Merging is a search that visits each *core* (a state without its messages in flight) once, instead of once for each set of messages.
 //!
-//! A core is a state without its messages. If the network may lose messages, a state can take every step that is possible in the same
-//! core with fewer messages. So [`fixpoint`] keeps one row for each core, with the union of all messages that the core has been reached
-//! with. This over-approximates the real network, so a state that the merged search never reaches is really unreachable.
+//! A core is a state without its messages. If the network may lose messages, additional messages in flight never prevent a step. So
+//! [`fixpoint`] keeps one state for each core, with the union of the messages of all reached states that have that core. This
+//! over-approximates the real network, so a state that the merged search never reaches is really unreachable.
 //!
-//! A state that the merged search does reach may be unreachable in reality. So [`guided`] looks for a real path to it with an exact
-//! search, which uses the graph of cores as its heuristic.
+//! Merging over-approximates, so a state that it reaches may be unreachable in reality. [`guided`] therefore looks for a path to that
+//! state without merging, and uses distances in the merged graph as its heuristic.
 
 mod cores;
 mod fixpoint;

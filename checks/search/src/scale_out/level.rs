@@ -1,5 +1,5 @@
-//! The states of one breadth-first level that one peer owns. Each state is kept with the lexicographically smallest of its shortest
-//! paths.
+//! The states of one breadth-first level that one worker (peer) of a distributed search owns. Each state is kept with the
+//! lexicographically smallest of its shortest paths.
 
 /// States with consecutive numbers and the same distance from the initial state.
 pub(super) struct Level {

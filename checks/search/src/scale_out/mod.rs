@@ -1,8 +1,9 @@
 //! One search that is shared by several *peers*. The peers are threads, either of one process or of processes on several machines.
 //!
-//! Each state is owned by one peer, which is chosen by a hash of the state's parts. The owner stores the state, evaluates the
-//! properties in it, and sends its successors to their owners. The parts themselves are never sent. Each peer numbers the parts in its
-//! own way, and explains a number to another peer once, before it first uses that number: see [`lessons`](crate::step::lessons).
+//! Each state is owned by one peer, which is chosen by a hash of the state's parts, such as the state of each replica. The owner stores
+//! the state, evaluates the properties in it, and sends its successors to their owners. The parts themselves are never sent. Each peer
+//! numbers the parts in its own way, and explains a number to another peer once, before it first uses that number: see
+//! [`lessons`](crate::step::lessons).
 //!
 //! All peers explore the same breadth-first level at the same time, and [`dataflow`] detects when the level is complete. So each state
 //! is found on the same level as in a single process. A state is sent together with the lexicographically smallest of its shortest
@@ -10,8 +11,9 @@
 //! both kinds of search find the same first violations with the same traces. A trace is rebuilt from its path at the end, so no peer
 //! stores parents.
 //!
-//! [`peer`] does the work of one peer, and [`letter`] defines the messages between peers. [`origins`] finds the lessons that explain a
-//! number, [`level`] orders the states within a level, and [`tally`] adds up the results.
+//! [`peer`] does the work of one peer, and [`letter`] defines the messages between peers. [`origins`] finds the example states
+//! (lessons) from which a peer learns another peer's numbers, [`level`] orders the states within a level, and [`tally`] adds up the
+//! results.
 
 mod dataflow;
 mod letter;

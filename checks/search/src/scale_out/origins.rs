@@ -1,6 +1,7 @@
-//! Helps the peers of a distributed search to translate each other's numbers for the parts of states. For each number, it records an
-//! *origin*, which is a state with a successor that contains the number. A peer sends the origin and its successors (a lesson) to
-//! another peer, which recomputes the successors to learn what the number refers to.
+//! Helps the peers of a distributed search to translate each other's numbers for the parts of states. Each peer numbers the parts, such
+//! as a replica's state, in its own way. For each number, this module records an *origin*, which is a state with a successor that
+//! contains the number. A peer sends the origin and its successors (a lesson) to another peer, which recomputes the successors to learn
+//! what the number refers to.
 
 use crate::step::lessons::{Lesson, Successors, Teller};
 use crate::store::cache::entry;

@@ -1,4 +1,4 @@
-//! Assigns each state to the peer that owns it, by a hash of the state's parts.
+//! Assigns each state to the worker (peer) of a distributed search that owns it, by a hash of the state's contents.
 
 use crate::step::parts::Parts;
 use crate::store::cache::entry;

@@ -1,12 +1,12 @@
 //! Writes checkpoints, from which another process can continue a search.
 //!
-//! A checkpoint is a folder. Its data files contain the rows of all states, the bits that encode their parents, and the lessons with
-//! which another process translates the rows into its own numbers (see [`crate::step::lessons`]). A *head* file contains the remaining
-//! results, and the valid length of each data file.
+//! A checkpoint is a folder. Its data files contain all states, each encoded as a row of ids, and the bits that encode their parents.
+//! They also contain example states (lessons), from which another process learns to translate the ids into its own (see
+//! [`crate::step::lessons`]). A *head* file contains the remaining results, and the valid length of each data file.
 //!
-//! The data files are append-only. The head is replaced atomically after they have been synced, so the folder always contains a
-//! complete checkpoint. A resumed search writes new data files with its own numbers, and removes the old files after it has written its
-//! first head.
+//! A checkpoint's data files are append-only. The head file, which records their valid lengths, is replaced atomically after they have
+//! been synced, so the folder always contains a complete checkpoint. A resumed search writes new data files with its own ids, and
+//! removes the old files after it has written its first head.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};

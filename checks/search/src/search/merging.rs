@@ -1,5 +1,5 @@
-//! Decides when to pause the exact search between two breadth-first levels, and run the search that merges states which differ only in
-//! their messages in flight.
+//! Decides when to pause the exact search between two breadth-first levels, and run the merged search instead. The merged search treats
+//! states as one if they differ only in their messages in flight.
 
 use super::Search;
 use super::round::Round;

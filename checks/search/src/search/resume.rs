@@ -1,5 +1,5 @@
-//! Resumes a search from a checkpoint. The checkpoint's rows are translated into this process's numbers, and added in their original
-//! order.
+//! Resumes a search from a checkpoint. A state is stored as a row of ids, and those ids differ between processes. So the checkpoint's
+//! states are translated into this process's ids, and added in their original order.
 
 use super::checkpoint::{Head, file};
 use crate::step::lessons::{Learner, Lesson, Successors};

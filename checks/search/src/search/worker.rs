@@ -1,4 +1,4 @@
-//! The work that one thread does in a round of the search, and that thread's caches.
+//! The work that one thread does while the search expands a batch of states (a round), and that thread's caches.
 
 use std::ops::Range;
 

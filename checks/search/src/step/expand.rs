@@ -1,4 +1,4 @@
-//! Computes the successors of states, using only the numbers of their parts.
+//! Computes the successors of states, using only the numeric ids of their parts, such as the id of each replica's state.
 //!
 //! A few hundred states are expanded together, in passes over all their steps. The passes take the steps, put the sent messages
 //! into the receivers' inboxes, apply replies and used faults to the front (the part with the clients and the fault budget), and

@@ -1,8 +1,9 @@
-//! Evaluates properties of states and steps. Each property is evaluated once for each combination of the parts that it depends on.
+//! Evaluates properties of states and steps. Each property is evaluated once for each combination of the parts of a state that it
+//! depends on, such as the clients' history.
 //!
-//! The dependencies are observed during the evaluation, and not declared. For example, if a property has read only the clients'
-//! history, its result is valid for every state with that history. So consistency guarantees are evaluated once for each history, and
-//! invariants of replicas once for each combination of replica states.
+//! A property does not declare which parts of a state it depends on. The search observes that during the evaluation. For example, if a
+//! property has read only the clients' history, its result is valid for every state with that history. So consistency guarantees are
+//! evaluated once for each history, and invariants of replicas once for each combination of replica states.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU32, Ordering};

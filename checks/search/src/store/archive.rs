@@ -1,5 +1,5 @@
-//! Stores states on disk, in two forms. One is in the order of their numbers, for expansion and traces. The other is sorted, for
-//! lookups.
+//! Stores states on disk, in two forms. The first is in the order in which the states were numbered, for expanding them and building
+//! traces. The second is sorted, for looking up whether a state was visited.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};

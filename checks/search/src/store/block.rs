@@ -1,4 +1,4 @@
-//! Blocks of bit-packed rows. Each column uses only as many bits as its greatest number needs.
+//! Blocks of bit-packed states. A state is a row of numbers, and each column uses only as many bits as its greatest number needs.
 
 use std::hint::black_box;
 

@@ -1,4 +1,4 @@
-//! A growing list of rows, stored in bit-packed blocks.
+//! A growing list of states, each encoded as a row of numbers and stored in bit-packed blocks.
 
 use super::block::{BLOCK, Block};
 

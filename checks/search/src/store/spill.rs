@@ -3,7 +3,7 @@
 //!
 //! Successors are collected in their usual order, without duplicates, until memory is full or a level is complete. They are then
 //! sorted, and compared with all states on disk in one pass. The new states get their numbers in the original order, as they would in a
-//! search in memory. So spilling changes no numbers, counts or paths.
+//! search in memory. So spilling changes no state numbers, counts or paths.
 
 use std::ops::Range;
 use std::path::Path;

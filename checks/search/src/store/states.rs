@@ -1,4 +1,4 @@
-//! Holds the rows of all states of a search, either plain or compressed.
+//! Holds all states of a search, each encoded as a row of numbers, either plain or compressed.
 
 use super::rows::Rows;
 use super::tree::Tree;

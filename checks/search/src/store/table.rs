@@ -1,4 +1,4 @@
-//! Hash tables that find the number of a row, using four bytes for each slot.
+//! Hash tables that find the index of an encoded state (a row), using four bytes for each slot.
 
 /// A hash table with open addressing, without removal. A slot has the number of a row plus one, and some bits of its
 /// digest in the remaining space, so that few rows are compared in vain. The caller compares rows, so collisions are

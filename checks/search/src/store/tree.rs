@@ -1,4 +1,5 @@
-//! Tree compression of rows. Pairs of numbers are interned, then pairs of these pairs, and so on until a row consists of two numbers.
+//! Tree compression of states, each of which is a row of numbers. Pairs of numbers are interned, then pairs of these pairs, and so on
+//! until a row consists of two numbers.
 //!
 //! The compression is lossless. It follows LTSmin (Blom, Lisser, van de Pol, Weber: *A database approach to distributed state-space
 //! generation*, 2011; Laarman, van de Pol, Weber: *Parallel recursive state compression for free*, 2011).

@@ -1,11 +1,11 @@
-//! Verifies a declared symmetry on a sample of the states.
+//! Verifies on a sample of states that the replicas or clients which a model declares interchangeable really are interchangeable.
 //!
-//! Renaming a state and then taking its steps must give the same successors as taking the steps and then renaming. The properties must
-//! also have the same results in both states. If this is true for every explored state and every renaming, symmetry reduction changes
-//! no verdict and no length of a trace.
+//! Renaming the replicas or clients in a state and then taking its steps must give the same successors as taking the steps and then
+//! renaming. The properties must also have the same results in both states. If this is true for every explored state and every
+//! renaming, symmetry reduction changes no verdict and no length of a trace.
 //!
-//! It would not be enough to try only the generators of the group of renamings, because they relate an explored state to only some of
-//! its equivalent states. A wrong symmetry is detected either here, or by a comparison with a search that uses no reduction.
+//! It would not be enough to try only the generators of the group of renamings, because the generators relate an explored state to only
+//! some of its equivalent states. A wrong symmetry is detected either here, or by a comparison with a search that uses no reduction.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,9 @@
-//! Holds the renamings that a model's symmetry allows, and the result of applying each renaming to each part.
+//! Holds the renamings of replicas and clients that a model's symmetry allows, and the result of applying each renaming to each part of
+//! a state.
 //!
-//! A renaming turns a part into another part, which may belong to the same replica or to a different one. Parts that renamings turn
-//! into each other form an *orbit*. The renamed forms are computed for only one part of each orbit. The renamed forms of the other
-//! parts follow from them, because the composition of two renamings is again a renaming.
+//! A renaming turns a part of a state, such as a replica with its inbox, into another part, which may belong to the same replica or to
+//! a different one. Parts that renamings turn into each other form an *orbit*. The renamed forms are computed for only one part of each
+//! orbit. The renamed forms of the other parts follow from them, because the composition of two renamings is again a renaming.
 
 use crate::space::{Image, Renamings};
 use crate::step::parts::Parts;

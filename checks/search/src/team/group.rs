@@ -1,4 +1,4 @@
-//! The group of all peers that share a search, both in this process and in other processes.
+//! The group of all worker threads (peers) that share a search, both in this process and in other processes.
 
 use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};

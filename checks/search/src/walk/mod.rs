@@ -1,8 +1,8 @@
-//! Random walks through a model whose states are rows of numbers.
+//! Random walks through a model whose states are encoded as rows of numbers, one number for each part of a state.
 //!
-//! A walk takes only one step from each state, so it needs the model to compute less than a search does. In a walk, a replica's part
-//! excludes its inbox, and the walk keeps track of the messages in flight itself. There are few distinct parts without inboxes, and the
-//! reaction of each part to each input is computed once.
+//! A walk takes only one step from each state, so it needs the model to compute less than a search does. A walk stores a replica's
+//! state without its inbox, and keeps track of the messages in flight itself. There are few distinct replica states without inboxes,
+//! and the reaction of each to each input is computed once.
 //!
 //! A walk that chooses uniformly among the enabled steps rarely gets far, because most steps undo progress. So each walk prefers some
 //! kinds of steps and avoids others (Groce, Zhang, Eide, Chen and Regehr, *Swarm Testing*, 2012). The same seed always gives the same

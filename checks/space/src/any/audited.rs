@@ -1,7 +1,8 @@
 //! Searches of black boxes, which are external programs whose states are identified by a digest. Each search is followed by an audit,
 //! which tests that histories with the same digest behave alike. If the audit fails, the search has no result.
 //!
-//! The number of audited histories is returned as an entry of the coverage, because a new field would break the public result type.
+//! The number of audited histories is returned among the search's coverage counters, because a new field would break the public result
+//! type.
 
 use std::ops::Range;
 use std::sync::Arc;

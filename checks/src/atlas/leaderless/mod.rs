@@ -1,8 +1,8 @@
 //! The atlas of leaderless replication. It shows which guarantees hold for each combination of n, w, r, read repair, fault, and
 //! versioning rule that picks a single winner.
 //!
-//! Each cell stands for two `check ask` questions, one about reads and one about lost writes, and has a command line that repeats them.
-//! [`Cell`] defines the questions, [`survey`] explores them, [`Grade`] is the result, and [`grid`] prints it.
+//! Each cell of the table represents two `check ask` questions, one about reads and one about lost writes, and has a command line that
+//! repeats them. [`Cell`] defines the questions, [`survey`] explores them, [`Grade`] is the result, and [`grid`] prints it.
 
 mod grade;
 mod grid;

@@ -1,5 +1,5 @@
-//! Prints a chart as one grid for each fault. A grid has a line for each configuration, and a column for each property that at least one
-//! line violates.
+//! Prints a table (chart) of `check atlas` as one grid for each fault. A grid has a line for each configuration, and a column for each
+//! property that at least one line violates.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

@@ -1,4 +1,5 @@
-//! Reads and writes the recorded results of the multi-leader atlas, so that the manual can show them without exploring again.
+//! Reads and writes the recorded results of `check atlas` for multi-leader configurations, so that the manual can show them without
+//! exploring again.
 
 use std::collections::BTreeMap;
 use std::path::Path;

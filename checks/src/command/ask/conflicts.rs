@@ -1,5 +1,6 @@
-//! Handles differences between the command line and the input files. A fact about the deployment that contradicts the input is refused. A
-//! setting may replace the value in the input, because users want to ask what would happen if they changed that setting.
+//! Handles differences between the command line and the input files. A flag that states a fact, such as the number of servers, is
+//! refused if it contradicts the files. A flag for a setting may override the files, because users want to ask what would happen if
+//! they changed that setting.
 
 use holdfast_products::Product;
 use holdfast_products::file::Claim;

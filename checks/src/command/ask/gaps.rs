@@ -1,6 +1,6 @@
-//! Finds the facts that the input does not state, such as the number of servers. A configuration file can show that writes are lost, but
-//! never that they are safe. So the answer is *yes* only if every fact is stated, and *no* only if the violation occurs whatever the
-//! missing facts are.
+//! Finds the facts that the input does not state, such as the number of servers. A configuration file can show that writes are lost,
+//! but never that they are safe. So the answer is *yes* (the guarantee holds) only if every fact is stated. It is *no* only if the
+//! violation occurs whatever the missing facts are.
 
 use holdfast_products::{Chosen, Product};
 

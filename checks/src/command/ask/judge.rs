@@ -1,5 +1,6 @@
-//! `check ask table` tests `check ask` against the scenarios. If a scenario violates a property, `check ask` must not answer that the
-//! property holds. If a property holds in a scenario, `check ask` must not report a violation that uses the same requests and faults.
+//! `check ask table` tests `check ask` against the handwritten scenarios, by asking about each scenario's configuration. If a scenario
+//! violates a property, `check ask` must not answer that the property holds. If a property holds in a scenario, `check ask` must not
+//! report a violation that uses the same requests and faults.
 
 use std::io::Write;
 use std::time::Duration;

@@ -1,4 +1,5 @@
-//! Generates the manual's page "Your database", which shows what each product guarantees with its usual and with its safest settings.
+//! Generates the manual's page "Your database", which shows what each database product guarantees with its usual and with its safest
+//! settings.
 
 use std::collections::BTreeSet;
 use std::io::Write;

@@ -1,5 +1,5 @@
-//! Builds the command that is printed at the end of an undecided answer. The command repeats the user's input, and has a placeholder for
-//! each fact that the input does not state.
+//! Builds the command that `check ask` suggests when it lacks the facts for an answer. The command repeats the user's input, and has a
+//! placeholder for each fact that the input does not state.
 
 use holdfast_products::file::Claim;
 use holdfast_products::{Chosen, Product};

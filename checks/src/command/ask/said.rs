@@ -1,5 +1,5 @@
-//! Reads a product's configuration files, the files that they include, and lines pasted on the command line. Each setting is classified
-//! as modelled, known to be irrelevant, or not understood.
+//! Reads a database product's configuration files, the files that they include, and lines pasted on the command line. Each setting is
+//! classified as modelled, known to be irrelevant, or not understood.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

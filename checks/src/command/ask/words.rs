@@ -1,5 +1,5 @@
-//! Adapts the wording of an answer to its reader. Replicas are named by their roles instead of their numbers, and a product's own terms
-//! replace Holdfast's terms, for example "primary" for "leader".
+//! Adapts the wording of an answer of `check ask` to its reader. Replicas are named by their roles instead of their numbers, and a
+//! database product's own terms replace Holdfast's terms, for example "primary" for "leader".
 
 use holdfast_cluster::{Address, Moment, Story, Violation};
 use holdfast_contract::vocabulary::ReplicaSet;

@@ -1,4 +1,5 @@
-//! The recorded results of the thorough scenarios. They take too long to explore each time that the manual is checked.
+//! The recorded results of the large scenarios (called *thorough*). Those scenarios take too long to explore each time that the manual
+//! is checked.
 
 use std::collections::BTreeMap;
 use std::path::Path;

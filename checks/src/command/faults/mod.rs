@@ -1,4 +1,4 @@
-//! `faults`: mutation testing for a protocol in a user's own package. It reports which bugs the package's scenarios detect.
+//! The command `faults`: mutation testing for a protocol in a user's own package. It reports which bugs the package's scenarios detect.
 
 use std::collections::BTreeSet;
 use std::env;

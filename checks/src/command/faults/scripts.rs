@@ -1,4 +1,5 @@
-//! Builds small variations of a scenario's clients, which send their requests to other replicas or write once more.
+//! Builds small variations of a scenario's clients. In one variation, each request may go to any replica. In the other, each update is
+//! followed by a second update.
 
 use holdfast_cluster::{Ask, At, Client, Step};
 

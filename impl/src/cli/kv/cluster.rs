@@ -1,4 +1,4 @@
-//! Finds the cluster that a `kv` command talks to, either from a cluster file or from addresses on the command line.
+//! Finds the cluster that the command-line client `kv` talks to, either from a cluster file or from addresses on the command line.
 
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::path::PathBuf;

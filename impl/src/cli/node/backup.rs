@@ -4,8 +4,8 @@
 //! the folder after a crash. The snapshot is copied first, and then the log segments in order. All segments but the last no longer
 //! change. The last segment is written sequentially, so its copy normally ends at a point where a crash could have ended it.
 //!
-//! A copy can still be invalid, for example if the node replaced a file meanwhile. Each copy is therefore read back, and the backup
-//! starts again if that fails.
+//! A copy of a running replica's folder can be invalid, for example if the node replaced a file meanwhile. Each copy is therefore read
+//! back, and the backup starts again if that fails.
 
 use std::fs::{self, File};
 use std::io;

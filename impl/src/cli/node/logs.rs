@@ -1,5 +1,5 @@
-//! Forwards the log messages of a demo's replicas, each prefixed with its replica. Messages are held back until the demo has printed
-//! its instructions.
+//! Forwards the log messages of the replicas that `node demo` starts, each prefixed with the replica that wrote it. Messages are held
+//! back until the demo has printed its instructions.
 
 use std::io::{BufRead, BufReader, Read};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -1,7 +1,7 @@
-//! `node restore`: creates a data folder for a replica that cannot start with `--new`.
+//! `node restore`: creates a data folder for a replica that cannot simply start as a new, empty replica (`--new`).
 //!
-//! It has two uses. A replica that has lost its disk can return under its old id, if its protocol allows that. And the replicas of a
-//! new cluster can start with the data from a backup of another cluster.
+//! `node restore` has two uses. A replica that has lost its disk can return under its old id, if its protocol allows that. And the
+//! replicas of a new cluster can start with the data from a backup of another cluster.
 
 use std::path::Path;
 

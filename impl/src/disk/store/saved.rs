@@ -1,5 +1,6 @@
 //! Keeps acknowledged writes in a separate file while a replica discards its state and recovers from its peers. The replica repeats
-//! those writes after the recovery. A second file holds the baseline from which the amounts of saved additions are computed.
+//! those writes after the recovery. A second file holds earlier values of the replica's counters (the baseline), from which the node
+//! computes how much each saved increment added.
 
 use std::collections::BTreeSet;
 

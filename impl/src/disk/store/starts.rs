@@ -1,4 +1,4 @@
-//! Counts the boots of a replica on its disk, and collects evidence that the disk has lost synced data.
+//! Counts how many times a replica has started (booted) on its disk, and collects evidence that the disk has lost synced data.
 
 use super::super::recovery::count_start;
 use super::super::{Disk, DiskError, Evidence, Journal};

@@ -1,12 +1,12 @@
 //! Runs transactions that contain scripts. Transactions with the same first key share a queue, which is called a *lane*.
 //!
-//! A transaction reads a snapshot, runs, and then writes on the condition that nothing it read has changed. If many clients did that
-//! on one key, as with a rate limiter, all but one would fail in each round. So the transactions in a lane run one after another on
-//! the same snapshot, and their writes are committed together.
+//! A transaction reads a snapshot, runs, and then writes on the condition that nothing it read has changed. If many clients did that on
+//! one key, as with a rate limiter, all but one would fail on each attempt. So the transactions in a queue (lane) run one after another
+//! on the same snapshot, and their writes are committed together.
 //!
-//! Lanes on different nodes can still conflict, and the node nearest to the leader would always win. So a lane that has lost two
-//! conflicts reserves its key (takes the *turn*), by writing a marker key with a short TTL. The lanes of the other nodes then do
-//! not write until that lane has committed.
+//! The queues (lanes) for the same key on different nodes can still conflict, and the node nearest to the leader would always win. So a
+//! lane that has lost two conflicts reserves its key (takes the *turn*), by writing a marker key with a short TTL. The lanes of the
+//! other nodes then do not write until that lane has committed.
 
 mod lane;
 mod slow;

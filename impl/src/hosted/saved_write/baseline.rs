@@ -1,7 +1,9 @@
-//! Remembers a convergent replica's share of each counter, so that the amounts of its later additions can be computed.
+//! Remembers a CRDT replica's share of each counter (the sum of its own additions), so that the amounts of its later additions can be
+//! computed.
 //!
-//! The event of an addition holds the replica's new share of the counter, and not the amount. For example, adding 5 to a share of
-//! 100 gives the event "105". The event "100" has usually been dropped, because all peers have it.
+//! The replicated event for an addition holds the sum of all the replica's additions to the counter (its share), and not the amount
+//! added. For example, adding 5 to a share of 100 gives the event "105". The event "100" has usually been dropped, because all peers
+//! have it, so the amount 5 could not be computed from the events alone.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,8 @@
 //! Preserves the updates that a convergent (CRDT) replica acknowledged while it was running on an old copy of its disk.
 //!
-//! Such a replica has given these updates ids (dots) that it may have used before, so its state cannot be merged with that of its
-//! peers. It recovers from an empty state instead. To avoid losing the updates, the node saves them first, and afterwards repeats
-//! those that the recovered state lacks.
+//! A replica that ran on an old copy of its disk may have reused the unique ids (dots) of earlier updates, so its state cannot be
+//! merged with that of its peers. It recovers from an empty state instead. To avoid losing the updates that it acknowledged meanwhile,
+//! the node saves them first, and afterwards repeats those that the recovered state lacks.
 
 mod baseline;
 mod update;

@@ -1,8 +1,8 @@
 //! Splits long client messages into pieces, each of which is acknowledged separately. This avoids IP fragmentation, since many
 //! networks drop IP fragments.
 //!
-//! A peer that runs an earlier release may not understand pieces. So a long message is first sent as one datagram if it fits, until
-//! the peer has shown that it understands pieces by sending or acknowledging one.
+//! A peer that runs an earlier release may not understand messages that are split into pieces. Until a peer has sent or acknowledged a
+//! piece, a long message to it is therefore first sent as one datagram, if it fits.
 //!
 //! Pieces of different messages must never be joined, even if their sender has restarted at the same address. So a sender numbers
 //! its messages starting from its clock in nanoseconds, and each message ends with its CRC-32C. Earlier releases number from 1, send

@@ -1,4 +1,4 @@
-//! Runs operations on several keys concurrently, as one round of a command.
+//! Runs operations on several keys concurrently, as one batch (round) of the operations that a Redis command needs.
 
 use holdfast_models::vocabulary::{Operation, Refusal};
 

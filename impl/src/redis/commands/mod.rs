@@ -1,8 +1,8 @@
 //! Translates Redis commands into operations of the store.
 //!
-//! The plan for a command depends only on its arguments. Commands about the connection are answered from a [`Session`]. A command
-//! on keys becomes a [`Task`], which names the operations to run, one batch (*round*) after another, but does no I/O itself. All
-//! commands between `MULTI` and `EXEC` form one task.
+//! How a command is executed (its plan) depends only on the command's arguments. Commands about the connection are answered from a
+//! [`Session`]. A command on keys becomes a [`Task`], which names the operations to run, one batch (*round*) after another, but does no
+//! I/O itself. All commands between `MULTI` and `EXEC` form one task.
 //!
 //! `spec-docs/clients.md` describes the commands, and how they differ from Redis.
 

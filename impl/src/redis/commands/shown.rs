@@ -1,5 +1,5 @@
-//! Remembers the causal context of each key that a connection has read, in stores that keep siblings. A later write uses that
-//! context, so it replaces exactly the siblings that the connection has seen.
+//! Remembers the causal context of each key that a connection has read, in stores that keep concurrent versions (siblings). A later
+//! write uses that context, so it replaces exactly the siblings that the connection has seen.
 
 use std::collections::{BTreeMap, VecDeque};
 

@@ -1,4 +1,5 @@
-//! Defines the steps that a Redis command can ask its node to take, and the answers to those steps.
+//! Defines what a running Redis command can ask its node to do next: execute operations on the store, or send the response. It also
+//! defines the results of those operations.
 
 use holdfast_models::vocabulary::{Operation, Outcome};
 

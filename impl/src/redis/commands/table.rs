@@ -1,4 +1,4 @@
-//! The table of all commands. Lookup, `COMMAND` and the documents use it.
+//! The table of all commands. It is used to look up commands, to answer `COMMAND`, and for the manual.
 
 use super::deadline::TimeForm;
 use crate::redis::resp::Response;

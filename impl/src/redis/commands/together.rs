@@ -1,7 +1,7 @@
 //! Runs `MGET`, `EXISTS`, `MSET` and `DEL` on several keys as one transaction, in the protocols with a replicated log.
 //!
-//! None of these transactions is conditional on a key staying unchanged, so concurrent updates cannot starve them. A command that
-//! exceeds the limits of a transaction is executed key by key.
+//! The transaction for a multi-key command does not require any key to stay unchanged, so concurrent updates cannot starve it. A
+//! command that exceeds the limits of a transaction is executed key by key.
 
 use std::collections::BTreeMap;
 

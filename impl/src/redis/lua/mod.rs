@@ -3,8 +3,8 @@
 //! `prelude.lua` removes every function that reaches outside the Lua state. It also wraps the functions that could run for a long
 //! time without the interpreter checking the time limit.
 //!
-//! Building a state takes much longer than a typical script, so each thread reuses one. Every run gets its own globals and its own
-//! copies of the libraries, so no script can see what another script has left behind.
+//! Building a Lua interpreter state takes much longer than a typical script, so each thread reuses one. Every run gets its own globals
+//! and its own copies of the libraries, so no script can see what another script has left behind.
 
 mod convert;
 mod json;

@@ -1,9 +1,9 @@
 //! An interruptible trial run of a Lua pattern match, which enforces the script's time limit.
 //!
 //! Lua's own matcher is a C function that cannot be interrupted. It backtracks, so `("a"):rep(40):find(("a-"):rep(20) .. "b")` would
-//! take years. It also recurses without a bound, so a long pattern would overflow the stack. The prelude therefore calls Lua's
-//! matcher only after this trial, which takes the same steps, has finished. The pattern language is that of the Lua 5.1 manual,
-//! §5.4.1.
+//! take years. It also recurses without a bound, so a long pattern would overflow the stack. So this module first runs the same
+//! matching steps in Rust, and `prelude.lua` calls Lua's matcher only after that trial run has finished. The pattern language is that
+//! of the Lua 5.1 manual, §5.4.1.
 
 use mlua::{LuaString, Table, Value};
 

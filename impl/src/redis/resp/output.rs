@@ -1,4 +1,4 @@
-//! Encoded responses that wait for their socket.
+//! Buffers encoded responses until the client's socket can accept them.
 
 use std::collections::VecDeque;
 

@@ -1,8 +1,8 @@
 //! Joins the traces of several replicas, and checks that together they form one run of the cluster model.
 //!
-//! Replaying a trace shows which messages its replica sent and received. The join then looks for an order of all steps in which
+//! Replaying a trace shows which messages its replica sent and received. This module then looks for an order of all steps in which
 //! every message is sent before it arrives. Nodes may merge messages, and may leave out log entries that are already in flight. So a
-//! received message need not equal a sent message, but it has to follow from the sent ones.
+//! received message need not equal a sent message, but it has to be derivable from the sent messages.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;

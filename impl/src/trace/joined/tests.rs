@@ -1,4 +1,4 @@
-//! Tests of the join with runs of three replicas, in which a node delivers messages either correctly or incorrectly.
+//! Tests the joining of three replicas' traces, with runs in which a node delivers messages either correctly or incorrectly.
 
 use holdfast_models::protocol::{Effects, Protocol};
 use holdfast_models::single_leader::{Message, Participant, SingleLeader};

@@ -1,4 +1,5 @@
-//! Workloads that test consistency guarantees. They differ in which replicas the clients contact, and in which order.
+//! Builds the small scenarios (workloads) that test consistency guarantees. They differ in which replicas the clients contact, and in
+//! which order.
 
 use holdfast_cluster::{Ask, At, Client, Narrate, NetworkKind, Property, Session, Step};
 use holdfast_contract::consistency::Guarantee;

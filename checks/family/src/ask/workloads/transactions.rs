@@ -1,4 +1,4 @@
-//! Workloads whose clients run transactions on two registers.
+//! Builds the small scenarios (workloads) whose clients run transactions on two registers.
 
 use holdfast_cluster::{Ask, Narrate, NetworkKind};
 

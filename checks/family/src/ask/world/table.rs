@@ -1,4 +1,5 @@
-//! Declares the network and the faults that `check ask` assumes as a table of settings, from which the command-line flags are derived.
+//! Declares the table of settings that describe the network and the faults for `check ask`. The command-line flags are derived from
+//! this table.
 
 use holdfast_cluster::FaultBudget;
 use holdfast_contract::settings;

@@ -1,5 +1,5 @@
-//! Determines the meaning of columns whose names are missing or unknown. The user gives the meaning with `--columns`, or it is
-//! inferred if only one interpretation is possible.
+//! Determines the meaning of columns whose names are missing or unknown. The user gives the meaning with `--columns`, or else this
+//! module infers the meaning, provided that only one interpretation is possible.
 
 use crate::formats::syntax::cells::{cell, cells};
 use crate::formats::syntax::times::{clock, is_time, moment};

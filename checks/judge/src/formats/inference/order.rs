@@ -1,5 +1,5 @@
-//! Puts entries in order. Normally this is the order of the lines. If the logs of several clients were concatenated, it is the order
-//! of the entries' times.
+//! Puts the entries of a client log in order. Normally this is the order of the lines. If the logs of several clients were
+//! concatenated, it is the order of the entries' times.
 
 use rustc_hash::FxHashMap;
 

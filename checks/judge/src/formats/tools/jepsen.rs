@@ -1,5 +1,5 @@
-//! Reads Jepsen's text formats: `history.txt`, and its logs, in which entries are mixed with other lines. The same words are also
-//! accepted without their colons.
+//! Reads Jepsen's text formats: `history.txt`, and its logs, in which entries are mixed with other lines. Jepsen's keywords, such as
+//! `:invoke`, are also accepted without their colons.
 
 use crate::formats::Words;
 use crate::formats::inference::pairs::{Entry, Kind, is_fault, pair};

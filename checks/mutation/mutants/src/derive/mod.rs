@@ -1,5 +1,5 @@
-//! Derives mutants from a protocol's source code. Each mutation operator imitates one common kind of bug, such as an off-by-one
-//! comparison.
+//! Derives mutants (deliberately inserted bugs) from a protocol's source code. Each mutation operator imitates one common kind of bug,
+//! such as an off-by-one comparison.
 
 mod operators;
 mod switches;

@@ -1,9 +1,9 @@
-//! Lists of the settings that are known not to affect any guarantee. A setting that is neither listed here nor modelled counts as not
-//! understood.
+//! Lists of the settings that are known not to affect any guarantee. A setting that is neither listed here nor modelled is reported as
+//! not understood.
 //!
 //! The lists have this format:
 //!
-//! - A line like `[product product]` begins the section for those products.
+//! - A line like `[product product]` begins the section for those database products.
 //! - A comment names the source of the settings below it.
 //! - Names are in lower case, with dashes in place of dots and underscores. The name of an environment variable begins with `$`.
 //! - A `*` at the start or the end of a name matches any text.

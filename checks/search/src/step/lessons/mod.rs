@@ -1,12 +1,14 @@
-//! Translates the numbers of parts from one process to another, for checkpoints and for distributed searches.
+//! The search gives a number to each distinct part of a state, such as one replica's state. This module translates those numbers from
+//! one process to another, for checkpoints and for distributed searches.
 //!
 //! The number of a part depends on which thread met it first, so it differs between runs, and the parts themselves are never
-//! serialized. But in every run of the same model, a state has the same successors in the same order. A *lesson* uses this: it is the
-//! row of a state together with the rows of all its successors, in the sender's numbers.
+//! serialized. But in every run of the same model, a state has the same successors in the same order. A *lesson* uses this fact. It
+//! consists of a state and all its successors, each written as the sender's numbers for its parts.
 //!
-//! A receiver that can already translate the state computes the successors itself, and learns the remaining numbers by comparing the
-//! two lists. Both sides know the initial state, and every other number first appears in a successor of a state whose numbers are
-//! known. So lessons can explain all numbers. If the two lists do not match, the sender and the receiver have different models.
+//! If the receiver of a lesson (a state with its successors) can already translate the state, it computes the successors itself. It
+//! learns the remaining numbers by comparing its list of successors with the sender's. Both sides know the initial state, and every
+//! other number first appears in a successor of a state whose numbers are known. So lessons can explain all numbers. If the two lists
+//! do not match, the sender and the receiver have different models.
 
 use std::collections::HashMap;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! Tests of the translation between two runs.
+//! Tests that the numbers which one run gives to the parts of states can be translated into those of another run.
 
 use std::collections::{HashSet, VecDeque};
 

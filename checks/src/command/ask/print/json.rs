@@ -1,4 +1,4 @@
-//! The answer as JSON.
+//! Prints the answer of `check ask` as JSON.
 
 use std::io::Write;
 

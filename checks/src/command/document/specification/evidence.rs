@@ -1,5 +1,5 @@
-//! Generates the tables of evidence for a protocol's guarantees and safeguards. The evidence comes from the theorems, and from the claims
-//! of the scenarios, which every `check` run verifies.
+//! Generates the tables of evidence for a protocol's guarantees and safety mechanisms (safeguards). The evidence comes from the
+//! theorems, and from the verdicts that the scenarios expect. Every `check` run verifies those verdicts.
 
 use holdfast_cluster::{Environment, Tier, Verdict};
 use holdfast_family::family::Protocols;

@@ -1,4 +1,4 @@
-//! The document that the editor and the sending thread share.
+//! The document of `kv edit`. The editor shares it with the background thread that sends the edits to a node.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! Executes commands on keys as rounds of store operations.
+//! Executes commands on keys as successive batches (rounds) of operations on the store.
 //!
 //! A simple command is one operation of the store. Other commands read the key and then compare-and-set it, and retry after a
 //! concurrent change, so each key changes atomically. A command on several keys is one transaction if the store supports

@@ -1,4 +1,4 @@
-//! The parts of a task that concern transactions: `WATCH`, `EXEC`, and queued commands.
+//! The parts of a running command (a task) that concern transactions: `WATCH`, `EXEC`, and queued commands.
 
 use holdfast_models::vocabulary::{Key, LogPosition, Only, Operation, Timed, Until};
 

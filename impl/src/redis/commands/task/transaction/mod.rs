@@ -1,8 +1,8 @@
 //! `EXEC`: runs several commands as one atomic transaction.
 //!
-//! The task reads all keys that the commands need at one log position, and runs the commands on those values. Their writes are
-//! committed if no key that was read or watched has changed since. If a watched key has changed, the transaction is aborted. After
-//! any other conflict, it starts again. Commands that only write need no reads.
+//! `EXEC` reads all keys that the commands need at one log position, and runs the commands on those values. Their writes are committed
+//! if no key that was read or watched has changed since. If a watched key has changed, the transaction is aborted. After any other
+//! conflict, it starts again. Commands that only write need no reads.
 
 use std::collections::{BTreeMap, BTreeSet};
 
