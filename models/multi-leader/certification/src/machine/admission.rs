@@ -9,9 +9,10 @@ impl Certification {
     /// Whether the protocol supports `request`. A node refuses all other requests before they reach its replica.
     ///
     /// # Rule 1.4: Before the rule of any request
-    /// 1. Refuse the request with `Unsupported` if its `terms` ask for a quorum, or carry a causal context that is not empty.
-    /// 2. Refuse the request with `Unsupported` if its operation is `Clear`, `Edit`, `AddReplica`, `RemoveReplica` or `Certify`,
-    ///    or is a `Custom` operation other than a `Timed` update.
+    /// 1. Refuse the request with `Unsupported` if its per-request options (`terms`) ask for a quorum, or carry a causal context
+    ///    that is not empty.
+    /// 2. Refuse the request with `Unsupported` if its operation is `Clear`, `Edit`, `AddReplica`, `RemoveReplica` or `Certify`, or
+    ///    is a `Custom` operation other than an update that sets or changes a TTL (`Timed`).
     ///
     /// This is one of the core rules, which the specification lists first.
     #[must_use]
@@ -25,9 +26,9 @@ impl Certification {
             | Operation::Take { .. }
             | Operation::Transact { .. } => true,
             Operation::Custom(_) => Timed::of(&request.operation).is_some(),
-            // `Clear` cannot list the keys that it writes, because other replicas may be creating keys concurrently. A key holds
-            // a plain value rather than a set or a text. The members are fixed by the cluster file. Only replicas may submit
-            // `Certify`.
+            // These operations are unsupported. `Clear` cannot list the keys that it writes, because other replicas may be creating
+            // keys concurrently. A key holds a plain value rather than a set or a text. The members are fixed by the cluster file.
+            // Only replicas may submit `Certify`.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::AddReplica(_)

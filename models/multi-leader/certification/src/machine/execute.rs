@@ -12,24 +12,25 @@ use holdfast_single_leader as single_leader;
 impl Turn<'_> {
     /// Executes a transaction on this replica's applied state. A read is answered at once, and an update is submitted to the log.
     ///
-    /// An update is submitted even if it changes nothing in this snapshot, as with a compare-and-set that fails. The same request
-    /// might change something at another replica, whose snapshot differs.
+    /// An update is submitted even if it changes nothing in this snapshot, as with a compare-and-set that fails. The client may
+    /// retry the same request at another replica, where it might change something because the snapshot differs.
     ///
     /// # Rule 2.3: *Execute* a request
     /// 1. Execute the operation on a copy of the replica's applied state, `exposed`. The log position of that state is the
-    ///    transaction's `snapshot`. Before executing, relax the operation's conditions on absent keys and handle TTLs
-    ///    [as a single leader does](single-leader.md#ttls), but use `exposed` and this replica's clocks. Leave the last step of
-    ///    that single-leader rule to the leader, so that a new TTL counts from the leader's cluster time.
-    /// 2. Answer at once, with `snapshot` as the session token, in two cases: the operation is a read that finds no expired key, or
-    ///    one of its conditions has already failed with `Conflict`.
-    /// 3. Otherwise add the transaction to `pending`, even if it writes nothing, and send it in a `Submit` to the log's `leader`,
-    ///    if a leader is known. The transaction consists of `snapshot`, `compared`, the operation's conditions as `unchanged`,
-    ///    its `writes` and its `outcome`. For a `Transact` that involves no TTLs, `writes` is exactly the list that the client
-    ///    sent.
+    ///    transaction's `snapshot`. Before executing, relax the operation's conditions on absent keys and handle TTLs [as a single
+    ///    leader does](single-leader.md#ttls), but use `exposed` and this replica's clocks. Skip the last step of that
+    ///    single-leader rule, which turns a new TTL into an expiry time. The leader takes that step, so that the TTL counts from
+    ///    the leader's cluster time.
+    /// 2. Answer at once in two cases: the operation is a read that finds no expired key, or one of its conditions has already
+    ///    failed with `Conflict`. The reply's session token (the log position that the client has seen) is `snapshot`.
+    /// 3. If the request was not answered at once, add the transaction to `pending`, even if it writes nothing. Send it in a
+    ///    `Submit` to the log's `leader`, if a leader is known. The transaction consists of its `snapshot` position, the keys to
+    ///    check for conflicts (`compared`), the operation's conditions (`unchanged`), its `writes` and its `outcome`. For a
+    ///    `Transact` that involves no TTLs, `writes` is exactly the list that the client sent.
     /// 4. `compared` lists the keys that will be checked for conflicts: each key that the transaction writes, once, in ascending
     ///    order. A key's TTL is stored under a separate key, its TTL register. If executing the operation deleted or wrote a TTL,
-    ///    or the operation is a `Timed` update, omit the TTL registers that do not exist in the snapshot. A new TTL is always
-    ///    written together with its key, so checking the key is enough.
+    ///    or the operation sets or changes a TTL (`Timed`), omit the TTL registers that do not exist in the snapshot. A new TTL is
+    ///    always written together with its key, so checking the key is enough.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
@@ -63,15 +64,16 @@ impl Turn<'_> {
         self.submit(author, Executed { snapshot, compared, unchanged, writes, outcome });
     }
 
-    /// Sends an executed transaction to the log's leader, and keeps it in `pending` so that it can be resent until the log has
-    /// decided it.
+    /// Sends an executed transaction to the log's leader, and keeps it in `pending` so that it can be resent until its log entry
+    /// has committed or aborted it.
     pub(crate) fn submit(&mut self, author: Author, executed: Executed) {
         self.replica.pending.insert(author, executed.clone());
         self.send_to_leader(Message::Submit(author, executed));
     }
 
-    /// The store that a transaction reads, which is this replica's applied state. Without the safeguard `PlaceAwaited`, it also
-    /// includes the writes of this replica's pending transactions, which are not in the log yet.
+    /// The store that a transaction reads, which is this replica's applied state. If a model-checking scenario switches off the
+    /// safety mechanism `PlaceAwaited`, the store also includes the writes of this replica's pending transactions, although those
+    /// are not in the log yet.
     fn shown(&self, copy: &single_leader::Replica) -> StateMachine {
         let store = copy.exposed.clone();
         if self.policy.has(Safeguard::PlaceAwaited) {

@@ -12,8 +12,8 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Turn<'_> {
-    /// Submits `settled`, the result of an operation that involves a TTL, which was executed on the snapshot `before`. Even a
-    /// read is submitted if it found an expired key, because the key's deletion has to go through the log.
+    /// Submits to the log the result (`settled`) of an operation that involves a TTL. The operation was executed on the snapshot
+    /// `before`. Even a read is submitted if it found an expired key, because the key's deletion has to go through the log.
     pub(crate) fn submit_settled(
         &mut self,
         author: Author,

@@ -23,6 +23,7 @@ pub enum Message {
     /// A replica asks the leader up to which position it must apply the log before it executes the given request. This is a read
     /// barrier, like Raft's read index.
     End(Author),
-    /// The leader answers `End` with a position that covers every write that was acknowledged when the question arrived.
+    /// The leader answers a read barrier (`End`) with a log position that covers every write that had been acknowledged to a client
+    /// when `End` arrived.
     EndsAt(Author, LogPosition),
 }

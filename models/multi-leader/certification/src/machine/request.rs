@@ -1,5 +1,5 @@
-//! The life cycle of a client's request at the replica that receives it. The request waits until the replica has applied enough
-//! of the log, is then executed, and is answered once the log has decided it.
+//! The life cycle of a client's request at the replica that receives it. The request waits until the replica has applied enough of
+//! the log, is then executed, and is answered once its log entry has been committed and checked for conflicts.
 
 use std::ops::RangeInclusive;
 
@@ -15,17 +15,19 @@ impl Turn<'_> {
     /// Queues a client's request. `settle` executes the request as soon as this replica has applied enough of the log.
     ///
     /// # Rule 2.1: On request
-    /// 1. Drop the request if it is already in `asked` or `pending`, or if a later request of the same client is. Otherwise
-    ///    remove the client's earlier requests from both, because the client no longer waits for them.
-    /// 2. Add the request to `asked`, and set its `seen` to the request's session token, which is the log position that the client
-    ///    has already seen.
+    /// 1. Drop the request if it, or a later request of the same client, is already waiting to be executed (`asked`) or waiting for
+    ///    its outcome (`pending`). Otherwise remove the client's earlier requests from both tables, because the client no longer
+    ///    waits for them.
+    /// 2. Add the request to the requests that wait to be executed (`asked`). Set its field `seen` to the request's session token,
+    ///    which is the log position that the client has already seen.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `snapshot barrier`: when a request arrives (rule 2.1), the replica also sends `End` to the leader. The log position in the
-    ///   answer becomes the request's `end`. The request is executed (rule 2.2) only once the applied state `exposed` has also
-    ///   reached that position. So the request sees every write that was acknowledged before it arrived.
+    /// - `snapshot barrier`: when a request arrives (rule 2.1), the replica also sends the leader a read barrier (`End`), like
+    ///   Raft's read index. The log position in the answer is stored as the request's `end`. The request is executed (rule 2.2)
+    ///   only once the applied state `exposed` has also reached that position. So the request sees every write that was
+    ///   acknowledged before it arrived.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let Request { id, token, operation, .. } = request;
         let author = Author { client, request: id };
@@ -94,8 +96,8 @@ impl Turn<'_> {
         }
     }
 
-    /// If a read barrier is configured, asks the leader how far the log is acknowledged. The request then waits until this
-    /// replica has applied the log that far, so that its snapshot includes every acknowledged write.
+    /// If a read barrier is configured, asks the leader for a log position that covers every write acknowledged to a client. The
+    /// request then waits until this replica has applied the log that far, so that its snapshot includes those writes.
     pub(crate) fn ask_for_end(&mut self, author: Author) {
         match self.policy.snapshot {
             SnapshotRule::Local => {}
@@ -106,7 +108,8 @@ impl Turn<'_> {
     /// Records the leader's answer to a read barrier: the log position that the request's snapshot has to include.
     ///
     /// # Rule 3.2: On message `EndsAt`
-    /// 1. If the request is in `asked` and has no `end` yet, set its `end` to the position in the message.
+    /// 1. If the request still waits to be executed (in `asked`) and has no read barrier position (`end`) yet, set `end` to the log
+    ///    position in the message.
     pub(crate) fn on_ends_at(&mut self, author: Author, position: LogPosition) {
         if let Some(asked) = self.replica.asked.get_mut(&author) {
             asked.end.get_or_insert(position);
@@ -114,17 +117,17 @@ impl Turn<'_> {
         // ignored otherwise: the request is no longer waiting to be executed.
     }
 
-    /// Answers the requests that the log has decided, and executes the waiting requests for which this replica has applied enough
-    /// of the log.
+    /// Answers the requests whose log entries are committed and applied, and executes the waiting requests for which this replica
+    /// has applied enough of the log.
     ///
     /// # Rule 2.2: After every input, and after each message that the replica sends to itself
-    /// 1. Look up each request of `pending` and `asked` in the client table of the applied state, `exposed`. That table holds each
-    ///    client's last request and its outcome. If the table has the request, and the request's log entry is committed, answer the
-    ///    client with the recorded outcome and token, and remove the request. If the table has a later request of the same client,
-    ///    remove the request without an answer.
-    /// 2. For each request in `asked` that was not found in the client table, check whether the position of `exposed` is at least
-    ///    the request's `seen`. If it is, remove the request from `asked`, and *execute* it. This wait ensures that a client
-    ///    never reads an older state than it has already seen.
+    /// 1. Look up each request in progress (in `pending` or `asked`) in the client table of the applied state, `exposed`. That
+    ///    table holds each client's last request and its outcome. If the table has the request, and the request's log entry is
+    ///    committed, answer the client with the recorded outcome and session token (a log position), and remove the request. If the
+    ///    table has a later request of the same client, remove the request without an answer.
+    /// 2. For each waiting request (in `asked`) that is not in the client table, check whether the applied state (`exposed`) has
+    ///    reached the log position that the client has seen (`seen`). If so, remove the request from `asked`, and *execute* it.
+    ///    This wait ensures that a client never reads an older state than it has already seen.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn settle(&mut self) {
@@ -156,8 +159,8 @@ impl Turn<'_> {
             && last.is_some_and(|last| last.request >= author.request)
     }
 
-    /// Whether this replica has applied the log far enough to execute a request: up to the session's token, and up to the
-    /// position of the read barrier if one is configured.
+    /// Whether this replica has applied the log far enough to execute a request: up to the position that the client has seen (its
+    /// session token), and up to the position of the read barrier if one is configured.
     fn sees_all(&self, copy: &single_leader::Replica, asked: &Asked) -> bool {
         let applied = copy.exposed.applied.position;
         let end = match self.policy.snapshot {

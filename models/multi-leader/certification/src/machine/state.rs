@@ -17,7 +17,7 @@ pub struct Replica {
     pub asked: BTreeMap<Author, Asked>,
     /// The transactions that this replica has executed and submitted to the log, and whose clients still wait for the outcome.
     pub pending: BTreeMap<Author, Executed>,
-    /// For each request with a read barrier, the replicas that wait for this leader's `EndsAt`.
+    /// For each request with a read barrier, the replicas that wait for this leader to answer with a log position (`EndsAt`).
     pub ends: BTreeMap<Author, ReplicaSet>,
 }
 

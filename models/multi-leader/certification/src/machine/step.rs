@@ -29,7 +29,7 @@ impl Protocol for Certification {
     /// Starts a replica from the log's durable state. Requests in progress are kept only in memory, so it starts with none.
     ///
     /// # Rule 1.1: On start
-    /// 1. Start the log, as the single-leader specification describes. Arm `Repeat`.
+    /// 1. Start the replicated log, as the single-leader specification describes. Arm the retransmission timer `Repeat`.
     ///
     /// This is one of the core rules, which the specification lists first.
     fn start(
@@ -89,7 +89,8 @@ pub(crate) struct Turn<'a> {
     pub(crate) now: Timestamp,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<Certification>,
-    /// The messages that the replica has sent to itself. They bypass the network, and are handled before the step ends.
+    /// The messages that the replica has sent to itself. They bypass the network, and are handled before the replica finishes with
+    /// the current input.
     own: VecDeque<Message>,
 }
 
@@ -121,8 +122,8 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Whether a message has a valid sender. That is another member of the cluster, or this replica itself for a `Log` message,
-    /// which is how the log learns that the disk has finished a sync.
+    /// Whether a message has a valid sender. Any other member of the cluster is valid. This replica itself is valid only for a
+    /// `Log` message, because the log learns through a message to itself that the disk has finished a sync.
     fn is_heard(&self, from: ReplicaId, message: &Message) -> bool {
         from.0 < self.policy.replicas() && (from != self.me || matches!(message, Message::Log(_)))
     }
@@ -139,14 +140,16 @@ impl<'a> Turn<'a> {
     /// Passes an input to the single-leader protocol that replicates the log.
     ///
     /// # Rule 1.2: On message `Log`
-    /// 1. Pass the wrapped message to the log. Carry out the log's effects as this replica's own, and wrap the log's messages and
-    ///    timers in `Log`. The log's replies to clients are an exception: the rule "When the log replies to a request" handles
-    ///    them. If this replica is not the leader afterwards, clear `ends`.
+    /// 1. Pass the wrapped message to the log (the embedded single-leader protocol). Carry out the effects that the log returns,
+    ///    such as disk writes, and wrap its messages and timers in `Log`. The log's replies to clients are an exception: the rule
+    ///    "When the log replies to a request" handles them. If this replica is not the leader afterwards, discard the open read
+    ///    barriers (`ends`).
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Rule 1.3: On timer `Log`
-    /// 1. Pass the wrapped timer to the log, and continue as for the message `Log`.
+    /// 1. Pass the wrapped timer to the log (the embedded single-leader protocol), and handle the resulting effects as for the
+    ///    message `Log`.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
@@ -176,8 +179,8 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Records the state that the log wants to persist. One input can run several steps of the log. The latest state is saved,
-    /// and it is synced if any of those steps asked for a sync.
+    /// Records the state that the log wants to persist. One input can call the log's state machine several times. The latest state
+    /// is saved, and it is synced if any of those calls asked for a sync.
     fn persist(&mut self, persist: Persist<Remembered>) {
         let sync = match &self.effects.persist {
             Some(Persist { sync: SyncPolicy::BeforeRelease, .. }) => SyncPolicy::BeforeRelease,

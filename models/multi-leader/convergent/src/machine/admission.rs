@@ -9,15 +9,15 @@ impl Convergent {
     ///
     /// # Rule 1.4: Before the rule of any request
     /// 1. Refuse `CompareAndSet` with `Unsupported`, because two replicas could each accept one of two conflicting requests.
-    /// 2. Also refuse `Clear`, `Transact`, `Certify` and `Custom` with `Unsupported`, and any request whose `terms` ask for a
-    ///    read or write quorum.
+    /// 2. Also refuse `Clear`, `Transact`, `Certify` and `Custom` with `Unsupported`, and any request whose per-request options
+    ///    (`terms`) ask for a read or write quorum.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - Any rule but `register keep-all`: a replica also refuses a `Write`, `Delete` or `Take` whose causal context is not empty
-    ///   (rule 1.4). A context selects which concurrent versions to overwrite, and with these settings a key has only one
-    ///   version.
+    /// - Any value of `register` other than `register keep-all`: a replica also refuses a `Write`, `Delete` or `Take` whose causal
+    ///   context is not empty (rule 1.4). A context selects which concurrent versions to overwrite, and with these settings a key
+    ///   has only one version.
     /// - `delivery` other than `causal`: a replica also refuses the text edits `Insert` and `Erase` (rule 1.4), because an edit
     ///   could arrive before the elements that it refers to. This does not apply if replicas exchange complete states.
     #[must_use]
@@ -29,8 +29,8 @@ impl Convergent {
             | Operation::Edit { edit: Edit::Include(_) | Edit::Exclude(_), .. }
             | Operation::AddReplica(_)
             | Operation::RemoveReplica(_) => true,
-            // A causal context selects which concurrent versions (siblings) to overwrite, so it makes sense only if they are
-            // kept.
+            // A causal context selects which concurrent versions (siblings) to overwrite, so it is useful only if registers keep
+            // siblings.
             Operation::Write { .. } | Operation::Delete { .. } | Operation::Take { .. } => {
                 !terms.have_context() || self.register == RegisterRule::KeepAll
             }
@@ -39,8 +39,8 @@ impl Convergent {
                 self.propagation == Propagation::States || self.delivery == Delivery::Causal
             }
             Operation::CompareAndSet { .. }
-            // `Clear` would have to know the keys of all replicas, and transactions are not atomic when keys replicate
-            // separately.
+            // `Clear` is refused because it would have to know the keys of all replicas. Transactions are refused because each key
+            // replicates separately, so they would not be atomic.
             | Operation::Clear
             | Operation::Transact { .. }
             | Operation::Certify(_)

@@ -74,8 +74,9 @@ impl Cell {
 
     /// The outcome of a read by a client that tracks its causal context, and the client's new context.
     ///
-    /// Unlike `shown`, this returns all concurrent versions (siblings) of a value. The new context is `delivered`, the updates
-    /// that the replica has applied. The context is empty if updates of this data type do not use a context.
+    /// Unlike `shown`, this returns all concurrent versions (siblings) of a value. The new context is the set of updates that the
+    /// replica has applied (`delivered`). It is empty for a counter, a set, or a register that keeps only one version, because
+    /// their updates use no context.
     #[must_use]
     pub fn shown_whole(&self, policy: &Convergent, delivered: &Context) -> (Outcome, Context) {
         match self.kind() {

@@ -4,8 +4,8 @@ use super::event::{Change, Event};
 use crate::{Convergent, Message};
 use holdfast_contract::vocabulary::{Context, Outcome, Value};
 
-/// An upper bound, in bytes, for an encoded event without its key, its values and its lists of dots (update ids). Each number
-/// takes up to ten bytes.
+/// An upper bound, in bytes, for the fixed part of an encoded update: everything except its key, its values and its lists of update
+/// ids. Each number takes up to ten bytes.
 const EVENT: usize = 96;
 
 /// An upper bound, in bytes, for an encoded dot (the id of an update).

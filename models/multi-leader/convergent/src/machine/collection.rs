@@ -6,8 +6,8 @@ use crate::{Collection, Convergent, Event, SetRule};
 use holdfast_contract::vocabulary::{Dot, Map, ReplicaId};
 
 impl Convergent {
-    /// Whether tombstones are dropped once all replicas have applied the removal, so that each replica must track what the others
-    /// have.
+    /// Whether the tombstone of a set element is dropped once all replicas have applied the removal. If so, each replica must track
+    /// which updates the others have applied.
     pub(crate) fn collects_knowingly(&self) -> bool {
         self.set == SetRule::Tombstones && self.collection == Collection::WhenAllHaveThem
     }
@@ -22,7 +22,8 @@ impl Convergent {
 }
 
 impl Turn<'_> {
-    /// Updates the tombstones after `event` has been applied, so that a removed addition does not reappear if it arrives later.
+    /// Updates the tombstones after `event` has been applied, so that a removed set element does not reappear if the update that
+    /// added it arrives late.
     pub(crate) fn remember_removals(&mut self, event: &Event) {
         let durable = &mut self.replica.durable;
         match (&event.change, self.policy.set) {
@@ -38,7 +39,8 @@ impl Turn<'_> {
                     }
                 }
             }
-            // The addition has arrived, so its tombstone is no longer needed: `delivered` now identifies duplicates.
+            // The update that added the element has arrived, so its tombstone is no longer needed. A duplicate of that update is
+            // recognised because its id is among the applied updates (`delivered`).
             (Change::Include(_), SetRule::Context) => durable.removed.remove(&event.dot),
             (Change::Exclude { .. }, SetRule::Elements | SetRule::Additions)
             | (Change::Include(_), SetRule::Elements | SetRule::Additions | SetRule::Tombstones)
@@ -59,8 +61,9 @@ impl Turn<'_> {
     ///
     /// # Other settings
     /// - `collection after-a-while`, `collection when-all-have-them`: whenever the timer `Gossip` fires (rule 2.3), the replica
-    ///   also drops tombstones from `removed`. With `after-a-while` it drops all of them. With `when-all-have-them` it drops a
-    ///   tombstone once the addition has arrived and every replica is known to have applied the removal.
+    ///   also drops tombstones of set elements (`removed`). With `after-a-while` it drops all of them. With `when-all-have-them` it
+    ///   drops a tombstone once the update that added the element has arrived, and every replica is known to have applied the
+    ///   removal.
     pub(crate) fn drop_tombstones(&mut self) -> bool {
         if self.policy.set != SetRule::Tombstones {
             return false;

@@ -109,8 +109,8 @@ impl Counter {
         self.sums.insert(replica, self.of(replica).with(amount));
     }
 
-    /// Raises the total increments and the total decrements of `replica` to those in `sum`. A duplicate or outdated `sum` changes
-    /// nothing.
+    /// Raises the stored totals of the increments and decrements of `replica` to the totals in `sum`. A duplicate or outdated `sum`
+    /// changes nothing.
     pub(crate) fn bring(&mut self, replica: ReplicaId, sum: Sum) {
         let own = self.of(replica);
         let sum = Sum { plus: own.plus.max(sum.plus), minus: own.minus.max(sum.minus) };

@@ -1,5 +1,5 @@
 //! Receives and applies the updates of other replicas. Depending on the settings, a replica applies them in order of arrival, in
-//! FIFO order for each origin, or in causal order.
+//! FIFO order for each replica that creates updates, or in causal order.
 
 use super::collection::note_removal;
 use super::event::Event;
@@ -12,30 +12,32 @@ use crate::{
 };
 use holdfast_contract::vocabulary::{ClientId, Dot, Map, ReplicaId, ReplicaSet};
 
-/// The maximum number of events that wait for their dependencies. Further ones are dropped, and gossip sends them again later.
+/// The maximum number of received updates that can wait for their causal dependencies. Further updates are dropped, and
+/// anti-entropy resends them later.
 const MOST_WAITING: usize = 1 << 12;
 
 impl Turn<'_> {
     /// Handles updates that another replica has sent.
     ///
     /// # Rule 2.1: On message `Events`
-    /// 1. Go through the events in order, and skip those that have already been applied (their dots are in `delivered`). An event
-    ///    is *deliverable* if it is the next update of the replica that created it, and every update in its causal `past` has
-    ///    been applied.
-    /// 2. If an event is not deliverable, add it to `waiting`, or drop it if 4,096 events are already waiting. Otherwise *apply*
-    ///    it, and then *apply* waiting events for as long as one of them is deliverable.
-    /// 3. If any event was applied, persist. If in addition the message had at least `batch` events, the sender may have more, so
-    ///    answer with `Have(delivered)`.
+    /// 1. Go through the message's events (updates) in order, and skip those whose ids (dots) are in the set of applied updates,
+    ///    `delivered`. An event is *deliverable* if it is the next update of the replica that created it, and every update in its
+    ///    causal `past` has been applied.
+    /// 2. If an event is not deliverable because it depends on a missing update, add it to the buffer `waiting`, or drop it if
+    ///    4,096 events are already waiting. Otherwise *apply* it, and then *apply* waiting events for as long as one of them is
+    ///    deliverable.
+    /// 3. If any event was applied, persist. If in addition the message held a full batch (at least `batch` events), the sender may
+    ///    have more. Ask for them by reporting the applied updates in `Have(delivered)`.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `delivery fifo`, `delivery any`: with `fifo`, an event waits only for earlier events of the same origin. With `any`, it
-    ///   never waits.
-    /// - `topology ring`, `topology star`: in a ring, each replica sends only to the replica with the next id. In a star, replica
-    ///   0 sends to all others, and they send only to replica 0. A replica forwards each event that is new to it, except to the
-    ///   sender and to the event's origin. It sends `Have` to the replicas that send events to it. When it handles `Have` (rule
-    ///   2.4), it considers only the replicas that it sends events to.
+    /// - `delivery fifo`, `delivery any`: with `fifo`, a received update is applied once the earlier updates of the replica that
+    ///   created it have been applied. With `any`, it is applied at once.
+    /// - `topology ring`, `topology star`: in a ring, each replica sends only to the replica with the next id. In a star, replica 0
+    ///   sends to all others, and they send only to replica 0. A replica forwards each event that is new to it, except to the
+    ///   sender and to the replica that created the event. It reports its applied updates (`Have`) to the replicas that send events
+    ///   to it. When it handles `Have` (rule 2.4), it considers only the replicas that it sends events to.
     /// - `batch N`: the maximum number of events in one message.
     /// - `replicas N`: the number of replicas.
     pub(crate) fn on_events(&mut self, from: ReplicaId, events: Vec<Event>) {
@@ -93,8 +95,8 @@ impl Turn<'_> {
 
     /// The dot (update id) of a waiting event that can be applied, if there is one.
     ///
-    /// Only the oldest waiting event of each origin can qualify, so the others are not checked. This matters for speed: a replica
-    /// that is catching up has thousands of waiting events, and calls this function after every update.
+    /// Among the waiting events that one replica created, only the oldest can qualify, so the others are not checked. This matters
+    /// for speed: a replica that is catching up has thousands of waiting events, and calls this function after every update.
     fn ready(&self) -> Option<Dot> {
         let oldest = |replica| self.replica.waiting.range(Dot { replica, counter: 0 }..).next();
         let ready = self.policy.ids().filter_map(oldest).find(|(_, event)| !self.is_early(event));
@@ -104,12 +106,13 @@ impl Turn<'_> {
     /// Applies an update to its key, and records that it has been applied.
     ///
     /// # Rule 2.2: *Apply* an event
-    /// 1. Add the event's dot to `delivered`. Add its dot and its `past` to `seen`. If the event is an insertion into a text, set
+    /// 1. Add the event's id (dot) to the set of applied updates, `delivered`. Add that id and the event's causal `past` to the set
+    ///    `seen`. If the event is an insertion into a text, advance the logical clock to the event's timestamp:
     ///    `time := max(time, stamp.time)`.
     /// 2. Apply the event's change to the key's data, following the rule for that data type.
-    /// 3. In the client table `answered`, record the event's request, outcome and dot, so that a retry is recognised. Skip this
-    ///    if the table already has that request or a later one of the same client.
-    /// 4. If the cluster has other replicas, keep the event in `events` for retransmission.
+    /// 3. In the client table `answered`, record the event's request, outcome and id (dot), so that a retry is recognised. Skip
+    ///    this if the table already has that request or a later one of the same client.
+    /// 4. If the cluster has other replicas, keep the event in the retransmission buffer `events`.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn apply(&mut self, event: &Event) {
@@ -159,18 +162,21 @@ impl Turn<'_> {
     ///
     /// # Rule 4.4: *Merge* a state
     /// 1. Merge each key of the received state. For a register, apply each received version as a write (rule 3.1). For a counter,
-    ///    apply each replica's received totals (rule 3.2), and keep the larger total of escrow quota transferred between each
-    ///    pair of replicas. For a text, apply the insertions and erasures in the order of the elements' stamps (rule 3.4).
-    /// 2. For each set, keep the additions of both replicas, except those that either replica has removed. A replica has removed
-    ///    an addition if it had applied the addition before the merge (the dot was in its `delivered`), but its set does not
-    ///    contain that addition.
-    /// 3. Add the received `delivered` to both `delivered` and `seen`. Keep the higher `time`, the later request of each client
-    ///    in `answered`, and the union of both `removed` tables.
-    /// 4. Drop the events in `waiting` whose dots are now in `delivered`. Persist if the durable state has changed.
+    ///    apply each replica's received totals (rule 3.2), and keep the larger total of escrow quota transferred between each pair
+    ///    of replicas. For a text, apply the insertions and erasures in the order of the elements' timestamps (rule 3.4).
+    /// 2. For each set, keep the additions (the updates that added an element) of both replicas, except those that either replica
+    ///    has removed. An addition counts as removed by a replica if, before the merge, it was among that replica's applied updates
+    ///    (`delivered`) but not in its set.
+    /// 3. Add the updates that the received state includes (its `delivered`) to the local sets `delivered` and `seen`. Keep the
+    ///    higher logical clock (`time`), the later request of each client in the client table (`answered`), and the set tombstones
+    ///    of both states (`removed`).
+    /// 4. Drop each buffered event (`waiting`) that the merged state already includes, that is, whose id is in `delivered`. Persist
+    ///    if the durable state has changed.
     pub(crate) fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let durable = &mut self.replica.durable;
-        // A complete state includes the causal past of all its updates, so its `delivered` also serves as its `seen`.
+        // A complete state includes the causal past of all its updates, so the updates that it has applied (`delivered`) are also
+        // all the updates that it knows of (`seen`).
         durable.delivered.merge(&told.delivered);
         durable.seen.merge(&told.delivered);
         durable.time = durable.time.max(told.time);
@@ -181,8 +187,8 @@ impl Turn<'_> {
             let known = before.cells.get(key);
             let mut cell = known.cloned().unwrap_or_default();
             cell.merge(self.policy, before.memory(), other, theirs);
-            // Write the key's data back only if it changed, so that the unchanged parts of the map stay shared with its earlier
-            // copies.
+            // Write the key's data back only if it changed, so that the map keeps sharing the memory of unchanged entries with its
+            // earlier clones.
             if known != Some(&cell) {
                 durable.cells.insert(key.clone(), cell);
             }
@@ -222,7 +228,8 @@ impl Turn<'_> {
 }
 
 impl Durable {
-    /// What this replica knows about past additions to sets: which it has applied, and which have tombstones.
+    /// What this replica knows about the updates that added elements to sets: which of them it has applied, and which have
+    /// tombstones because the element was removed.
     pub(crate) const fn memory(&self) -> Memory<'_> {
         Memory { delivered: &self.delivered, removed: &self.removed }
     }

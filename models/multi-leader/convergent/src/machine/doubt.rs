@@ -2,9 +2,9 @@
 //! 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the state of such a replica `doubt`.
 //!
 //! The replica cannot simply continue. It would reuse the ids (dots) of updates that it has lost. Also, the other replicas no
-//! longer retransmit the updates that it once confirmed. So it serves no clients until it has completed two phases. First it
-//! merges the states of all other replicas. Then it sends them the merged state, because one of them may lack updates that the
-//! recovering replica would have sent to it.
+//! longer retransmit the updates that it once confirmed. So it serves no clients until it has completed two phases. First it merges
+//! the states of all other replicas. Then it sends them the merged state, because some of its lost updates may have reached only
+//! some of them.
 
 use super::state::{Durable, Recovery};
 use super::step::Turn;
@@ -32,11 +32,11 @@ impl Turn<'_> {
     ///
     /// # Rule 4.1: Recover
     /// 1. If a replica finds at startup that synced data is missing, it records that it is recovering: it sets `doubt` to a new
-    ///    nonce and persists. It does so only if recovery is possible: there are other replicas, merging is idempotent, and each
-    ///    origin's updates are applied without gaps. The default settings meet the last two conditions.
-    /// 2. Whenever the replica starts with `doubt` set, begin phase 1: ask all other replicas for their states, by sending
-    ///    `Recover` with the nonce and no state. As soon as all have answered, begin phase 2: send them `Recover` with the nonce
-    ///    and this replica's state.
+    ///    nonce and persists. It does so only if recovery is possible: there are other replicas, merging states is idempotent, and
+    ///    each replica's updates are applied in order without gaps. The default settings meet the last two conditions.
+    /// 2. Whenever the replica starts while it is recovering (`doubt` holds a nonce), begin phase 1: ask all other replicas for
+    ///    their states, by sending `Recover` with the nonce and no state. As soon as all have answered, begin phase 2: send them
+    ///    `Recover` with the nonce and this replica's state.
     /// 3. While the replica is recovering, each `Gossip` timeout begins by resending `Recover` to the replicas that have not
     ///    answered in the current phase.
     /// 4. While the replica is recovering, refuse every request with `Behind`. Return the request's causal context unchanged, and
@@ -57,22 +57,23 @@ impl Turn<'_> {
     /// Handles a message from a replica that is recovering.
     ///
     /// # Rule 4.2: On message `Recover`
-    /// 1. Remove the sender's entry from `known`, because the sender may have lost updates that it had reported. Remove from
-    ///    `waiting` all events whose origin is the sender, because the sender may reuse their dots.
+    /// 1. Discard the record of which updates the sender has applied (`known[sender]`), because the sender may have lost some of
+    ///    them. Drop the buffered events (`waiting`) that the sender created, because it may reuse their ids.
     /// 2. If the message contains a state, *merge* it.
-    /// 3. Answer `Recovered` with `m.nonce`. Include this replica's state if the message contains no state. Also include it if
-    ///    the sender still lacks some of its own updates, that is, if the local `delivered` has more of them than the `delivered`
-    ///    in the message.
+    /// 3. Answer `Recovered` with the message's nonce. Include this replica's state in two cases: the message contains no state, or
+    ///    the sender still lacks updates that it once created. The sender lacks some if the local `delivered` has more of the
+    ///    sender's updates than the received `delivered`.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         // The sender may have lost updates that it had reported as applied.
         self.replica.known.remove(&from);
-        // Waiting events are not part of the state that we send back, so the sender may reuse their ids (dots) for new updates.
+        // Drop the sender's updates that are buffered here but not applied. They are not in the state that we send back, so the
+        // recovering sender may reuse their ids for new updates.
         self.replica.waiting.retain(|dot, _| dot.replica != from);
         if told.is_some_and(|told| self.merge(told)) {
             self.persist();
         }
-        // Since our answer in phase 1, a third replica may have sent us more of the sender's updates, and lost them before it
-        // answered the sender. The sender then still lacks those updates, so we send our state again.
+        // Send our state again if we have updates that the recovering replica created and still lacks. A third replica may have
+        // sent us such updates after our first answer, and then lost them before it sent its own answer.
         let has_more = |told: &Told| {
             told.delivered.counter(from) < self.replica.durable.delivered.counter(from)
         };
@@ -86,8 +87,8 @@ impl Turn<'_> {
     /// 1. If the message contains a state, *merge* it.
     /// 2. In phase 1 (collecting states), count the sender as having answered only if the message contains a state. In phase 2
     ///    (sharing the merged state), count the sender only if the message contains no state.
-    /// 3. Once all other replicas have answered in phase 2, the recovery is complete. Set `taken` to the number of this replica's
-    ///    own updates in `delivered`, clear `doubt`, and persist.
+    /// 3. Once all other replicas have confirmed the merged state (phase 2), the recovery is complete. Set the update counter
+    ///    `taken` to the number of this replica's own updates in `delivered`, clear the recovery nonce `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
             // ignored: the answer belongs to a recovery that is no longer in progress.
@@ -99,7 +100,8 @@ impl Turn<'_> {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
         if recovery.is_sharing != told.is_none() {
-            // ignored: only an answer with a state counts in phase 1, and only one without a state counts in phase 2.
+            // ignored: the answer does not fit the current phase. Phase 1 waits for states, and phase 2 for acknowledgements
+            // without a state.
             return;
         }
         recovery.answered = recovery.answered.with(from);

@@ -16,8 +16,8 @@ impl Turn<'_> {
     /// Asks other replicas for escrow quota, after this replica has refused a decrement because its own quota was too small.
     /// `author` identifies the refused request, and `amount` is negative.
     ///
-    /// It asks every replica that has quota and sends updates to this one. Asking only the replica with the largest quota would
-    /// not be enough, because that replica may be down.
+    /// The request goes to every replica that has quota and that sends its updates to this replica. Asking only the replica with
+    /// the largest quota would not be enough, because that replica may be down.
     pub(crate) fn ask_for_rights(&mut self, author: Author, key: &Key, amount: i64) {
         let counter = self.cell(key).counter;
         let missing = -(counter.rights(self.me) + i128::from(amount));
@@ -35,16 +35,17 @@ impl Turn<'_> {
     ///
     /// # Rule 5.2: On message `Want`, unless the replica is recovering
     /// 1. Drop the message if this replica has no escrow quota left. Also drop it if the total quota already given to the sender
-    ///    exceeds `m.given`, because more quota is then on its way.
-    /// 2. Let `rights` be this replica's escrow quota. Give the sender `min(rights, max(m.lacking, rights / 2))` of it. To do so,
-    ///    create and send an event as for a client's update (rule 1.3). The event's change is `Give`, with the new total of quota
-    ///    given to the sender.
+    ///    exceeds the total that the sender knows of (`m.given`), because more quota is then on its way.
+    /// 2. Let `rights` be this replica's escrow quota. Give the sender what it lacks or half of the quota, whichever is more:
+    ///    `min(rights, max(m.lacking, rights / 2))`. To do so, create and send an event as for a client's update (rule 1.3). The
+    ///    event's change is `Give`, with the new total of quota given to the sender.
     pub(crate) fn on_want(&mut self, from: ReplicaId, want: Want) {
         let Want { key, lacking, given, author } = want;
         let counter = self.cell(&key).counter;
         let is_known = counter.given(self.me, from) > given;
         if is_known || !self.policy.neighbours(self.me).contains(from) {
-            // ignored: more escrow quota is already on its way to the sender, or this replica sends no updates to the sender.
+            // ignored: the request needs no answer if more escrow quota is already on its way. It cannot be answered if, in this
+            // topology, this replica sends no updates to the requester.
             return;
         }
         let own = u64::try_from(counter.rights(self.me)).unwrap_or_default();

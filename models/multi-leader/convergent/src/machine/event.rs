@@ -34,8 +34,8 @@ pub enum Change {
     Write(Option<Value>),
     /// Adds this amount to a counter.
     Add(i64),
-    /// Raises a counter's totals of increments and decrements for the creating replica to those given. Unlike `Add`, this change
-    /// is idempotent.
+    /// Carries the totals of all increments and decrements that the creating replica has made to a counter. A receiver raises its
+    /// copy of those totals to these values. Unlike `Add`, this change is idempotent.
     Bring(Sum),
     /// Adds this element to a set.
     Include(Value),
@@ -47,7 +47,7 @@ pub enum Change {
         /// removed.
         additions: Vec<Dot>,
     },
-    /// Inserts an element into a text. The stamp of the event becomes the id of the element.
+    /// Inserts an element into a text. The event's timestamp becomes the id of the element.
     Insert {
         /// The two elements between which the new element was inserted.
         between: Between,
@@ -60,7 +60,7 @@ pub enum Change {
     Replace {
         /// The new value, or `None` for a deletion.
         value: Option<Value>,
-        /// The dots of the siblings that stay because the client had not seen them.
+        /// The ids of the concurrent versions that this write does not replace, because the client had not seen them.
         beside: BTreeSet<Dot>,
     },
     /// Transfers escrow quota (permission to decrement a counter) to another replica. The event's `author` is the client request
@@ -101,8 +101,8 @@ pub struct Between {
     pub right: Option<Stamp>,
 }
 
-/// The timestamp of an update. Last-writer-wins registers take the time from their configured clock. The stamp of an insertion
-/// into a text is also the id of the new element, and is higher than every timestamp that the replica has seen.
+/// The timestamp of an update. Last-writer-wins registers use it to order writes, and take the time from the configured clock.
+/// Texts use it as the id of an inserted element, so an insertion gets a higher timestamp than any that the replica has seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Stamp {
     /// The clock reading.

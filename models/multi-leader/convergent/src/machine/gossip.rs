@@ -6,13 +6,14 @@ use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`
-    /// 1. Send `Have(delivered)` to all other replicas, and arm the timer again.
+    /// 1. Report the applied updates to all other replicas in `Have(delivered)`, and arm the timer again.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `propagation states`: after each update (rule 1.3) and on each `Gossip` timeout (rule 2.3), a replica sends its complete
-    ///   state in a `State` message (rule 5.1). It drops any `Events` or `Have` that it receives, and keeps nothing in `events`.
+    ///   state in a `State` message (rule 5.1). It drops any `Events` or `Have` that it receives, and keeps no updates for
+    ///   retransmission (`events`).
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         if self.drop_tombstones() {
@@ -43,13 +44,16 @@ impl Turn<'_> {
     /// Handles another replica's report of the updates that it has applied, and sends it the missing ones, oldest first.
     ///
     /// # Rule 2.4: On message `Have`
-    /// 1. The message lists the dots of the updates that the sender has applied. Add them to `known[sender]`.
+    /// 1. The message lists the ids (dots) of the updates that the sender has applied. Add them to this replica's record of the
+    ///    sender's progress, `known[sender]`.
     /// 2. From the retransmission buffer `events`, choose up to `batch` events that the message does not list. To do so, go through
-    ///    the origins in the order of their ids. Take each origin's events in order, and stop at the first one that the sender
-    ///    could not apply. The sender can apply an event if every dot in its `past` is in `known[sender]` or has already been
-    ///    chosen. Repeat this pass until it chooses nothing more.
-    /// 3. If any events were chosen, send them back in `Events`, sorted by dot.
-    /// 4. Remove from `events` each event that every other replica has, according to `known`. Persist if any event was removed.
+    ///    the origins (the replicas that created the events) in the order of their ids. Take each origin's events in order, and
+    ///    stop at the first one that the sender could not apply. The sender can apply an event if every update in the event's
+    ///    causal `past` has been reported by the sender (`known[sender]`) or has already been chosen. Repeat this pass until it
+    ///    chooses nothing more.
+    /// 3. If any events were chosen for retransmission, send them back in an `Events` message, sorted by id (dot).
+    /// 4. Remove from the retransmission buffer `events` each event that every other replica has reported as applied (`known`).
+    ///    Persist if any event was removed.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
@@ -70,8 +74,8 @@ impl Turn<'_> {
     /// Chooses at most one batch of events for a replica that has just reported the updates `theirs`. `known` is everything that
     /// the replica has reported so far.
     ///
-    /// Under causal delivery, an event is chosen only if the replica will be able to apply it. Any other event would take up room
-    /// in the batch that its dependencies need.
+    /// Under causal delivery, an event is chosen only if the replica will be able to apply it. Otherwise such events could fill the
+    /// batch, and leave no room for the updates that they depend on.
     fn lacking(&self, theirs: &Context, mut known: Context) -> Vec<Event> {
         let durable = &self.replica.durable;
         let lacks = |event: &&Event| !theirs.contains(event.dot);
@@ -97,14 +101,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops from `events` the updates that all neighbours have confirmed, since they never need to be sent again.
+    /// Drops from the retransmission buffer the updates that all neighbours have confirmed, since they never need to be sent again.
     fn drop_what_all_have(&mut self) {
         let neighbours = self.policy.neighbours(self.me);
         let known = &self.replica.known;
         let has = |to: ReplicaId, dot| known.get(&to).is_some_and(|dots| dots.contains(dot));
         let is_done = |event: &&Event| neighbours.iter().all(|to| has(to, event.dot));
-        // If no replica has reported a gap, each has applied a prefix of every origin's updates. The scan can then stop at the
-        // first update that is still needed.
+        // If no replica has reported a gap, each has applied a prefix of the updates that any one replica created. The scan of the
+        // retransmission buffer can then stop at the first update that is still needed.
         let has_gaps = known.values().any(Context::has_gaps);
         let done = self.policy.ids().flat_map(|maker| {
             let mut events = self.replica.durable.events_of(maker, 0);

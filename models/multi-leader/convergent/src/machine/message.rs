@@ -28,7 +28,7 @@ use holdfast_contract::vocabulary::{Author, ClientId, Context, Dot, Key, Map};
 pub enum Message {
     /// Updates that the receiver may not have yet.
     Events(Vec<Event>),
-    /// The dots of the updates that the sender has applied, so that the receiver can send the missing ones.
+    /// The ids of the updates that the sender has applied, so that the receiver can send the missing ones.
     Have(Context),
     /// The sender's complete state.
     State(Told),
@@ -38,14 +38,16 @@ pub enum Message {
     Recover {
         /// The nonce that identifies this recovery.
         nonce: u64,
-        /// The sender's merged state in phase 2, and `None` in phase 1.
+        /// `None` when the sender asks for the receiver's state (phase 1), and the sender's merged state when it shares that state
+        /// (phase 2).
         told: Option<Told>,
     },
     /// The answer to `Recover`: the sender's state in phase 1, and an acknowledgement in phase 2.
     Recovered {
         /// The nonce of the `Recover` message that this message answers.
         nonce: u64,
-        /// The sender's state. In phase 2 it is `None`, unless the recovering replica still lacks some of its own updates.
+        /// The sender's state. An acknowledgement of the merged state (phase 2) has `None`, unless the recovering replica still
+        /// lacks updates that it once created.
         told: Option<Told>,
     },
 }

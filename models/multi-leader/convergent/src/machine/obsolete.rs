@@ -12,8 +12,8 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
                 && events.iter().all(|event| delivered.contains(event.dot))
         }
         (Message::State(told), Propagation::States) => {
-            // A refused request changes the client table without creating an update, so comparing only the applied updates is not
-            // enough.
+            // Compare the client tables (each client's last request) as well as the applied updates, because a refused request
+            // changes the client table without creating an update.
             let mut answers = told.answered.iter();
             let are_known = answers.all(|(client, last)| {
                 receiver.durable.answered.get(client).is_some_and(|own| own.request >= last.request)

@@ -8,8 +8,8 @@ use super::event::Stamp;
 use crate::{RegisterRule, Ties};
 use holdfast_contract::vocabulary::{Author, Context, Dot, Outcome, Value};
 
-/// A plain value, stored as those of its versions that no other write has replaced, sorted by dot (update id). Only
-/// [`RegisterRule::KeepAll`] keeps several versions (siblings); every other rule keeps at most one.
+/// A plain value. It holds the versions that no other write has replaced, sorted by update id (dot). Only [`RegisterRule::KeepAll`]
+/// keeps several versions (siblings); every other conflict resolution rule keeps at most one.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Register(Vec<Version>);
 
@@ -20,7 +20,7 @@ pub struct Version {
     pub dot: Dot,
     /// The causal past: the updates that the writing replica had seen.
     pub past: Context,
-    /// The versions in `past` that the client had not seen. This write does not replace them.
+    /// The ids of the versions that the writing replica had seen, but the client had not. This write does not replace them.
     pub beside: BTreeSet<Dot>,
     /// The timestamp of the write.
     pub stamp: Stamp,
@@ -39,7 +39,7 @@ impl Version {
 }
 
 impl Register {
-    /// The current versions, sorted by dot.
+    /// The current versions, sorted by the ids of their writes.
     #[must_use]
     pub fn versions(&self) -> &[Version] {
         &self.0
@@ -51,7 +51,7 @@ impl Register {
         self.0.iter().any(|version| version.value.is_some())
     }
 
-    /// The outcome of a read that returns all siblings: `Siblings` if they have different values, and `Found` otherwise.
+    /// The outcome of a read that returns all concurrent versions: `Siblings` if they have different values, and `Found` otherwise.
     #[must_use]
     pub fn shown(&self) -> Outcome {
         let mut values: Vec<_> =
@@ -61,7 +61,7 @@ impl Register {
         if values.len() > 1 { Outcome::Siblings(values) } else { Outcome::Found(values.pop()) }
     }
 
-    /// The dots of the versions that a client with the causal context `known` has not seen.
+    /// The ids of the versions that a client with the causal context `known` has not seen.
     #[must_use]
     pub fn unknown_to(&self, known: &Context) -> BTreeSet<Dot> {
         self.0.iter().map(|version| version.dot).filter(|dot| !known.contains(*dot)).collect()
@@ -78,30 +78,32 @@ impl Register {
     /// Applies a write, which may be a duplicate.
     ///
     /// # Rule 3.1: Registers
-    /// 1. The operations `Write` and `Delete` have the outcome `Done`, and normally create the change `Write`. But if the request
-    ///    has a context, and some siblings are not in that context, they create the change `Replace`. Its field `beside` lists
-    ///    the dots of those siblings, which must survive because the client has not seen them.
-    /// 2. `Take` reads and deletes. It creates the change `Write` without a value, and has the outcome that a read would have. If
-    ///    the request has a context and the read finds no value, nothing changes.
-    /// 3. To apply either change, build a version with the event's dot, past, stamp and author. A version *supersedes* every
-    ///    version whose dot is in its `past` and not in its `beside`.
-    /// 4. Skip the new version if it is already a sibling, or if a sibling supersedes it. Otherwise remove the siblings that it
-    ///    supersedes, and add it. Keep the siblings sorted by dot.
+    /// 1. The operations `Write` and `Delete` have the outcome `Done`, and normally create the change `Write`. But if the request's
+    ///    causal context shows that the client has not seen some of the key's current versions (siblings), the change is `Replace`.
+    ///    Its field `beside` lists the ids (dots) of those versions, so that they survive.
+    /// 2. The operation `Take` reads and deletes the value. It creates the change `Write` without a value, and has the outcome that
+    ///    a read would have. If the request has a causal context and the read finds no value, nothing changes.
+    /// 3. To apply `Write` or `Replace`, build a version with the event's id (dot), causal past, timestamp and author. A version
+    ///    *supersedes* the versions in its causal `past`, except those that the client had not seen (`beside`).
+    /// 4. Skip the new version if it is already one of the register's current versions (siblings), or if a sibling supersedes it.
+    ///    Otherwise remove the siblings that it supersedes, and add it. Keep the siblings sorted by id (dot).
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `register wall-clock`, `register lamport-clock`, `register hybrid-clock`: the last writer wins, so a register keeps only
-    ///   the version with the highest timestamp, comparing `(stamp, dot)`. The time in an event's stamp is the replica's clock
-    ///   with `wall-clock`, `time + 1` with `lamport-clock`, and the greater of the two with `hybrid-clock`. With a Lamport or
-    ///   hybrid clock, applying any event sets `time := max(time, stamp.time)`.
+    ///   the version with the highest timestamp (`stamp`). The higher update id (`dot`) breaks a tie. A new timestamp takes its
+    ///   time from the replica's physical clock with `wall-clock`, from its logical clock (`time + 1`) with `lamport-clock`, and
+    ///   from the greater of the two with `hybrid-clock`. With a Lamport or hybrid clock, applying any event sets
+    ///   `time := max(time, stamp.time)`.
     /// - `register wall-clock-ties-by-arrival`, `register lamport-clock-ties-by-arrival`,
     ///   `register hybrid-clock-ties-by-arrival`: the last writer wins by the named clock, but of two versions with the same
     ///   time, a replica keeps the one that arrived later.
     /// - `register last-arrived`, `register highest-replica`: a register keeps only one version. With `last-arrived` it is the
-    ///   version that arrived last, and with `highest-replica` the version with the highest dot.
-    /// - `register keep-winner`: a register keeps only one version. Of two versions, it keeps the causally later one, which has
-    ///   the other in its `past`. If they are concurrent, it keeps the one with the higher dot.
+    ///   version that arrived last, and with `highest-replica` the version with the highest update id (dot). Update ids are
+    ///   compared by replica id first.
+    /// - `register keep-winner`: a register keeps only one version. Of two versions, it keeps the causally later one, which has the
+    ///   other in its `past`. If they are concurrent, it keeps the one with the higher update id (dot).
     pub(crate) fn apply(&mut self, rule: RegisterRule, new: Version) {
         if rule == RegisterRule::KeepAll {
             return self.keep_all(new);

@@ -7,15 +7,15 @@ use serde::{Deserialize, Serialize};
 use crate::SetRule;
 use holdfast_contract::vocabulary::{Context, Dot, Map, Value};
 
-/// An observed-remove set. It maps each element to the dots of the updates that added the element and have not been removed.
+/// An observed-remove set. It maps each element to the ids (dots) of the updates that added the element and have not been removed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Set(pub(crate) Map<Value, BTreeSet<Dot>>);
 
-/// What a replica knows about past additions to sets. This distinguishes an addition that was removed from one that has not
-/// arrived.
+/// What a replica knows about the updates that added elements to sets. If a set lacks an element, this shows whether the element
+/// was removed, or its addition has not arrived yet.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Memory<'a> {
-    /// The dots of the updates that the replica has applied.
+    /// The ids of the updates that the replica has applied.
     pub(crate) delivered: &'a Context,
     /// The tombstones. Each maps the id of the update that added an element to the lowest id of any update that removed that
     /// addition.
@@ -34,12 +34,12 @@ impl Set {
         self.0.iter().map(|(element, _)| element)
     }
 
-    /// The dots of the updates that added the current elements.
+    /// The ids of the updates that added the current elements.
     pub fn additions(&self) -> impl Iterator<Item = Dot> {
         self.0.iter().flat_map(|(_, additions)| additions.iter().copied())
     }
 
-    /// The dots of the updates that added `element` and have not been removed, in ascending order.
+    /// The ids of the updates that added `element` and have not been removed, in ascending order.
     #[must_use]
     pub fn additions_of(&self, element: &Value) -> Vec<Dot> {
         self.0.get(element).into_iter().flatten().copied().collect()
@@ -52,7 +52,8 @@ impl Set {
         }
     }
 
-    /// Applies a removal of `element`. `additions` are the dots of the element's additions that the removing replica had seen.
+    /// Applies a removal of `element`. `additions` are the ids of the updates that added the element, as far as the removing
+    /// replica had seen them.
     pub(crate) fn exclude(&mut self, rule: SetRule, element: &Value, additions: &[Dot]) {
         let left: BTreeSet<_> = match rule {
             SetRule::Elements => BTreeSet::new(),

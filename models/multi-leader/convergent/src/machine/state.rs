@@ -36,23 +36,23 @@ pub struct Recovery {
 
 /// The part of a replica's state that is stored on disk.
 ///
-/// Invariant: `delivered` contains the dot (the id) of every update that is visible in `cells`, and `seen` contains all of
-/// `delivered`.
+/// Invariant: every update that is visible in the data (`cells`) is recorded as applied (`delivered`), and `delivered` is a subset
+/// of `seen`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
     /// The number of updates that this replica has created. Its next update gets the sequence number `taken + 1`.
     pub taken: u64,
     /// A logical clock: the highest timestamp that this replica has assigned to an update or seen on one.
     pub time: u64,
-    /// The dots of all updates that this replica has applied.
+    /// The ids (dots) of all updates that this replica has applied.
     pub delivered: Context,
-    /// The dots in `delivered`, plus the causal past of each of those updates. With causal delivery the two sets are equal.
-    /// `seen` can be larger if the replica applies updates before their dependencies have arrived.
+    /// The ids of the applied updates (`delivered`), and of all updates that they causally depend on. With causal delivery the two
+    /// sets are equal. `seen` can be larger if the replica applies updates before their dependencies have arrived.
     pub seen: Context,
     /// The data stored at each key.
     pub cells: Map<Key, Cell>,
-    /// The tombstones of set elements. Each maps the dot of the update that added an element to the dot of the update that
-    /// removed it. Of several removals, the lowest dot is kept. The setting `set` decides which tombstones are kept.
+    /// The tombstones of set elements. Each maps the id of the update that added an element to the id of the update that removed
+    /// it. Of several removals, the lowest id is kept. The setting `set` decides which tombstones are kept.
     pub removed: Map<Dot, Dot>,
     /// The client table: each client's last update request and its outcome, so that a retry is not executed twice.
     pub answered: Map<ClientId, Answered>,

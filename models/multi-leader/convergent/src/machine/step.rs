@@ -100,8 +100,8 @@ impl Turn<'_> {
             (Message::Events(events), Propagation::Events) => self.on_events(from, events),
             (Message::Have(theirs), Propagation::Events) => self.on_have(from, &theirs),
             (Message::State(told), Propagation::States) => self.on_state(from, &told),
-            // ignored: giving away escrow quota creates an update, and a recovering replica might reuse the id of an update that
-            // it lost.
+            // ignored: a recovering replica drops requests for escrow quota. Giving quota away creates an update, which might get
+            // the id of an update that the replica has lost.
             (Message::Want(_), _) if self.replica.durable.doubt.is_some() => {}
             (Message::Want(want), Propagation::Events | Propagation::States) => {
                 self.on_want(from, want);

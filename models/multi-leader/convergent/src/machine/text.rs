@@ -1,9 +1,9 @@
 //! Implements collaboratively edited texts (replicated sequences), so that all replicas put concurrent insertions into the same
 //! order.
 //!
-//! Each element has an id (`name` in the code), which is the stamp of its insertion. A new id is higher than every id that the
-//! inserting replica has seen. An erased element stays in the sequence as a tombstone, because other insertions may refer to it
-//! as a neighbour.
+//! Each element has an id (`name` in the code), which is the timestamp of its insertion. A new id is higher than every id that the
+//! inserting replica has seen. An erased element stays in the sequence as a tombstone, because other insertions may refer to it as
+//! a neighbour.
 
 use std::collections::BTreeSet;
 
@@ -21,21 +21,21 @@ pub struct Text(pub(crate) Sequence<Element>);
 /// inserted.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Element {
-    /// The id of the element: the stamp of its insertion.
+    /// The id of the element: the timestamp of its insertion.
     pub name: Stamp,
-    /// The dot of the update that inserted the element.
+    /// The id of the update that inserted the element.
     pub dot: Dot,
     /// The two elements between which this element was inserted.
     pub between: Between,
     /// The content, such as a character or a line, or `None` once the element has been erased.
     pub value: Option<Value>,
-    /// The dots of the updates that erased the element.
+    /// The ids of the updates that erased the element.
     pub erased_by: BTreeSet<Dot>,
 }
 
 impl Element {
-    /// Whether a client with the causal context `known` sees this element: the client has seen its insertion, but no erasure.
-    /// Without a context, whether the element is not erased at this replica.
+    /// Whether a client with the causal context `known` sees this element: the client has seen its insertion, but no erasure. A
+    /// client without a context sees every element that is not erased at this replica.
     fn is_shown_to(&self, known: Option<&Context>) -> bool {
         match known {
             None => self.value.is_some(),
@@ -72,8 +72,8 @@ impl Text {
             .all(|element| is_known(&element.dot) && element.erased_by.iter().all(is_known))
     }
 
-    /// The element at position `place`, counting from 0 and only the elements that a client with the causal context `known` sees.
-    /// Without a context, all elements that are not erased count.
+    /// The element at position `place`, counting from 0. Only the elements that a client with the causal context `known` sees are
+    /// counted. Without a context, all elements that are not erased count.
     #[must_use]
     pub fn shown_at(&self, place: usize, known: Option<&Context>) -> Option<&Element> {
         self.0.iter().filter(|element| element.is_shown_to(known)).nth(place)
@@ -94,28 +94,28 @@ impl Text {
     ///
     /// # Rule 3.4: Texts
     /// 1. Refuse an edit with `Behind` unless this replica has applied every update in the request's causal context. The position
-    ///    in an edit counts only the elements that the client sees: those for which the context contains the insertion and no
-    ///    erasure. If the request has no context, the position counts all elements that are not erased.
-    /// 2. `Insert` has the outcome `Done`, and the event's stamp becomes the id of the new element. The change records two
-    ///    neighbours. `left` is the element before the position, or the last element that the client sees if the position is
+    ///    in an edit counts only the elements that the client sees: an element counts if the context contains its insertion, and no
+    ///    erasure of it. If the request has no context, the position counts all elements that are not erased.
+    /// 2. `Insert` has the outcome `Done`, and the event's timestamp (stamp) becomes the id of the new element. The change records
+    ///    two neighbours. `left` is the element before the position, or the last element that the client sees if the position is
     ///    beyond the end. `right` is the first element after `left` whose insertion the client has seen, even if that element is
     ///    erased.
     /// 3. `Erase` has the outcome `Found` with the element's current value. If there is no element at the position, nothing
-    ///    changes, and the outcome is `Found` without a value. To apply `Erase`, clear the element's value and add the event's
-    ///    dot to its `erased_by`. The element stays in the text as a tombstone.
-    /// 4. To apply `Insert`, scan the elements that lie between `left` and `right`, from left to right. These were inserted
-    ///    concurrently. Stop before the first element whose own left neighbour lies before `left`. Also stop before an element
-    ///    that has the same two neighbours as the new element and a higher stamp.
-    /// 5. During the scan, keep a flag `is_undecided`, which is false at first. At each element whose left neighbour is `left`,
-    ///    set the flag to true if that element's right neighbour lies before `right`, and to false otherwise. Other elements
-    ///    leave the flag unchanged.
-    /// 6. Insert the new element directly after the last scanned element at which the flag ended up false. If there is no such
-    ///    element, insert it directly after `left`. This is the order of the FugueMax algorithm, which keeps concurrently typed
-    ///    words from interleaving.
+    ///    changes, and the outcome is `Found` without a value. To apply `Erase`, clear the element's value and add the event's id
+    ///    (dot) to the element's `erased_by`. The element stays in the text as a tombstone.
+    /// 4. To apply `Insert`, scan the elements that lie between the new element's neighbours `left` and `right`, from left to
+    ///    right. Those elements were inserted concurrently. Stop before the first element whose own left neighbour lies before
+    ///    `left`. Also stop before an element that has the same two neighbours as the new element and a higher timestamp.
+    /// 5. While scanning for the new element's place, keep a flag `is_undecided`, which is false at first. At each element that has
+    ///    the same left neighbour as the new element, set the flag to true if its right neighbour lies before the new element's
+    ///    right neighbour, and to false otherwise. Other elements leave the flag unchanged.
+    /// 6. Insert the new element directly after the last scanned element that left the flag `is_undecided` false. If there is no
+    ///    such element, insert it directly after its left neighbour. This is the order of the FugueMax algorithm, which keeps
+    ///    concurrently typed words from interleaving.
     ///
     /// # Other settings
     /// - `text later-first`: a new element is placed by the RGA algorithm. Start directly after its left neighbour, skip elements
-    ///   for as long as their stamps are higher than the new element's stamp, and insert it there.
+    ///   for as long as their timestamps are higher than the new element's timestamp, and insert it there.
     pub(crate) fn insert(&mut self, policy: &Convergent, new: Element) {
         let is_known = self.index(new.name).is_some();
         // Drop a duplicate, and an insertion whose left neighbour is missing. With causal delivery the neighbour always arrives
@@ -128,7 +128,8 @@ impl Text {
         self.0.insert(index, new);
     }
 
-    /// Applies an erasure, which may be a duplicate. `name` is the id of the element, and `by` is the dot of the erasure.
+    /// Applies an erasure, which may be a duplicate. `name` is the id of the element, and `by` is the id of the update that erased
+    /// it.
     pub(crate) fn erase(&mut self, policy: &Convergent, name: Stamp, by: Dot) {
         let Some(index) = self.index(name) else { return };
         if !policy.has(Safeguard::ErasedElementsKept) {
@@ -170,8 +171,8 @@ impl Text {
     /// The index at which the FugueMax algorithm inserts `new` among the elements that were concurrently inserted between its
     /// neighbours (Weidner & Kleppmann 2023). `start` is the index after its left neighbour.
     ///
-    /// A concurrent element is not separated from the elements that were inserted next to it. Of two elements with the same left
-    /// neighbour, the one whose right neighbour is further to the right comes first.
+    /// The new element never splits a run of elements that another replica inserted, such as a typed word. Of two elements with the
+    /// same left neighbour, the one whose right neighbour is further to the right comes first.
     fn place_by_neighbours(&self, start: usize, new: &Element) -> usize {
         let right = self.before(new.between.right);
         let (mut index, mut is_undecided) = (start, false);
@@ -183,8 +184,8 @@ impl Text {
                 break;
             }
             if other_start == start {
-                // If the right neighbour of `other` lies before that of `new`, the rest of the scan decides whether `new` goes
-                // before `other`.
+                // If the right neighbour of `other` lies before that of `new`, their order is still open, and depends on the
+                // elements that follow `other`.
                 is_undecided = other_right < right;
             }
             if !is_undecided {

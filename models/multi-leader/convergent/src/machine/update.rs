@@ -1,10 +1,10 @@
 //! Handles client requests. The replica that receives a request decides it from its own state, and answers without waiting for
 //! other replicas.
 //!
-//! A client may track its causal context (the updates that it has seen) and send it with each request. In that case a read
-//! returns all siblings of a register, a write replaces only the siblings that the client has seen, and positions in a text refer
-//! to the text as the client saw it. A client that sends no context is assumed to have seen everything that the replica has
-//! applied.
+//! A client may track its causal context (the updates that it has seen) and send it with each request. In that case a read returns
+//! all concurrent versions (siblings) of a register, a write replaces only the siblings that the client has seen, and positions in
+//! a text refer to the text as the client saw it. A client that sends no context is assumed to have seen everything that the
+//! replica has applied.
 
 use std::collections::BTreeSet;
 
@@ -28,11 +28,11 @@ impl Turn<'_> {
     /// 1. Determine the key's *visible type*. It is the first of these that the key holds: a counter that any replica has
     ///    updated, a text that ever had an element, a set with an element, or a register with a value.
     /// 2. For a counter, answer `Found` with its total as decimal text. For a text or a set, answer `Elements`.
-    /// 3. Otherwise, read the register's concurrent versions (siblings), ignoring deletions. Answer `Found` with the value of the
-    ///    sibling that has the highest dot, or without a value if there is no sibling. But if the request has a context and the
-    ///    siblings have different values, answer `Siblings` with those values.
-    /// 4. The reply has a context only if the request has one. That context is empty for a counter or a set, and `delivered` in
-    ///    all other cases.
+    /// 3. For any other key, read the register's concurrent versions (siblings), ignoring deletions. Answer `Found` with the value
+    ///    of the sibling that has the highest update id (dot), or without a value if there is no sibling. But if the request has a
+    ///    causal context and the siblings have different values, answer `Siblings` with those values.
+    /// 4. The reply has a causal context only if the request has one. For a counter or a set, that context is empty. In all other
+    ///    cases it is the set of updates that this replica has applied (`delivered`).
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
@@ -54,21 +54,21 @@ impl Turn<'_> {
     ///    it. If it is the recorded request, it is a retry: send the recorded outcome again, and stop. If the recorded request
     ///    created an update, compute the causal context of that reply as for a new update (steps 6 and 7). Otherwise, return the
     ///    request's context unchanged.
-    /// 2. Refuse with `Behind` if the request's context is not a subset of `seen`, because the client has then seen updates that
-    ///    this replica lacks. Otherwise, refuse a membership change with `ChangeImpossible`. Refuse with `AnotherKind` if readers
-    ///    see another type of data at the key than the operation needs. Otherwise, compute the change and the outcome by the rule
-    ///    for the data type.
-    /// 3. If the request is refused or changes nothing, create no event. Record the outcome in the client table `answered`,
-    ///    without a dot. Then persist, answer with the request's context unchanged, and stop.
-    /// 4. Take the next sequence number: `taken := taken + 1`. Create an event with the change and the outcome, the request as
-    ///    its `author`, `dot := (me, taken)` and `past := seen`. Its stamp is `(time + 1, me)` for an insertion into a text, and
-    ///    `(0, me)` otherwise.
+    /// 2. Refuse with `Behind` if the client has seen updates that this replica lacks, that is, if the request's causal context is
+    ///    not a subset of `seen`. Otherwise, refuse a membership change with `ChangeImpossible`. Refuse with `AnotherKind` if the
+    ///    key's visible type is not the one that the operation needs, for example an `Add` on a set. Otherwise, compute the change
+    ///    and the outcome by the rule for the data type.
+    /// 3. If the request is refused or changes nothing, create no event. Record the outcome in the client table `answered`, without
+    ///    an update id. Then persist, answer with the request's causal context unchanged, and stop.
+    /// 4. Take the next sequence number: `taken := taken + 1`. Create an event with the change and the outcome. Its `author` is the
+    ///    request, its id is `dot := (me, taken)`, and its causal past is `past := seen`. Its timestamp is `(time + 1, me)` for an
+    ///    insertion into a text, and `(0, me)` otherwise.
     /// 5. *Apply* the event, persist, send the event to all other replicas in `Events`, and answer the client.
-    /// 6. The reply has a context only if the request has one. For a counter or a set, it is the request's context. For a
-    ///    register or a text, it is the request's context plus the event's dot, adjusted as the next step describes.
-    /// 7. If the reply's context contains every sibling of the register, or every insertion and erasure of the text, the client
-    ///    is up to date on this key: reply with `delivered` instead. Otherwise, for a register, remove from the context every dot
-    ///    that is not the dot of a sibling.
+    /// 6. The reply has a causal context only if the request has one. For a counter or a set, it is the request's context. For a
+    ///    register or a text, it is the request's context plus the new event's id (dot), adjusted as the next step describes.
+    /// 7. The client is up to date on this key if the reply's causal context contains every current version of the register, or
+    ///    every insertion and erasure of the text. In that case, replace the context by the set of all applied updates
+    ///    (`delivered`). Otherwise, for a register, keep only the ids of current versions in the context.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -102,7 +102,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Creates an update, applies and persists it, and sends it to the other replicas. Returns the dot of the update.
+    /// Creates an update, applies and persists it, and sends it to the other replicas. Returns the update's id.
     pub(crate) fn make(
         &mut self,
         author: Author,
@@ -252,7 +252,8 @@ impl Turn<'_> {
 
     /// The current value for a compare-and-set to test. It is what a read by the same client would return.
     ///
-    /// For a client with a context, a match implies that no sibling has a different value, so the write may replace all siblings.
+    /// A client with a causal context reads all concurrent versions. Its comparison therefore succeeds only if they all have the
+    /// expected value, so the write may replace them all.
     fn compared(&self, key: &Key, known: Option<&Context>) -> Outcome {
         let cell = self.cell(key);
         match known {
@@ -289,24 +290,25 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.2: Counters
-    /// 1. The operation `Add` creates the change `Bring`, which carries this replica's totals of increments (`plus`) and
-    ///    decrements (`minus`). They are updated with `plus := plus + amount`, or with `minus := minus + abs(amount)` if the
-    ///    amount is negative.
+    /// 1. The operation `Add` creates the change `Bring`, which carries this replica's totals of increments (`plus`) and decrements
+    ///    (`minus`). First add the amount to those totals: `plus := plus + amount`, or `minus := minus + abs(amount)` if the amount
+    ///    is negative.
     /// 2. The outcome is `Counted` with the counter's new total, which is `plus - minus` summed over all replicas. If that total
     ///    does not fit into an `i64`, refuse with `OutOfRange`.
-    /// 3. To apply `Bring`, raise the totals that the counter stores for the event's origin: `plus := max(plus, change.plus)` and
-    ///    `minus := max(minus, change.minus)`.
+    /// 3. To apply the change `Bring`, raise the counter's totals of increments and decrements for the replica that created the
+    ///    event: `plus := max(plus, change.plus)` and `minus := max(minus, change.minus)`.
     ///
     /// # Other settings
-    /// - `counter additions`: the change is `Add`, which carries only the amount. Applying it adds the amount to the sum of the
-    ///   event's origin.
-    /// - `counter larger-total`, `counter sum-of-totals`: updates work as with `additions`. When a replica merges a received
-    ///   state into its own (rule 5.1), `larger-total` keeps the counter with the larger total, and `sum-of-totals` adds the two
-    ///   counters.
-    /// - `limit checked`: a replica refuses a negative amount with `Unavailable` if the counter's total would fall below 0.
-    /// - `limit escrow`: a replica refuses a negative amount with `Unavailable` if its escrow quota would fall below 0. Its quota
-    ///   is its own `plus - minus`, plus the quota that it has received, minus the quota that it has given away. After refusing,
-    ///   it asks for more by sending `Want` (rule 5.2) to each replica that has quota.
+    /// - `counter additions`: a counter update is replicated as the change `Add`, which carries only the amount instead of totals.
+    ///   Applying it adds the amount to the sum of the replica that created the update.
+    /// - `counter larger-total`, `counter sum-of-totals`: a counter update carries only its amount, as with `counter additions`.
+    ///   When a replica merges a received state into its own (rule 5.1), `larger-total` keeps the counter with the larger total,
+    ///   and `sum-of-totals` adds the two counters.
+    /// - `limit checked`: a replica refuses a decrement with `Unavailable` if the counter's total would fall below 0.
+    /// - `limit escrow`: a replica refuses a decrement with `Unavailable` if it exceeds the replica's share of the counter, its
+    ///   escrow quota. The quota is the replica's own increments minus its own decrements, plus the quota that it has received,
+    ///   minus the quota that it has given away. After refusing, it asks for more by sending `Want` (rule 5.2) to each replica that
+    ///   has quota.
     fn decide_addition(&self, key: &Key, amount: i64) -> Decision {
         let cell = self.cell(key);
         let total = cell.counter.total() + i128::from(amount);
@@ -342,7 +344,8 @@ impl Turn<'_> {
         Event { dot, past, stamp, author, outcome, key, change }
     }
 
-    /// The time for the stamp of a new update. It is 0 if neither a text nor a last-writer-wins rule needs it.
+    /// The time to put into a new update's timestamp. Only insertions into a text and last-writer-wins registers need a time, so it
+    /// is 0 otherwise.
     fn time(&self, change: &Change) -> u64 {
         let after_all = self.replica.durable.time.saturating_add(1);
         if change.is_insertion() {

@@ -26,9 +26,9 @@ impl Turn<'_> {
     /// # Rule 3.1: Recover
     /// 1. If a region finds at startup that synced data is missing, and there are other regions, it records that it is
     ///    recovering: it sets `doubt` to a new nonce and persists.
-    /// 2. Whenever the region starts with `doubt` set, begin phase 1: ask all other regions for their states, by sending
-    ///    `Recover` with the nonce and no state. As soon as all have answered, begin phase 2: send them `Recover` with the nonce
-    ///    and this region's state.
+    /// 2. Whenever the region starts while it is recovering (`doubt` holds a nonce), begin phase 1: ask all other regions for their
+    ///    states, by sending `Recover` with the nonce and no state. As soon as all have answered, begin phase 2: send them
+    ///    `Recover` with the nonce and this region's state.
     /// 3. While the region is recovering, each `Gossip` timeout begins by resending `Recover` to the regions that have not
     ///    answered in the current phase.
     /// 4. While the region is recovering, refuse every request with `Behind`, including forwarded requests.
@@ -45,15 +45,15 @@ impl Turn<'_> {
     ///
     /// # Rule 3.2: On message `Recover`
     /// 1. If the message contains a state, *merge* it.
-    /// 2. Answer `Recovered` with `m.nonce`. Include this region's state if the message contains no state. Also include it if a
-    ///    recovering sender still lacks some of its own entries. That is the case if `m.nonce` is not 0, and `applied[sender]` is
-    ///    greater here than in the received state.
+    /// 2. Answer `Recovered` with the message's nonce. Include this region's state in two cases: the message contains no state, or
+    ///    a recovering sender still lacks entries of its own log. The second case holds if the nonce is not 0, and the entry count
+    ///    `applied[sender]` is greater here than in the received state.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if told.is_some_and(|told| self.merge(from, told)) {
             self.persist();
         }
-        // Since our answer in phase 1, a third region may have sent us more of the sender's entries, and lost them before it
-        // answered the sender. The sender then still lacks those entries, so we send our state again.
+        // Send our state again if we have entries of the recovering region's log that it still lacks. A third region may have sent
+        // us such entries after our first answer, and then lost them before it sent its own answer.
         let made = |told: &Told| told.applied.get(&from).copied().unwrap_or_default();
         let has_more = |told| nonce != RELAY && made(told) < self.replica.durable.applied(from);
         let told = told.is_none_or(has_more).then(|| self.replica.durable.told());
@@ -66,7 +66,8 @@ impl Turn<'_> {
     /// 1. If the message contains a state, *merge* it.
     /// 2. In phase 1 (collecting states), count the sender as having answered only if the message contains a state. In phase 2
     ///    (sharing the merged state), count the sender only if the message contains no state.
-    /// 3. Once all other regions have answered in phase 2, the recovery is complete: clear `doubt`, and persist.
+    /// 3. Once all other regions have confirmed the merged state (phase 2), the recovery is complete: clear the recovery nonce
+    ///    `doubt`, and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
             // ignored: the answer does not belong to a recovery that is in progress.
@@ -77,7 +78,8 @@ impl Turn<'_> {
         }
         let recovery = &mut self.replica.recovery;
         if recovery.is_sharing != told.is_none() {
-            // ignored: only an answer with a state counts in phase 1, and only one without a state counts in phase 2.
+            // ignored: the answer does not fit the current phase. Phase 1 waits for states, and phase 2 for acknowledgements
+            // without a state.
             return;
         }
         recovery.answered = recovery.answered.with(from);
@@ -99,10 +101,12 @@ impl Turn<'_> {
     /// prefixes.
     ///
     /// # Rule 3.4: *Merge* a state
-    /// 1. Keep the greater of the local and the received value for `time`, for each region's count in `applied`, and for each
-    ///    other region's time in `closed`. In `answered`, keep the later request of each client.
-    /// 2. Raise the sender's closed timestamp, `closed[sender]`, to the `time` of the received state.
-    /// 3. For each key whose received record differs from the local one, keep the more recent home region, which is the greater
+    /// 1. Keep the greater of the local and the received value for the Lamport clock (`time`), for the number of entries applied
+    ///    from each region (`applied`), and for each other region's closed timestamp (`closed`). In the client table `answered`,
+    ///    keep the later request of each client.
+    /// 2. Raise `closed[sender]`, the time up to which this region has all of the sender's entries, to the Lamport clock (`time`)
+    ///    of the received state.
+    /// 3. For each key whose received record differs from the local one, keep the more recent home region, that is, the greater
     ///    pair `(epoch, home)`. Add the received versions. Then drop old versions, as after applying an entry (rule 2.2).
     /// 4. Persist if the durable state has changed.
     fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {

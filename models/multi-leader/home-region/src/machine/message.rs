@@ -54,7 +54,8 @@ pub enum Message {
         request: Request,
         /// The region to which the client sent the request, and through which the reply must go.
         by: ReplicaId,
-        /// The key's epoch as the sender knows it. The sender believes that the receiver is the key's home region in this epoch.
+        /// The key's epoch (a number that grows whenever the key moves), as the sender knows it. The sender believes that the
+        /// receiver is the key's home region in this epoch.
         epoch: Epoch,
     },
     /// The reply to a forwarded request, which the receiver passes on to its client.
@@ -68,16 +69,17 @@ pub enum Message {
     Recover {
         /// The nonce that identifies this recovery, or `RELAY` if the message passes on the entries of an unresponsive region.
         nonce: u64,
-        /// The sender's state, or `None` in phase 1.
+        /// The sender's state, or `None` if the sender is asking for the receiver's state (phase 1).
         told: Option<Told>,
     },
     /// The answer to `Recover`: the sender's state in phase 1, and an acknowledgement in phase 2.
     Recovered {
-        /// The nonce of the `Recover` message that this message answers, or `RELAY` if the message asks for a relay.
+        /// The nonce of the `Recover` message that this message answers, or `RELAY` if the message asks for the log entries of an
+        /// unresponsive region.
         nonce: u64,
-        /// The sender's state. In phase 2 it is `None`, unless the recovering region still lacks some of its own entries. In a
-        /// request to relay an unresponsive region's entries, it holds only the number of those entries that the sender has
-        /// applied.
+        /// The sender's state. An acknowledgement of the merged state (phase 2) has `None`, unless the recovering region still
+        /// lacks entries of its own log. In a request to relay an unresponsive region's entries, it holds only the number of those
+        /// entries that the sender has applied.
         told: Option<Told>,
     },
 }

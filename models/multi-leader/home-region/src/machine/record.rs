@@ -19,8 +19,8 @@ pub struct Record {
     pub versions: BTreeMap<Stamp, Option<Value>>,
 }
 
-/// The timestamp of a version, which orders the versions of a key. Stamps compare by epoch first, and the epoch grows whenever
-/// another region takes over the key. So the new owner's writes win over all writes of earlier owners.
+/// The timestamp of a version, which orders the versions of a key. Timestamps are compared by the key's epoch first. The epoch
+/// grows whenever the key moves to another region. So the new owner's writes win over all writes of earlier owners.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Stamp {
     /// The key's epoch when the version was written.
@@ -38,7 +38,7 @@ impl Record {
         Self { home, epoch: Epoch(1), versions: BTreeMap::new() }
     }
 
-    /// The version with the highest stamp, if the key has any version.
+    /// The version with the highest timestamp, if the key has any version.
     #[must_use]
     pub fn latest(&self) -> Option<(&Stamp, &Option<Value>)> {
         self.versions.last_key_value()
@@ -64,7 +64,8 @@ impl Record {
         }
     }
 
-    /// Adds a version. Only a key's home region writes versions, so the stamp also shows which region was the home in its epoch.
+    /// Adds a version. Only a key's home region writes versions, so the version's timestamp also shows which region was the key's
+    /// home in that epoch.
     pub(crate) fn put(&mut self, stamp: Stamp, value: Option<Value>) {
         self.move_to(stamp.epoch, stamp.home);
         self.versions.insert(stamp, value);

@@ -19,10 +19,10 @@ impl HomeRegion {
 
 impl Turn<'_> {
     /// # Rule 4.2: *Ask for a relay*, if there are at least three regions
-    /// 1. Send `Recovered` with the reserved nonce 0 to all other regions except the silent one. The state in the message is
-    ///    empty except for `applied[silent]`, the number of the silent region's entries that have been applied here. That number
-    ///    is included even if it is 0.
-    /// 2. Arm `Silence` for the silent region again.
+    /// 1. Send `Recovered` with the reserved nonce 0 to all other regions except the one that has stopped responding (`silent`).
+    ///    The state in the message is empty except for `applied[silent]`, the number of that region's log entries that have been
+    ///    applied here. That number is included even if it is 0.
+    /// 2. Restart the timer `Silence` for the region that has stopped responding.
     pub(crate) fn ask_for_relay(&mut self, silent: ReplicaId) {
         let applied = [(silent, self.replica.durable.applied(silent))].into();
         let (closed, records, answered) = (Default::default(), Map::default(), Map::default());

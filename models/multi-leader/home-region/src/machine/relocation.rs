@@ -19,8 +19,8 @@ pub(crate) enum Role {
 }
 
 impl Turn<'_> {
-    /// The role of this region for `key`. If `asked` was forwarded with a later epoch than this region knows, the forwarding
-    /// region has seen a move to this region that has not arrived here yet.
+    /// The role of this region for `key`. A key's epoch grows with each move. If the request `asked` was forwarded with a later
+    /// epoch than this region knows, the key is moving here, but the `Move` entry has not arrived yet.
     pub(crate) fn role(&self, key: &Key, asked: &Asked) -> Role {
         let record = self.replica.durable.record(self.policy, key);
         if record.home == self.me {
@@ -34,14 +34,15 @@ impl Turn<'_> {
 
     /// Forwards a request to the region that is the key's home in `epoch`.
     ///
-    /// Forwarding cannot loop: each further hop follows a move to a later epoch, and epochs only grow. The request ends at the
-    /// key's home region, or is refused by a region to which the key is still moving.
+    /// Forwarding cannot loop: a region forwards a request again only if it knows of a later move of the key, so the epoch grows
+    /// with each hop. The request ends at the key's home region, or is refused by a region to which the key is still moving.
     pub(crate) fn forward(&mut self, home: ReplicaId, epoch: Epoch, asked: Asked) {
         let Asked { client, request, by, .. } = asked;
         self.send(home, Message::Forward { client, request, by, epoch });
     }
 
-    /// Hands `key` over to region `to`: appends a `Move` entry in the key's next epoch, and returns that entry.
+    /// Hands `key` over to region `to`: appends a `Move` entry to this region's log, and returns that entry. The entry increments
+    /// the key's epoch, the number that orders the key's successive owners.
     pub(crate) fn hand_over(&mut self, key: &Key, to: ReplicaId) -> Entry {
         let record = self.replica.durable.record(self.policy, key);
         let entry = self.make(key.clone(), record.epoch.next(), self.move_to(&record, to), 0);
@@ -51,7 +52,8 @@ impl Turn<'_> {
         entry
     }
 
-    /// Whether this region may take keys over from `home`: takeovers are enabled, and `home` is suspected of having failed.
+    /// Whether this region may take over the keys of the region `home`. It may if takeovers are enabled, and that region is
+    /// suspected of having failed.
     pub(crate) fn is_gone(&self, home: ReplicaId) -> bool {
         self.policy.disaster == Disaster::TakeOver && self.replica.suspected.contains(home)
     }
@@ -72,8 +74,8 @@ impl Turn<'_> {
 
     /// Handles an entry that arrived before earlier entries of the same log. The entry is dropped. Part of rule 2.1.
     ///
-    /// A scenario can switch off the safeguard `NewHomeDrained` to show what then goes wrong. In that case a region acts on a
-    /// `Move` entry even if it arrives early.
+    /// A model-checking scenario can switch off the safety mechanism `NewHomeDrained`, to show why it is needed. A region then acts
+    /// on a `Move` entry even if earlier entries are missing.
     pub(crate) fn on_early_entry(&mut self, entry: &Entry) {
         if let Change::Move { to, latest: _, answered } = &entry.change
             && *to == self.me
@@ -85,20 +87,22 @@ impl Turn<'_> {
             self.replica.durable.note_all(answered);
             self.persist();
         }
-        // ignored otherwise: the sender will send the entry again, together with the missing earlier ones.
+        // ignored otherwise: an entry that arrives early is dropped. The sender will send it again, together with the missing
+        // earlier ones.
     }
 
     /// Handles the timeout that fires when no message has arrived from `region` for too long.
     ///
     /// # Rule 4.1: On timer `Silence`
-    /// 1. The timer is used only if there are at least three regions. It is armed at the start for each other region, and each
-    ///    `Have` from that region restarts it.
+    /// 1. The timer `Silence` is used only if there are at least three regions. It is armed at startup for each other region, and
+    ///    each progress report (`Have`) from that region restarts it.
     /// 2. When the timer fires, *ask for a relay*: ask the other regions to pass on the entries of the region that has stopped
     ///    sending.
     ///
     /// # Other settings
-    /// - `disaster take-over`: the timer `Silence` is used even with two regions, and when it fires, it adds the silent region to
-    ///   `suspected`. Any message from that region restarts the timer, and removes the region from `suspected`.
+    /// - `disaster take-over`: the timer `Silence` is used even with two regions, and when it fires, the region that has stopped
+    ///   sending is suspected of having failed (it is added to `suspected`). Any message from that region restarts the timer, and
+    ///   removes the region from `suspected`.
     pub(crate) fn on_silence(&mut self, region: ReplicaId) {
         if region.0 >= self.policy.replicas || region == self.me {
             // ignored: the timer does not belong to another region of this cluster.

@@ -17,7 +17,7 @@ pub struct Replica {
     pub durable: Durable,
     /// For each other region, how many entries of this region's log it has reported as applied.
     pub known: BTreeMap<ReplicaId, u64>,
-    /// The regions that this region suspects of having failed, because their silence timers have fired.
+    /// The regions that this region suspects of having failed, because no message has arrived from them for too long.
     pub suspected: ReplicaSet,
     /// How far this region has got with its recovery after a loss of data.
     pub recovery: Recovery,
@@ -101,8 +101,8 @@ pub enum Change {
     Move {
         /// The region that becomes the key's home.
         to: ReplicaId,
-        /// The key's latest version, if it has one. A region that owned the key earlier may have written this version. That
-        /// region's log may reach the new owner later than this entry does, so the move carries the version.
+        /// The key's latest version, if it has one. The move carries this version because an earlier owner of the key may have
+        /// written it, and that owner's log may reach the new owner after the move does.
         latest: Option<(Stamp, Option<Value>)>,
         /// The client table of the region that created this entry, including what it has learned from the key's earlier owners.
         /// The new owner needs the table to recognise retries of requests whose log entries have not arrived yet.

@@ -160,7 +160,8 @@ impl Turn<'_> {
         self.effects.send.push((to, message));
     }
 
-    /// Replies to a client, through the region that the client contacted. `time` becomes the session token of the reply.
+    /// Replies to a client, through the region that the client contacted. `time` is returned as the session token, which the client
+    /// sends with later requests to avoid older data.
     pub(crate) fn answer(&mut self, asked: &Asked, outcome: Outcome, time: u64) {
         let token = Token(LogPosition(time));
         let reply = Reply { request: asked.request.id, outcome, token, context: None };

@@ -9,7 +9,8 @@ impl Locking {
     /// Whether the protocol supports `request`. A node refuses all other requests before they reach its replica.
     ///
     /// # Rule 1.4: Before the rule of any request
-    /// 1. Refuse the request with `Unsupported` if its `terms` ask for a quorum, or carry a causal context that is not empty.
+    /// 1. Refuse the request with `Unsupported` if its per-request options (`terms`) ask for a quorum, or carry a causal context
+    ///    that is not empty.
     /// 2. Refuse the request with `Unsupported` unless its operation is `Read`, `Write`, `Delete`, `Add`, `CompareAndSet` or
     ///    `Take`.
     ///
@@ -23,8 +24,8 @@ impl Locking {
             | Operation::Add { .. }
             | Operation::CompareAndSet { .. }
             | Operation::Take { .. } => true,
-            // A transaction can lock only one key, a key holds a plain value rather than a set or a text, and the members are
-            // fixed by the cluster file.
+            // These operations are unsupported. A transaction can lock only one key, a key holds a plain value rather than a set or
+            // a text, and the members are fixed by the cluster file.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::Transact { .. }

@@ -1,13 +1,14 @@
-//! Recovery of a replica whose disk may have lost synced data, for example because it was restored from a backup (Liskov &
-//! Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls such a replica "in doubt".
+//! Recovery of a replica whose disk may have lost synced data, for example because it was restored from a backup (Liskov & Cowling
+//! 2012, *Viewstamped Replication Revisited*, §4.3). The code calls this state `doubt`.
 //!
-//! The replica may have lost its votes, writes that it had applied, and commit decisions that it had made as a coordinator. It
-//! therefore takes no part in transactions until it has recovered, which takes two rounds:
+//! A recovering replica may have lost its votes, writes that it had applied, and commit decisions that it had made as a
+//! coordinator. It therefore takes no part in transactions until it has recovered, which takes two rounds:
 //!
-//! 1. With `Disregard`, it makes every other replica abort its undecided transactions, so that no coordinator still relies on a
-//!    lost vote. From then on no transaction can commit, because a commit needs a new vote from the recovering replica.
-//! 2. With `Recover`, it fetches the other replicas' states. Every committed transaction is prepared or applied at every replica
-//!    with an intact disk, so the state of any one of them contains all committed writes.
+//! 1. With the message `Disregard`, the recovering replica makes every other replica abort its undecided transactions, so that no
+//!    coordinator still relies on a lost vote. From then on no transaction can commit, because a commit needs a new vote from the
+//!    recovering replica.
+//! 2. With the message `Recover`, it fetches the other replicas' states. Every committed transaction is prepared or applied at
+//!    every replica with an intact disk, so the state of any one of them contains all committed writes.
 
 use std::collections::BTreeMap;
 
@@ -30,17 +31,18 @@ impl Turn<'_> {
         ReplicaSet::first(self.policy.replicas).without(self.me)
     }
 
-    /// If this replica is recovering, sends the request of the current round to the replicas that have not answered it.
+    /// If this replica is recovering, sends its current recovery request (first `Disregard`, then `Recover`) to the replicas that
+    /// have not answered it.
     ///
     /// # Rule 4.1: Recover
     /// 1. If the replica finds at its start that its disk has lost synced data, and the cluster has other replicas, set `doubt` to
     ///    a new nonce and persist. The replica is *recovering* as long as `doubt` is set, even across restarts. At every start of a
     ///    recovering replica, send the recovery requests, as the next step describes.
-    /// 2. Send `Disregard` with the nonce to each other replica that has not answered it. Once all have answered, send `Recover`
-    ///    instead, to each other replica that has not yet sent its state.
-    /// 3. While recovering, refuse all requests with `Behind`. A message still arms its sender's `Silence` timer, but is then
-    ///    dropped unless it is `Disregard`, `Disregarded`, `Recover` or `Recovered`. When `Repeat` fires, only resend the recovery
-    ///    requests and arm the timer again.
+    /// 2. Send `Disregard` ("do not rely on my earlier votes") with the recovery's nonce to each other replica that has not
+    ///    answered it. Once all have answered, send `Recover` instead, to each other replica that has not yet sent its state.
+    /// 3. While recovering, refuse all requests with `Behind`. A received message still restarts the failure detection timer
+    ///    (`Silence`) for its sender, but is then dropped unless it is `Disregard`, `Disregarded`, `Recover` or `Recovered`. When
+    ///    the timer `Repeat` fires, only resend the recovery requests and arm the timer again.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, told } = &self.replica.recovery;
@@ -58,10 +60,10 @@ impl Turn<'_> {
     /// Stops relying on the sender's earlier votes and confirmations, because the sender's disk may have lost them.
     ///
     /// # Rule 4.2: On message `Disregard`
-    /// 1. *Abort* every pending transaction. If the transaction has no `change` yet, refuse its request with `Locked`. Otherwise
-    ///    answer `Indeterminate`: all other replicas may have prepared it, so it could still commit if this replica loses its disk,
-    ///    too. Remove the sender from every set in `heard`, which records the replicas that have confirmed a commit, so that the
-    ///    sender receives those commits again. Answer `Disregarded`.
+    /// 1. *Abort* every pending transaction. If no `Prepare` was sent for it (it has no `change` yet), refuse its request with
+    ///    `Locked`. Otherwise answer `Indeterminate`, because all other replicas may have prepared it. If this replica then lost
+    ///    its disk too, its recovery could commit the transaction. Then remove the sender's confirmations of commits from `heard`,
+    ///    so that those commits are sent to it again. Answer `Disregarded`.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for (transaction, pending) in self.replica.pending.clone() {
             // Once `Prepare` was sent, the client cannot be told that the update failed. If all other replicas are prepared and
@@ -78,11 +80,11 @@ impl Turn<'_> {
         self.send(from, Message::Disregarded(nonce));
     }
 
-    /// Records an answer to `Disregard`. The last answer begins the second round of the recovery.
+    /// Records an answer to `Disregard`. Once all other replicas have answered, the recovering replica asks for their states.
     ///
     /// # Rule 4.3: On message `Disregarded`, whose nonce equals `doubt`
-    /// 1. Add the sender to the recovery's set `disregarding`. If the sender was the last replica that was missing from that set,
-    ///    send `Recover` to all other replicas.
+    /// 1. Add the sender to `disregarding`, the set of replicas that no longer rely on this replica's earlier votes. If the sender
+    ///    completes that set, ask all other replicas for their states with `Recover`.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
@@ -100,7 +102,7 @@ impl Turn<'_> {
     /// Sends this replica's state to a recovering replica.
     ///
     /// # Rule 4.4: On message `Recover`
-    /// 1. Answer `Recovered` with the message's nonce and this replica's state, as a `Told`.
+    /// 1. Answer `Recovered` with the message's nonce and a snapshot of this replica's state (the type `Told`).
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64) {
         let told = self.replica.durable.told();
         self.send(from, Message::Recovered(nonce, told));
@@ -110,16 +112,18 @@ impl Turn<'_> {
     /// recovery.
     ///
     /// # Rule 4.5: On message `Recovered`, whose nonce equals `doubt`, after all other replicas have answered `Disregard`
-    /// 1. Keep the sender's state, and stop unless all other replicas have sent theirs. Then clear `doubt`, and raise `time` to
-    ///    the highest time in those states.
-    /// 2. Copy the state of the replica with the lowest id that is not itself recovering. To copy a state, replace `prepared` and
-    ///    the values of the keys by those of the state. Three things must never decrease: each key's `grants`, each time in a key's
-    ///    `granted`, and each client's request in `answered`. For these, keep the greater of the local and the copied value. If all
-    ///    other replicas are recovering too, choose the most recent of all states (4.6) instead, persist, and stop.
+    /// 1. Keep the sender's state, and stop unless all other replicas have sent theirs. Then clear the recovery nonce `doubt`, and
+    ///    raise the Lamport clock `time` to the highest time in those states.
+    /// 2. Among the replicas that are not recovering, copy the state of the one with the lowest id. To copy a state, replace the
+    ///    local prepared transactions (`prepared`) and the values of the keys by those of the state. Three things must never
+    ///    decrease: each key's count of lock grants (`grants`), the time of each coordinator's last transaction that locked the key
+    ///    (`granted`), and each client's last request (`answered`). For these, keep the greater of the local and the copied value.
+    ///    If all other replicas are recovering too, choose the most recent of all states (rule 4.6) instead, persist, and stop.
     /// 3. Decide each transaction that this replica coordinates, and that is prepared at some replica that is not recovering.
-    ///    Commit the transaction if it is in `decided`, or if every replica that is not recovering has either prepared it or
-    ///    holds the value that it writes. In those cases the client may already have been told of the commit. Abort the
-    ///    transaction otherwise. Add each committed transaction to `decided`, persist, and send `Decided` to all replicas.
+    ///    Commit the transaction if it has a commit record (in `decided`), or if every replica that is not recovering has either
+    ///    prepared it or holds the value that it writes. In those cases the client may already have received an acknowledgement.
+    ///    Abort the transaction otherwise. Add each committed transaction to `decided`, persist, and send `Decided` to all
+    ///    replicas.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {
         let is_asked = self.replica.recovery.disregarding == self.others();
         if self.replica.durable.doubt != Some(nonce) || !is_asked {
@@ -149,15 +153,17 @@ impl Turn<'_> {
     /// different ages.
     ///
     /// No transaction commits without all replicas, so the latest backup has applied or prepared every transaction that any other
-    /// backup has applied. All replicas choose from the same states by the same rule, so they all choose the same state.
+    /// backup has applied. All replicas rank the same backups by the same rule, so they agree on which is the latest.
     ///
     /// # Rule 4.6: Take the latest disk
     /// 1. Rank the states of all replicas, including this one. A state is *complete* if it has applied or prepared every request
-    ///    that is in the `answered` of any state. Prefer a complete state, then the one with the later `time`, and then the one
-    ///    with the higher replica id. Copy each state in the same way as in an ordinary recovery (step 2 of rule 4.5). Go from the
-    ///    least to the most preferred state, so that the most preferred one overrides the others.
-    /// 2. Remove every transaction from `prepared`. Before removing a transaction, apply it if all states have prepared it, or if
-    ///    some state both holds the value that it writes and has answered its request.
+    ///    that any replica's client table (`answered`) records. Complete states rank highest. Ties go to the later Lamport clock
+    ///    (`time`), and then to the higher replica id. Copy the states one after another (step 2 of rule 4.5), from the lowest rank
+    ///    to the highest. The highest-ranked state thus supplies the values, and counters that must never decrease keep their
+    ///    maximum over all states.
+    /// 2. Resolve each transaction that is still prepared, and remove it from `prepared`. Apply it in two cases: all replicas'
+    ///    states have it prepared, or some state has already applied it. A state has applied it if the state holds the written
+    ///    value and has answered the request.
     fn take_latest(&mut self, all: &BTreeMap<ReplicaId, Told>) {
         let mut states: Vec<_> = all.values().collect();
         states.sort_by_cached_key(|one| (all.values().all(|other| one.covers(other)), one.time));
@@ -204,9 +210,9 @@ impl Turn<'_> {
     /// Decides the transactions that this replica coordinated before its disk lost data, and that other replicas still have
     /// prepared.
     ///
-    /// Such a transaction may have committed if all other replicas had prepared it, so it is committed again in that case. A
-    /// replica that has applied it in the meantime is recognised by the key's value. That value cannot have changed again,
-    /// because the transaction still holds the key at another replica.
+    /// If all other replicas had prepared such a transaction, it may have committed, so it is committed again. A replica may have
+    /// applied the transaction in the meantime, in which case its key holds the transaction's value. That value cannot have changed
+    /// again, because the transaction still holds the key at another replica.
     fn decide_own(&mut self, told: &BTreeMap<ReplicaId, Told>) {
         let prepared = told.values().flat_map(|told| told.prepared.iter());
         let own = prepared.filter(|(_, prepared)| prepared.transaction.coordinator == self.me);

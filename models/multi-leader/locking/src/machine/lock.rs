@@ -9,15 +9,17 @@ impl Turn<'_> {
     /// Handles a coordinator's request to lock a key: grants the lock, queues the transaction, or refuses it.
     ///
     /// # Rule 3.1: On message `Lock`
-    /// 1. Raise `time` to the transaction's time, without persisting. If the transaction already holds the lock, send `Granted`
-    ///    again and stop. If the transaction is already prepared here, drop the message.
-    /// 2. Look up the transaction's coordinator in the key's `granted`, which holds the time of each coordinator's youngest
-    ///    transaction that was granted the key. If that time is at least this transaction's time, answer `Refused` and stop. The
-    ///    key was already granted to this transaction or to a younger one of the same coordinator, and a delayed or duplicated
-    ///    `Lock` must not lock it again.
-    /// 3. If the key has no holder, add the transaction to `waiting`, and *pass the key on*.
-    /// 4. Otherwise add the transaction to `waiting` if it is older than the key's holder, and answer `Refused` if it is younger.
-    ///    Because only older transactions wait for younger ones, no deadlock can form (wait-die).
+    /// 1. Raise the Lamport clock `time` to the transaction's time, without persisting. If the transaction already holds the lock,
+    ///    send `Granted` again and stop. If the transaction is already prepared here, drop the message.
+    /// 2. Look up the transaction's coordinator in the key's map `granted`. For each coordinator, that map holds the time of its
+    ///    youngest transaction that was granted the key's lock. If that time is at least this transaction's time, answer `Refused`
+    ///    and stop. The key was already granted to this transaction or to a younger one of the same coordinator, and a delayed or
+    ///    duplicated `Lock` must not lock it again.
+    /// 3. If no transaction holds the key, add this transaction to the key's queue in `waiting`, and *pass the key on*, which
+    ///    grants the lock to the oldest transaction in the queue.
+    /// 4. If another transaction holds the key, add this transaction to the queue in `waiting` if it is older than the holder, and
+    ///    answer `Refused` if it is younger. Because only older transactions wait for younger ones, no deadlock can form
+    ///    (wait-die).
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
@@ -103,11 +105,12 @@ impl Turn<'_> {
     /// conflict rule lets it wait for the new holder, and is refused otherwise.
     ///
     /// # Rule 3.2: *Pass a key on*
-    /// 1. Remove the oldest transaction from the key's queue in `waiting`, and stop if there is none. Set `grants := grants + 1`
-    ///    for the key. In the key's `granted`, record the transaction's time under its coordinator. Persist.
+    /// 1. Remove the oldest transaction from the key's queue in `waiting`, and stop if there is none. Take the key's next grant
+    ///    number (fencing token): `grants := grants + 1`. In the key's map `granted`, record the transaction's time for its
+    ///    coordinator. Persist.
     /// 2. Record the transaction's lock in `locks`, and send its coordinator `Granted`, both with the grant number `grants`. All
-    ///    other transactions in the queue are younger than the new holder, so they may not wait for it. Remove them from
-    ///    `waiting`, and send `Refused` to their coordinators.
+    ///    other transactions in the queue are younger than the new holder, so wait-die does not let them wait for it. Remove them
+    ///    from `waiting`, and send `Refused` to their coordinators.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn pass_on(&mut self, key: &Key) {

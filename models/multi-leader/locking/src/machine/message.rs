@@ -28,7 +28,7 @@ use holdfast_contract::vocabulary::Key;
 pub enum Message {
     /// The coordinator asks a participant to lock the key for the transaction.
     Lock(Transaction, Key),
-    /// A participant tells the coordinator that it has locked the key for the transaction.
+    /// A participant reports to the coordinator that it has locked the key for the transaction.
     Granted {
         /// The transaction that holds the lock.
         transaction: Transaction,

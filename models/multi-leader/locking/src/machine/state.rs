@@ -18,7 +18,7 @@ pub struct Replica {
     pub durable: Durable,
     /// The transactions that this replica coordinates and has not yet committed or aborted.
     pub pending: BTreeMap<Transaction, Pending>,
-    /// For each transaction in `decided`, the replicas that have confirmed that they applied it.
+    /// For each committed transaction in `decided`, the replicas that have confirmed that they applied it.
     pub heard: BTreeMap<Transaction, ReplicaSet>,
     /// The lock on each key that is locked at this replica. When a transaction prepares, its lock is replaced by an entry in
     /// `prepared`.
@@ -65,8 +65,8 @@ pub struct Cell {
     pub value: Option<Value>,
     /// How often this replica has granted the key's lock. Each grant takes the next number as its fencing token.
     pub grants: u64,
-    /// For each coordinator, the time of its youngest transaction that was granted this key. Transactions up to that time are not
-    /// granted the key again, so a delayed or duplicated `Lock` cannot lock it.
+    /// For each coordinator, the Lamport time of its youngest transaction that was granted this key's lock. The coordinator's
+    /// transactions up to that time are not granted the lock again, so a delayed or duplicated `Lock` cannot lock it.
     pub granted: BTreeMap<ReplicaId, u64>,
 }
 

@@ -29,8 +29,8 @@ impl Protocol for Locking {
     /// Starts a replica from its durable state. Locks and pending transactions are kept only in memory, so it starts with none.
     ///
     /// # Rule 1.1: On start
-    /// 1. At the first start, persist the empty state. At every start, arm `Repeat`, and arm one `Silence` timer for each other
-    ///    replica.
+    /// 1. At the first start, persist the empty state. At every start, arm the retransmission timer `Repeat`, and arm one failure
+    ///    detection timer `Silence` for each other replica.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
@@ -89,7 +89,8 @@ pub(crate) struct Turn<'a> {
     pub(crate) now: Timestamp,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<Locking>,
-    /// The messages that the replica has sent to itself. They bypass the network, and are handled before the step ends.
+    /// The messages that the replica has sent to itself. They bypass the network, and are handled before the replica finishes with
+    /// the current input.
     own: VecDeque<Message>,
 }
 
@@ -136,7 +137,7 @@ impl<'a> Turn<'a> {
     /// Passes a message to its handler, unless the replica has to ignore it.
     ///
     /// # Rule 1.2: Before every message
-    /// 1. If the message comes from another replica, arm that replica's `Silence` timer, which restarts the timer.
+    /// 1. If the message comes from another replica, restart the failure detection timer (`Silence`) for that replica.
     /// 2. Drop `Lock`, `Prepare` and `Decided` unless the sender is the transaction's coordinator. Drop `Granted`, `Prepared`,
     ///    `Refused`, `Applied` and `Inquire` unless this replica is the transaction's coordinator.
     ///
@@ -194,14 +195,14 @@ impl<'a> Turn<'a> {
     /// Answers a client's read with this replica's value, unless a transaction is prepared for the key.
     ///
     /// # Rule 1.3: On request to read
-    /// 1. If the key is in `prepared`, refuse the request with `Locked`, because the prepared transaction may have committed and
-    ///    the local value may be stale. Otherwise answer `Found` with the key's value.
+    /// 1. If a transaction is prepared for the key (in `prepared`), refuse the request with `Locked`, because the prepared
+    ///    transaction may have committed and the local value may be stale. Otherwise answer `Found` with the key's value.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `read heedless`: a read (rule 1.3) is answered with the local value even if the key is in `prepared`, so reads may be
-    ///   stale.
+    /// - `read heedless`: a read (rule 1.3) is answered with the local value even if a transaction is prepared for the key and may
+    ///   have committed, so reads may be stale.
     fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));
