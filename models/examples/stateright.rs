@@ -6,7 +6,7 @@
 //! $ cargo run --example stateright -- asynchronous-failover explore   # Stateright's Explorer
 //! ```
 //!
-//! Of liveness, Stateright finds dead ends and no cycles: see [`Cluster`].
+//! Stateright finds a liveness violation if the run gets stuck, but not if it loops forever. See [`Cluster`].
 
 use holdfast_models::cluster::Cluster;
 use holdfast_models::single_leader::scenarios::SECTIONS;

@@ -10,8 +10,8 @@
 //! - `cluster` is the Stateright model of a cluster, which works with any protocol. It needs the feature `model-checking`. That
 //!   feature also enables each protocol's invariants and its table of scenarios.
 //!
-//! The protocols, their contract and the cluster model are separate packages, so that an edit recompiles as little as possible. This
-//! package re-exports them all.
+//! The protocols, the interface that they implement (the contract) and the cluster model are separate packages, so that an edit
+//! recompiles as little as possible. This package re-exports them all.
 //!
 //! The protocols deliberately use no clocks, sockets, files, randomness, threads or unordered maps, so every step is deterministic. A
 //! step receives the time as an argument, and returns a value that describes the effects to carry out.

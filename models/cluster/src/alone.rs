@@ -1,13 +1,13 @@
 //! The single-replica check, which explores one replica in isolation.
 //!
-//! Each protocol has a safety theorem, which describes the protocol as abstract actions. Whether a real step matches those actions
-//! depends only on the replica that takes the step, and on facts that stay true once they are true. The other replicas therefore
-//! need not run. Instead, one real replica receives every input that correct [`Peers`] could send, in every order and any number of
-//! times. A state consists only of that replica and its disk, without a network (Guerraoui and Yabandeh, *Model Checking a
-//! Networked System Without the Network*, 2011).
+//! Each protocol has a safety theorem, which describes the protocol as abstract actions. Whether a step of the real code matches
+//! those actions depends only on the replica that takes the step, and on stable facts, which never become false again. The other
+//! replicas therefore need not run. Instead, one real replica receives every input that correct [`Peers`] could send, in every
+//! order and any number of times. A state consists only of that replica and its disk, without a network (Guerraoui and Yabandeh,
+//! *Model Checking a Networked System Without the Network*, 2011).
 //!
-//! The single-replica check is implemented as an ordinary cluster whose other replicas never start. So the search, traces, the Explorer
-//! and mutation testing need no second model.
+//! The single-replica check is implemented as an ordinary cluster whose other replicas never start. So the search, traces,
+//! Stateright's Explorer and mutation testing need no second model.
 
 use std::fmt;
 use std::sync::Arc;

@@ -1,11 +1,11 @@
-//! The calm period, which checks that a cluster makes progress and recovers once the faults have ended.
+//! Checks that a cluster makes progress and recovers in a *calm period*, which is a run without further faults.
 //!
 //! A calm period starts from every state that is at rest, which means that only a fault could change the state. It follows one fixed
 //! order of steps (see `orderly.rs`): crashed replicas restart, messages arrive, and clocks tick. A replica times out only if it is
 //! right to suspect a failure, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
 //!
-//! The calm period is run once for each replica, with that replica timing out first. This shows progress for these orders of steps,
-//! but not for every fair order.
+//! This fault-free run is repeated once for each replica, with that replica timing out first. The check therefore shows progress
+//! for these few schedules, but not for every fair schedule.
 
 use std::cmp::Reverse;
 

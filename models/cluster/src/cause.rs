@@ -1,6 +1,6 @@
 //! Finds out why a run is stuck, to explain a violation of liveness.
 //!
-//! A fault or a bound of the scenario is reported as a cause only if a run without it reaches a state that satisfies the property.
+//! A fault, or one of the scenario's limits, is reported as the cause only if removing it lets the run satisfy the liveness property.
 
 use super::rows::called;
 use super::titles::with_titles;

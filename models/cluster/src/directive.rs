@@ -1,7 +1,8 @@
 //! Directives, which are steps in a client's script that do more than send one request. A directive either prepares the initial state
 //! of the search, or retries a request that was refused.
 //!
-//! A directive is encoded as a custom request, because a new variant of the public enum `Step` would break packages that match on it.
+//! A directive is encoded as a custom request, and not as a new variant of the public enum `Step`. A new variant would break
+//! packages that match on that enum.
 
 use std::fmt;
 

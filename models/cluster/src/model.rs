@@ -1,9 +1,9 @@
 //! The cluster as a [`stateright::Model`], for Stateright's checkers and its Explorer.
 //!
 //! Stateright's `eventually` accounts for neither faults nor fairness, so a liveness property is given to Stateright as an
-//! invariant of quiescent states. Some properties (*witnesses*) ask whether a state is reachable. If a scenario expects the state
-//! to be unreachable, that is recognised from the property's description, because the public types `Cluster` and `Property` have no
-//! field for an expected verdict.
+//! invariant of quiescent states. Some properties (*witnesses*) ask whether a state is reachable, and a scenario may expect the
+//! answer no. The public types `Cluster` and `Property` have no field for that expectation, so this module reads it from the
+//! property's description.
 
 use std::sync::atomic::Ordering;
 

@@ -4,8 +4,8 @@
 //! `Narrate::RESTATEMENTS` lists the properties that only describe how the protocol works. Every other property counts as a
 //! guarantee to clients. So if a property is missing from the list, a report makes its violation look more serious, never less.
 //!
-//! `Narrate::SUBJECTS` says what each property is about, such as reads or progress. This is a separate list because a new field
-//! would break packages that build a `Property` from its fields.
+//! `Narrate::SUBJECTS` says what each property is about, such as reads or progress. The subject is not a field of `Property`,
+//! because a new field would break packages that construct that struct.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;

@@ -1,7 +1,7 @@
-//! An orderly run, which takes a cluster through one fixed order of steps and ignores the fault budget.
+//! Runs a cluster through one fixed order of steps (an *orderly run*). Such a run ignores the scenario's limits on faults.
 //!
 //! Every message arrives before the next timer fires, unless its link is cut. Orderly runs are used to prepare the initial state of a
-//! search, and to check progress in the calm period after the last fault.
+//! search, and to check progress after the last fault.
 
 use super::replica_step::Extent;
 use super::{

@@ -1,5 +1,5 @@
-//! Prepares the initial state of a search, for example by electing a leader. The preparation runs before the search, so it uses none
-//! of the scenario's fault budget.
+//! Prepares the initial state of a search, for example by electing a leader. The preparation runs before the search, so it does not
+//! count toward the scenario's limits on faults.
 
 use super::client_step::without_hints;
 use super::orderly::{Orderly, is_success};

@@ -2,8 +2,8 @@
 //! them.
 //!
 //! As in the partial synchrony model, one step ends all faults. Only after that step are clock ticks and timeouts unlimited, so
-//! liveness can rely on leases expiring and on timeouts firing. A limited budget of ticks would not be enough, because a run could
-//! use it up before the faults end.
+//! liveness can rely on leases expiring and on timeouts firing. A fixed number of ticks would not be enough, because a run could
+//! use them all before the faults end.
 
 use serde::Serialize;
 

@@ -4,8 +4,9 @@
 //! unchanged, such as swapping two followers. It maps every path to another valid path, state by state. So if two states differ only
 //! by such a renaming, the search needs to explore only one of them.
 //!
-//! A scenario declares its symmetry, but that declaration is verified. This module checks that the renaming leaves the configuration
-//! unchanged. The search checks that steps and properties give the same results whether the renaming is applied before or after them.
+//! Each scenario declares which replicas and clients are interchangeable, and that declaration is verified. This module checks that
+//! swapping them leaves the configuration unchanged. The search checks that steps and properties give the same results whether the
+//! renaming is applied before or after them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

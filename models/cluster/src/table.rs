@@ -2,7 +2,7 @@
 //! that several scenarios can share.
 //!
 //! Scenarios are written with a macro because a scenario then takes about seven lines, compared with sixteen as a struct, and because
-//! `rustfmt` leaves the rows alone.
+//! `rustfmt` does not reformat the macro's contents.
 
 use super::Verdict;
 

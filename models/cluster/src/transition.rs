@@ -1,7 +1,7 @@
 //! The transition function of the cluster, which computes the state after each action.
 //!
-//! A step that violates a transition property leads to a separate state, which records the violation in `State::broken`. So the search,
-//! which evaluates properties on states, can also check properties of steps.
+//! A step that violates a transition property leads to a separate state, which records the violation in `State::broken`. The search
+//! evaluates properties only on states, and this lets it check properties of steps, too.
 
 use super::faults::spend;
 use super::replica_step::Extent;

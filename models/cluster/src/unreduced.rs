@@ -1,7 +1,7 @@
 //! Restores the details of a path that the search has simplified, before the path is shown to a reader.
 //!
-//! To save states, the search counts every disk as synced once no machine can crash any more. A trace has to show what was really
-//! synced.
+//! To reduce the number of states, the search treats every disk as synced once the scenario allows no further crash. A trace,
+//! however, has to show what was really synced.
 
 use super::{Action, Cluster, State};
 use holdfast_contract::protocol::Protocol;

@@ -1,7 +1,7 @@
 //! Settings present a protocol's configuration as a list of names with values, such as `ack majority`.
 //!
-//! A protocol lists all its settings in one [`Table`]. Command lines, cluster files, the presets for real products, and reports
-//! all use that table to parse and print configurations.
+//! A protocol lists all its settings in one [`Table`]. Command lines, cluster files, the presets that imitate existing databases,
+//! and reports all use that table to parse and print configurations.
 
 mod deployed;
 mod spelt;

@@ -1,10 +1,10 @@
 //! Property tests for the laws of the [contract](holdfast_contract::protocol) that every protocol must follow.
 //!
-//! The laws are that a replica accepts every input in every state, that its steps are deterministic, and that a message that is
-//! obsolete for a replica stays obsolete.
+//! The laws are that a replica accepts every input in every state, that its steps are deterministic, and that a message stays
+//! irrelevant to a replica once the protocol has declared it obsolete.
 //!
-//! To use them, a protocol implements [`Generate`] in its tests, mostly with the strategies in [`generate`], and writes one test that
-//! calls each law. Every step runs on a [`Bench`], which checks the protocol's invariants.
+//! To test these laws, a protocol implements [`Generate`] in its tests, mostly with the strategies in [`generate`], and writes one
+//! test that calls each law. Every step runs on a [`Bench`], which checks the protocol's invariants.
 
 pub mod generate;
 

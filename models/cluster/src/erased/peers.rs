@@ -1,4 +1,4 @@
-//! Wraps the simulated peers of the single-replica check, so that they work with type-erased values.
+//! Wraps the simulated peers that send inputs to a replica that is checked in isolation, so that they work with type-erased values.
 
 use std::sync::Arc;
 

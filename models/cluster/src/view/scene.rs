@@ -1,4 +1,4 @@
-//! Holds the cluster state that a property inspects through its view. The state either has the protocol's own types, or is
+//! Holds the cluster state that a checked property inspects through a `View`. The state either has the protocol's own types, or is
 //! type-erased and is converted back to those types.
 
 use super::View;

@@ -11,9 +11,10 @@
 //! each of the session's reads has to see the chosen updates. Different sessions may order causally unrelated updates differently.
 //! An update that got no reply is included in the orders if some session read its result.
 //!
-//! Once the explanations are chosen, a session has such an order unless the ordering constraints form a cycle. Reads add
-//! constraints. Suppose that an update U must come before a read, but the read returned the value of another write W to the same
-//! key. Then U must also come before W. Bouajjani et al. (2017) call this the happens-before relation of causal memory.
+//! Once it is chosen which updates each read saw, a session can order the operations causally unless the ordering constraints form
+//! a cycle. Reads add constraints. Suppose that an update U must come before a read, but the read returned the value of another
+//! write W to the same key. Then U must also come before W. Bouajjani et al. (2017) call this the happens-before relation of causal
+//! memory.
 
 use super::explanation::{Explanation, each_session, explanations_exist};
 use super::facts::Fact;

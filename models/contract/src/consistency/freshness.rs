@@ -4,8 +4,8 @@
 //! Each read is checked on its own, against the values that updates have left in the key. A write or a compare-and-set leaves the
 //! written value, a deletion leaves no value, and an addition (an increment) leaves the sum that it returned.
 //!
-//! An addition that got no reply may or may not have taken effect. Its amount may therefore have been added to any of those values,
-//! or to a value that the addition itself was allowed to read.
+//! An addition that got no reply may or may not have taken effect. Its amount may therefore have been added to any value that
+//! another update left in the key, or to a value that the addition itself was allowed to read.
 
 use std::collections::BTreeSet;
 

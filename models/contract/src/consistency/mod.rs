@@ -22,10 +22,10 @@
 //!
 //! - An operation that got no reply may take effect at any time after it was invoked, or never. It need not take effect before
 //!   the session's later operations. A read that got no reply is ignored.
-//! - A refused operation has no effect, and the refusal reveals nothing about the register.
+//! - A refused operation has no effect, and the refusal reveals nothing about the key's value.
 //! - A register that was never written, or was deleted, has no value. An addition treats that as 0.
 //! - A successful compare-and-set has read the value that it expected. A failed one counts as a read of some other value. An
-//!   addition has read the sum that it returned, minus its own amount.
+//!   addition (an increment) has read the sum that it returned, minus its own amount.
 //! - Operations that add or remove replicas involve no register, and are ignored.
 //! - For the guarantees in the diagram, a transaction counts as one operation on each of its registers, in no particular order.
 //!   Atomicity is checked by three further guarantees: serializability implies snapshot isolation, which implies parallel

@@ -1,7 +1,8 @@
 //! Lets a protocol define its own types of requests and replies, which the shared types carry as opaque values.
 //!
-//! A request of a protocol's own type is carried as JSON in `Operation::Custom`, because making the request type generic would
-//! change every signature, and the type of every recorded history. Reconsider this if a node has to serve many such requests.
+//! A request of a protocol's own type is carried as JSON in `Operation::Custom`. The alternative, a generic request type, would
+//! change every function signature and the type of every recorded history. Reconsider the use of JSON if a node has to serve many
+//! such requests.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;

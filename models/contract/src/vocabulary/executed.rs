@@ -1,5 +1,5 @@
-//! A transaction that a replica has executed on its snapshot, and that still has to be checked for conflicts when its log entry
-//! is applied.
+//! A transaction that a replica has executed on its snapshot. The transaction still has to be checked for conflicts when its log
+//! entry is applied.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,5 @@
-//! Lists the cases of the single-replica check: each role of the replica, combined with each cluster size and each setting.
+//! Lists the cases in which one replica is checked in isolation: each role of the replica, combined with each cluster size and each
+//! setting.
 
 use std::slice;
 

@@ -9,18 +9,18 @@ impl Leaderless {
     /// Whether a node passes `request` on to its replica. Otherwise the node refuses the request as unsupported.
     ///
     /// # Rule 1.3: Before the rule of any request
-    /// 1. Refuse `Add` and `CompareAndSet` with `Unsupported`. Two coordinators could read the same value and both write, so one
-    ///    update would be lost. Refuse `Transact`, `Certify` and `Custom` in the same way.
-    /// 2. Check the request's options (`terms`). Refuse the request with `Unsupported` if they have a quorum outside the range 1 to
-    ///    n, or a causal context that is not empty.
-    /// 3. If the options have a valid quorum, use it instead of the configured w or r for this request. However, the query phase of
-    ///    an update still waits for at least the configured r. With fewer answers, the update could get too low a version.
+    /// 1. Refuse `Add` and `CompareAndSet` with `Unsupported`. If they were executed, two coordinators could read the same value
+    ///    and both write, so one update would be lost. Refuse `Transact`, `Certify` and `Custom` in the same way.
+    /// 2. Check the request's options (`terms`). Refuse the request with `Unsupported` if they set a quorum outside the range 1 to
+    ///    n, or include a non-empty causal context.
+    /// 3. If the request sets its own valid write or read quorum, use that instead of the configured w or r. However, the query
+    ///    phase of an update still waits for at least the configured r. With fewer answers, the update could get too low a version.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `agreement conditional`, `agreement everything`: a node accepts `Add` and `CompareAndSet`, and refuses every request that
-    ///   carries its own quorum (rule 1.3).
+    /// - `agreement conditional`, `agreement everything`: replicas agree on values by Paxos, so a node accepts `Add` and
+    ///   `CompareAndSet`. It refuses every request that overrides the configured quorums w or r (rule 1.3).
     /// - `versions siblings`: a node accepts a request that carries a causal context (rule 1.3).
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {

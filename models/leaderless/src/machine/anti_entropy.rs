@@ -18,8 +18,8 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet, Version};
 /// side.
 pub(crate) type Range = (Option<Key>, Option<Key>);
 
-/// The maximum number of parts that a range is split into. This many digests, each with the last key of its part, fit into one
-/// datagram.
+/// The maximum number of parts that a range is split into. The limit lets the digests of all parts, each with the part's last key,
+/// fit into one datagram.
 const PARTS: usize = 16;
 
 impl Leaderless {
@@ -35,12 +35,13 @@ impl Turn<'_> {
     /// Starts a round of anti-entropy: sends digests of the next range of keys to every other replica.
     ///
     /// # Rule 5.1: On timer `Compare`
-    /// 1. Arm `Compare` again. Choose the key range of this round: it starts after the key `compared`, and covers up to 16 ×
-    ///    `batch` of this replica's keys. Set `compared` to the last of these keys. If no key follows, the range extends to the end
-    ///    of the key space, and the next round starts from the first key again.
-    /// 2. Send `Compare` to each other replica, covering only those keys in the range that the receiver is a replica of. Split
-    ///    these keys into at most 16 subranges (parts). Each part except the last has at least `batch` keys. The message has a
-    ///    digest of each part's keys and versions.
+    /// 1. Arm `Compare` again. Choose the key range for this round of anti-entropy. The range starts after the last key of the
+    ///    previous round (`compared`), and covers up to 16 × `batch` of this replica's keys. Set `compared` to the last of these
+    ///    keys. If no key follows, the range extends to the end of the key space, and the next round starts from the first key
+    ///    again.
+    /// 2. Send `Compare` to each other replica. The message covers the keys in this round's range, but only those that the receiver
+    ///    is a replica of. Split these keys into at most 16 subranges (parts). Each part except the last has at least `batch` keys.
+    ///    The message has a digest of each part's keys and versions.
     ///
     /// # Other settings
     /// - `anti-entropy ranges`: when a replica starts (rule 1.1), it arms the timer `Compare`. Each time that timer fires, the
@@ -100,10 +101,12 @@ impl Turn<'_> {
     /// # Rule 5.2: On message `Compare`, unless the replica is recovering
     /// 1. The message has a digest for each of several key ranges. For each range, compute this replica's own digest. If the two
     ///    digests differ, take the first of the following steps that applies.
-    /// 2. If neither replica has more than `batch` keys in the range, answer `Summary` with this replica's versions in the range.
-    /// 3. If this replica has at least as many keys in the range as the sender, split the range into at most 16 parts, as at the
-    ///    start of a round (rule 5.1). Answer `Compare` with the digests of the parts.
-    /// 4. Otherwise answer `Compare` with this replica's digest of the whole range, so that the sender splits it.
+    /// 2. If a differing range is small, with at most `batch` keys on each of the two replicas, answer `Summary` with this
+    ///    replica's versions in the range.
+    /// 3. If this replica has at least as many keys in a differing range as the sender, split the range into at most 16 parts, as
+    ///    at the start of a round (rule 5.1). Answer `Compare` with the digests of the parts.
+    /// 4. Otherwise the sender has more keys in the differing range. Answer `Compare` with this replica's digest of the whole
+    ///    range, so that the sender splits the range.
     pub(crate) fn on_compare(&mut self, from: ReplicaId, mut after: Option<Key>, parts: Vec<Part>) {
         let most = u64::from(self.policy.batch);
         for theirs in parts {
@@ -129,9 +132,10 @@ impl Turn<'_> {
     /// versions differ, and each keeps the newer ones.
     ///
     /// # Rule 5.3: On message `Summary`, unless the replica is recovering
-    /// 1. Consider this replica's keys in the range that the sender is a replica of. Send `Repair` for each of them that
-    ///    `m.versions` omits, or lists with different versions.
-    /// 2. If `m.versions` lists keys that this replica lacks, or has with different versions, send one `Fetch` with those keys.
+    /// 1. The message lists the sender's versions in a key range (`m.versions`). Send `Repair` for each of this replica's keys in
+    ///    that range that the list omits, or has with different versions. Skip keys that the sender is not a replica of.
+    /// 2. The sender's list (`m.versions`) may have keys that this replica lacks, or stores with different versions. If so, request
+    ///    those keys with one `Fetch`.
     pub(crate) fn on_summary(
         &mut self,
         from: ReplicaId,
@@ -165,7 +169,7 @@ impl Turn<'_> {
     }
 }
 
-/// Builds the `Part` for these keys: their last key, their number, and the digest of the keys and versions.
+/// Summarises a range of keys as a `Part`, which has the last key, the number of keys, and the digest of the keys and versions.
 pub(crate) fn part_of(versions: &[(Key, Vec<Version>)]) -> Part {
     let mut fingerprint = Fingerprint::default();
     versions.hash(&mut fingerprint);

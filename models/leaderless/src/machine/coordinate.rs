@@ -4,8 +4,8 @@
 //! checker explores crashes of the coordinator.
 //!
 //! Only the coordinator remembers its replies, so only the coordinator can detect a duplicate request. If another replica
-//! coordinated the duplicate of a write, the old value could overwrite a newer one. A node therefore accepts a write only if it
-//! assigned the write's request number itself.
+//! coordinated the duplicate of a write, the old value could overwrite a newer one. To prevent that, a node accepts a write only if
+//! the same node assigned the write's request number.
 
 use std::collections::BTreeMap;
 
@@ -23,13 +23,13 @@ impl Turn<'_> {
     /// Handles a client's request. This replica becomes the request's coordinator.
     ///
     /// # Rule 2.1: On request
-    /// 1. Filter out duplicates, using `answered`, which has the last reply to each client. Drop the request if it is in `pending`,
-    ///    or is older than the client's last answered request. If it is the last answered request, send the recorded reply again,
-    ///    and stop. Whenever the coordinator replies to a client, it saves the reply in `answered`, unless it has already answered
-    ///    a later request of that client.
+    /// 1. Filter out duplicates, using `answered`, which has the last reply to each client. Drop the request if it is still in
+    ///    progress (in `pending`), or is older than the client's last answered request. If it is the last answered request, send
+    ///    the recorded reply again, and stop. Whenever the coordinator replies to a client, it saves the reply in `answered`,
+    ///    unless it has already answered a later request of that client.
     /// 2. Refuse a membership change with `ChangeImpossible`. Refuse `Clear` and `Edit` with `Unsupported`.
-    /// 3. Add any other request to `pending`, with `stage := Asking` and `since := now`. The eventual reply will carry the causal
-    ///    context from the request's options (`terms`).
+    /// 3. Start the query phase of any other request: add the request to `pending`, with `stage := Asking` and the arrival time
+    ///    `since := now`. If the request's options (`terms`) have a causal context, the eventual reply carries that context.
     /// 4. Send `Ask` to the other replicas of the key, and arm `Resend` and `Deadline`. If the coordinator is itself a replica of
     ///    the key, it then counts its own copy of the key as an `Answer`.
     ///
@@ -39,7 +39,7 @@ impl Turn<'_> {
     /// - `n N`, `replicas N`: the cluster has `replicas` replicas, and a key is stored on the first n replicas of its preference
     ///   list.
     /// - `w N`, `r N`: the store phase waits for w replicas (rule 2.6), and the query phase waits for r replicas (rule 2.3). A
-    ///   request may carry its own quorums, but the query phase of an update still waits for at least the configured r.
+    ///   request may override w and r, but the query phase of an update still waits for at least the configured r.
     /// - `agreement everything`, `agreement conditional`: the coordinator of a new request (rule 2.1) starts Paxos (rule 6.1)
     ///   instead of the query phase. With `everything` it does so for every operation, and with `conditional` for every operation
     ///   except `Write` and `Delete`.
@@ -71,8 +71,8 @@ impl Turn<'_> {
         let Some(key) = request.operation.register().cloned() else {
             let is_custom = matches!(request.operation, Operation::Custom(_));
             if request.operation.concerns_data() || is_custom {
-                // An operation on all keys is impossible, because keys are on different replicas and no replica knows them all.
-                // Edits of sets and texts need the convergent protocol.
+                // `Clear` cannot delete all keys, because keys are on different replicas and no replica knows them all.
+                // `Edit` changes a set or a text, and only the convergent (CRDT) protocol has these types.
                 self.finish(author, Outcome::Refused(Refusal::Unsupported));
             } else {
                 self.on_change(author, &request);
@@ -123,7 +123,7 @@ impl Turn<'_> {
         true
     }
 
-    /// Adds the request to `pending`, with the quorums and the causal context that it carries.
+    /// Records the request as in progress (`pending`), with any quorum sizes and causal context that the client has set for it.
     pub(crate) fn take_on(&mut self, author: Author, request: &Request) {
         let (operation, terms) = (request.operation.clone(), request.terms.clone());
         let since = self.policy.patience.map(|_| self.now);
@@ -131,13 +131,13 @@ impl Turn<'_> {
         self.replica.pending.insert(author, Pending { operation, terms, since, stage });
     }
 
-    /// The write quorum for the request `author`: the one that the request carries, or else the configured one.
+    /// The size of the write quorum for the request with the id `author`. A request may override the configured size.
     pub(crate) fn write_quorum(&self, author: Author) -> u8 {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.write_quorum);
         said.unwrap_or_else(|| self.enough(self.policy.write_quorum))
     }
 
-    /// The read quorum for the request `author`: the one that the request carries, or else the configured one.
+    /// The size of the read quorum for the request with the id `author`. A request may override the configured size.
     pub(crate) fn read_quorum(&self, author: Author) -> u8 {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.read_quorum);
         said.unwrap_or_else(|| self.enough(self.policy.read_quorum))
@@ -198,7 +198,8 @@ impl Turn<'_> {
         Tag { author, incarnation, homes }
     }
 
-    /// The pending request that an answer with `tag` belongs to. Tags of an earlier incarnation or membership match no request.
+    /// Finds the pending request that an answer belongs to, by the answer's correlation id `tag`. A tag from before a restart or a
+    /// membership change matches no request.
     pub(crate) fn pending_for(&mut self, tag: Tag) -> Option<&mut Pending> {
         let is_asked = tag == self.tag(tag.author);
         self.replica.pending.get_mut(&tag.author).filter(|_| is_asked)
@@ -253,7 +254,7 @@ impl Turn<'_> {
                 let register = register.clone();
                 (homes.difference(*accepted), Message::Propose { tag, key, register })
             }
-            // These stages belong to membership changes, which `change_again` handles.
+            // These stages belong to membership changes. The function `change_again` resends their messages.
             Stage::Gathering { .. } | Stage::Settling { .. } => return,
         };
         for home in silent.iter() {
@@ -265,10 +266,10 @@ impl Turn<'_> {
     /// keep it.
     ///
     /// # Rule 2.8: On timer `Deadline`
-    /// 1. A request has timed out if `now ≥ since + 1000`. Reply to each such request, and remove it from `pending`. ABD would
-    ///    wait forever, but a client needs a reply even if no quorum is reachable.
-    /// 2. For an update in the stage `Storing`, the reply is `Indeterminate`, because some replicas may have stored the update.
-    ///    For any other request, the reply is the refusal `Unavailable`.
+    /// 1. A request times out 1000 ticks after it arrived (`now ≥ since + 1000`). Reply to each such request, and remove it from
+    ///    `pending`. The original algorithm (ABD) would wait forever, but a client needs a reply even if no quorum is reachable.
+    /// 2. If an update times out in its store phase (`Storing`), the reply is `Indeterminate` (outcome unknown), because some
+    ///    replicas may have stored the update. For any other request that times out, the reply is the refusal `Unavailable`.
     /// 3. If any request is still pending, arm `Deadline` again.
     ///
     /// This is one of the core rules, which the specification lists first.
@@ -277,7 +278,7 @@ impl Turn<'_> {
     /// - `partial failed`: if an update times out in its store phase (rule 2.8), the reply is the refusal `Unavailable` instead of
     ///   `Indeterminate`. The update may nevertheless take effect.
     /// - `agreement conditional`, `agreement everything`: the coordinator also resends unanswered `Prepare` and `Propose` messages
-    ///   (rule 2.7). A request that times out in the stage `Accepting` gets the same reply as in the stage `Storing` (rule 2.8).
+    ///   (rule 2.7). A timeout in phase 2 of Paxos (`Accepting`) leads to the same reply as a timeout in the store phase (rule 2.8).
     pub(crate) fn on_deadline(&mut self) {
         for author in self.authors_since(|patience| patience.deadline) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {

@@ -22,23 +22,24 @@ impl Turn<'_> {
     /// # Rule 4.3: On timer `Fallback`
     /// 1. This rule applies to the requests that have waited for the fallback timeout: `now ≥ since + 200`, where 200 ticks is the
     ///    default of `fallback`.
-    /// 2. Handle each such request that is `Storing` and waits for w replicas. List the key's replicas that have neither stored the
-    ///    update (`holders`) nor have a hint kept for them (`hinted`), in order of id. Pair them with the key's fallback replicas,
-    ///    in the order of the preference list. Send `Keep` to each paired fallback replica, with its partner as `owner`. If the
-    ///    coordinator is itself that fallback replica, it keeps the hint directly.
+    /// 2. Send hints for each overdue request that is in its store phase and waits for w replicas. A replica of the key is
+    ///    *missing* if it has not stored the update (`holders`), and no hint is kept for it (`hinted`). Pair the missing replicas,
+    ///    in order of id, with the key's fallback replicas, in the order of the preference list. Send `Keep` to each paired
+    ///    fallback replica, and name the missing replica as `owner`. If the coordinator is itself that fallback replica, it keeps
+    ///    the hint directly.
     /// 3. `owed` lists the updates that were acknowledged to the client before all replicas of the key had stored them. For each
-    ///    entry that has waited for the fallback timeout, send `Keep` to fallback replicas in the same way. Then remove the entry,
-    ///    so that its hints are sent only once.
-    /// 4. If `pending` or `owed` is not empty, arm `Fallback` again.
+    ///    entry that has waited for the fallback timeout, send hints (`Keep`) to fallback replicas, as in step 2. Then remove the
+    ///    entry, so that its hints are sent only once.
+    /// 4. If any request is unfinished (`pending`), or any update may still need hints (`owed`), arm `Fallback` again.
     ///
     /// # Other settings
-    /// - `fallback keeps-hints`: every request also arms `Fallback`, which starts hinted handoff (4.3). The *fallback replicas*
-    ///   of a key are those after the first n in its preference list.
-    /// - `fallback counts-for-writes`: like `keeps-hints`. In addition, the coordinator counts a replica toward the write quorum w
-    ///   if a fallback replica keeps a hint for it (rule 2.6). This is a sloppy quorum.
-    /// - `fallback counts-for-reads`: like `keeps-hints`. In addition, if a request is still in its query phase after the fallback
-    ///   timeout, the coordinator sends `Ask` to the fallback replicas (rule 4.3). They answer with their hints, and these answers
-    ///   count toward the read quorum r (rule 2.3).
+    /// - `fallback keeps-hints`: every request also arms the timer `Fallback`, which starts hinted handoff (rule 4.3). The
+    ///   *fallback replicas* of a key are those after the first n in its preference list.
+    /// - `fallback counts-for-writes`: hinted handoff works as with `keeps-hints`. In addition, the coordinator counts a replica
+    ///   toward the write quorum w if a fallback replica keeps a hint for it (rule 2.6). This is a sloppy quorum.
+    /// - `fallback counts-for-reads`: hinted handoff works as with `keeps-hints`. In addition, if a request is still in its query
+    ///   phase after the fallback timeout, the coordinator sends `Ask` to the fallback replicas (rule 4.3). They answer with their
+    ///   hints, and these answers count toward the read quorum r (rule 2.3).
     pub(crate) fn on_fallback(&mut self) {
         for author in self.authors_since(|patience| patience.fallback) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -160,9 +161,9 @@ impl Turn<'_> {
     /// Keeps a hint for a replica that has not answered the coordinator.
     ///
     /// # Rule 4.4: On message `Keep`, if `m.owner` is a replica of the key and the receiver is not
-    /// 1. Merge the update `m.register` into the entry of `hints` for `m.owner` and the key. As for the replica's own keys, the
-    ///    newer version wins (rule 1.2). Persist if the entry has changed.
-    /// 2. Arm `Handoff`, and answer `Kept`.
+    /// 1. Keep the update `m.register` as a hint for the unreachable replica `m.owner`. If `hints` already has an entry for that
+    ///    replica and key, merge the two, so that the newer version wins (rule 1.2). Persist if the entry has changed.
+    /// 2. Arm the timer `Handoff`, which delivers hints, and acknowledge with `Kept`.
     pub(crate) fn on_keep(
         &mut self,
         from: ReplicaId,
@@ -173,7 +174,8 @@ impl Turn<'_> {
     ) {
         let homes = self.homes(key);
         if homes.contains(self.me) || !homes.contains(owner) {
-            // ignored: the hint does not fit the key's placement, so the sender must have a different configuration.
+            // ignored: the hint's owner does not store the key, or this replica does, so the sender must have a different
+            // configuration.
             return;
         }
         self.keep(owner, key, register);
@@ -182,9 +184,9 @@ impl Turn<'_> {
 
     /// Handles a fallback replica's confirmation that it keeps the update for `owner`.
     ///
-    /// # Rule 4.5: On message `Kept`, while the request is `Storing` these versions
-    /// 1. Add `m.owner` to the request's `hinted`, the set of replicas for which a hint is kept. Reply to the client if the write
-    ///    quorum is now complete (rule 2.6).
+    /// # Rule 4.5: On message `Kept`, while the request is `Storing` the versions that the message names
+    /// 1. A fallback replica confirms that it keeps the update as a hint for the replica `m.owner`. Add `m.owner` to the request's
+    ///    set `hinted`. Reply to the client if the write quorum is now complete (rule 2.6).
     pub(crate) fn on_kept(&mut self, tag: Tag, owner: ReplicaId, versions: &[Version]) {
         self.count_as_kept(tag, owner, versions);
     }
@@ -193,7 +195,7 @@ impl Turn<'_> {
         let Some(Pending { stage: Stage::Storing { register, hinted, .. }, .. }) =
             self.pending_for(tag)
         else {
-            // ignored: the request is no longer in its store phase.
+            // ignored: this confirmation is late, because the request is no longer in its store phase.
             return;
         };
         if register.versions() == versions && owner.0 < ReplicaSet::CAPACITY {
@@ -216,7 +218,7 @@ impl Turn<'_> {
     /// Tries to deliver every hint to the replica that it is meant for, its owner.
     ///
     /// # Rule 4.6: On timer `Handoff`
-    /// 1. Send each hint to its owner as `HandOver`. If any hint remains, arm `Handoff` again.
+    /// 1. Send each hint, as `HandOver`, to the replica that it is meant for. If any hint remains, arm `Handoff` again.
     pub(crate) fn on_handoff(&mut self) {
         for (hint, register) in self.hints() {
             let receiver = self.receiver(&hint);
@@ -238,8 +240,8 @@ impl Turn<'_> {
         hints.map(|(hint, register)| (hint.clone(), register.clone())).collect()
     }
 
-    /// Returns the replica to deliver `hint` to. This is the replica that the hint is meant for, unless a scenario has switched off
-    /// the safeguard that ensures this.
+    /// Returns the replica to deliver `hint` to. This is the replica that the hint is meant for, unless a model-checking scenario
+    /// has switched that rule off to show why it is needed.
     fn receiver(&self, hint: &Hint) -> ReplicaId {
         if self.policy.has(Safeguard::HintsGoToTheirOwner) {
             return hint.owner;
@@ -269,8 +271,9 @@ impl Turn<'_> {
     /// Drops a hint once the replica that it was meant for has stored the update.
     ///
     /// # Rule 4.8: On message `HandedOver`
-    /// 1. If the hint for the sender and `m.key` has exactly `m.versions`, drop the hint, and persist. A hint with other versions
-    ///    has changed in the meantime, and still has to be delivered.
+    /// 1. The sender has stored a hint for the key `m.key`. If this replica's copy of that hint still has exactly the acknowledged
+    ///    versions (`m.versions`), drop the hint, and persist. A hint with other versions has changed in the meantime, and still
+    ///    has to be delivered.
     pub(crate) fn on_handed_over(&mut self, from: ReplicaId, key: &Key, versions: &[Version]) {
         for (hint, register) in self.hints() {
             let is_meant = hint.key == *key && self.receiver(&hint) == from;
@@ -287,8 +290,8 @@ impl Turn<'_> {
     /// 1. Drop all hints, and persist.
     ///
     /// # Other settings
-    /// - `hints expire`: whenever a replica arms `Handoff`, for a new hint or at startup, it also arms `ExpireHints`. When that
-    ///   timer fires, the replica drops all its hints (rule 4.9).
+    /// - `hints expire`: whenever a replica arms the timer that delivers hints (`Handoff`), for a new hint or at startup, it also
+    ///   arms `ExpireHints`. When `ExpireHints` fires, the replica drops all its hints (rule 4.9).
     pub(crate) fn on_expire_hints(&mut self) {
         if self.policy.hints == HintExpiry::Never {
             return;

@@ -21,8 +21,8 @@ use holdfast_contract::vocabulary::{
 pub const KEEPER: ReplicaId = ReplicaId(0);
 
 impl Leaderless {
-    /// The initial members. The set is empty if the membership is fixed, because the ring then decides which replicas store each
-    /// key.
+    /// The initial members. The set is empty if the membership is fixed, because consistent hashing then decides which replicas
+    /// store each key.
     pub(crate) const fn first_homes(&self) -> ReplicaSet {
         match self.membership {
             Membership::Configured => ReplicaSet::EMPTY,
@@ -72,19 +72,21 @@ impl Turn<'_> {
     ///
     /// # Rule 7.1: Change the membership
     /// 1. Refuse with `ChangeImpossible` if the replica to add is not in the configuration, or if no member would be left. Only
-    ///    replica 0 manages the membership, so any other replica then refuses with `NotLeader`.
-    /// 2. `unsettled` is set while the data transfer of a change is unfinished. If the members are already the requested ones and
-    ///    `unsettled` is empty, reply `Done`, and stop. If they are the requested ones but `unsettled` is set, restart the
-    ///    transfer: send `Gather` for the first range of keys to the old and the new members, and stop.
+    ///    replica 0 manages the membership, so any other replica refuses the remaining requests with `NotLeader`.
+    /// 2. If the members are already the requested ones, skip the later steps. Reply `Done` if the data transfer to these
+    ///    members has finished (`unsettled` is empty). Otherwise restart the transfer: send `Gather` for the first range of keys to
+    ///    the old and the new members.
     /// 3. If the data transfer of another change is unfinished (`unsettled` is set), refuse with `ChangeUnderWay`.
-    /// 4. Set `unsettled` to the old members. Switch to the new members (rule 7.6), with `changes := changes + 1`. Start the data
-    ///    transfer: send `Gather` for the first range of keys to both the old and the new members.
+    /// 4. Remember the old members in `unsettled`. Switch to the new members (rule 7.6), and increment the membership's number
+    ///    (`changes := changes + 1`). Start the data transfer: send `Gather` for the first range of keys to both the old and the
+    ///    new members.
     ///
     /// # Other settings
-    /// - `membership one-by-one`: the members in `homes` store every key, and are initially the first n replicas. Both quorums are
-    ///   majorities of the members. A request to change the membership is executed (rule 7.1) instead of refused (rule 2.1). The
-    ///   tag of each `Ask`, `Store`, `Gather` and `Settle` carries the sender's membership. If that membership is newer, the
-    ///   receiver adopts it (rule 7.6) before it handles the message. If it is older, the receiver only answers `Outdated`.
+    /// - `membership one-by-one`: members can be added and removed one at a time. The members (`homes`) store every key, and are
+    ///   initially the first n replicas. Both quorums are majorities of the members. A request to change the membership is executed
+    ///   (rule 7.1) instead of refused (rule 2.1). Each `Ask`, `Store`, `Gather` and `Settle` carries the sender's membership in
+    ///   its tag. If that membership is newer, the receiver adopts it (rule 7.6) before it handles the message. If it is older, the
+    ///   receiver only answers `Outdated`.
     pub(crate) fn on_change(&mut self, author: Author, request: &Request) {
         let wanted = match self.wanted_homes(&request.operation) {
             Ok(wanted) => wanted,

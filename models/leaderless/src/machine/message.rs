@@ -47,32 +47,32 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 pub enum Message {
     /// The coordinator asks a replica for its value and version of a key (its register).
     Ask {
-        /// Identifies the request.
+        /// Identifies the client's request. The answer repeats this tag.
         tag: Tag,
         /// The key to read.
         key: Key,
     },
     /// A replica answers `Ask` with its value and version of the key (its register).
     Answer {
-        /// The tag of the `Ask`.
+        /// The request's id (tag), copied from the `Ask`.
         tag: Tag,
         /// The sender's value and version. The register is empty if the sender stores nothing for the key.
         register: Register,
     },
     /// The coordinator asks a replica to store a versioned value, unless the replica has a newer version.
     Store {
-        /// Identifies the request.
+        /// Identifies the client's request. The answer repeats this tag.
         tag: Tag,
         /// The key to write.
         key: Key,
         /// The value to store, with its version.
         register: Register,
     },
-    /// A replica acknowledges `Store`: it has these versions, or newer ones, on disk.
+    /// A replica acknowledges `Store`: it has the versions that were sent, or newer ones, on disk.
     Stored {
-        /// The tag of the `Store`.
+        /// The request's id (tag), copied from the `Store`.
         tag: Tag,
-        /// The versions of the register in the `Store`.
+        /// The versions that this message acknowledges, copied from the `Store`.
         versions: Vec<Version>,
     },
     /// Read repair or anti-entropy sends a versioned value to a replica that may be stale. Unlike `Store`, it is not acknowledged.
@@ -84,7 +84,7 @@ pub enum Message {
     },
     /// The coordinator asks a fallback replica to keep an update as a hint for `owner`, which has not answered.
     Keep {
-        /// Identifies the request.
+        /// Identifies the client's request. The answer repeats this tag.
         tag: Tag,
         /// The replica that the update is meant for.
         owner: ReplicaId,
@@ -95,11 +95,11 @@ pub enum Message {
     },
     /// A fallback replica acknowledges `Keep`: the hint is on its disk.
     Kept {
-        /// The tag of the `Keep`.
+        /// The request's id (tag), copied from the `Keep`.
         tag: Tag,
         /// The replica that the update is meant for.
         owner: ReplicaId,
-        /// The versions of the register in the `Keep`.
+        /// The versions that this message acknowledges, copied from the `Keep`.
         versions: Vec<Version>,
     },
     /// A fallback replica delivers a hint to the replica that it is meant for.
@@ -113,7 +113,7 @@ pub enum Message {
     HandedOver {
         /// The key that was updated.
         key: Key,
-        /// The versions of the register in the `HandOver`.
+        /// The versions that this message acknowledges, copied from the `HandOver`.
         versions: Vec<Version>,
     },
     /// The coordinator of a deletion announces that all replicas of the key have stored the tombstone, so they can drop it.
@@ -136,7 +136,7 @@ pub enum Message {
         after: Option<Key>,
         /// The last key of the range, or `None` if the range extends to the end.
         last: Option<Key>,
-        /// The sender's versions in that range.
+        /// The sender's keys in the range, each with its versions.
         versions: Vec<(Key, Vec<Version>)>,
     },
     /// Anti-entropy: a replica asks for the receiver's values and versions of these keys, which come back as `Repair`.
@@ -146,7 +146,7 @@ pub enum Message {
     },
     /// Paxos phase 1: the coordinator asks a replica to promise that it will reject lower ballots.
     Prepare {
-        /// Identifies the request.
+        /// Identifies the client's request. The answer repeats this tag.
         tag: Tag,
         /// The key. Each key has its own instance of Paxos.
         key: Key,
@@ -155,7 +155,7 @@ pub enum Message {
     },
     /// A replica answers `Prepare` with its promise, and with the value that it has accepted before.
     Promise {
-        /// The tag of the `Prepare`.
+        /// The request's id (tag), copied from the `Prepare`.
         tag: Tag,
         /// The ballot that the sender has promised.
         ballot: Version,
@@ -164,7 +164,7 @@ pub enum Message {
     },
     /// Paxos phase 2: the coordinator asks a replica to accept a value, unless the replica has promised a higher ballot.
     Propose {
-        /// Identifies the request.
+        /// Identifies the client's request. The answer repeats this tag.
         tag: Tag,
         /// The key to write.
         key: Key,
@@ -173,22 +173,22 @@ pub enum Message {
     },
     /// A replica has accepted the value of a `Propose`.
     Accepted {
-        /// The tag of the `Propose`.
+        /// The request's id (tag), copied from the `Propose`.
         tag: Tag,
         /// The ballot of the accepted proposal.
         ballot: Version,
     },
     /// A replica rejects a `Prepare` or a `Propose`, because it has promised a higher ballot.
     Preempted {
-        /// The tag of the rejected message.
+        /// The request's id (tag), copied from the rejected message.
         tag: Tag,
         /// The rejected ballot.
         ballot: Version,
         /// The higher ballot that the sender has promised.
         promised: Version,
     },
-    /// During a membership change, replica 0 asks the old and the new members for their data in a range of keys. The tag announces
-    /// the new membership.
+    /// During a membership change, replica 0, which manages the membership, asks the old and the new members for their data in a
+    /// range of keys. The message's `tag` announces the new membership.
     Gather {
         /// Identifies the membership change, and carries the new membership.
         tag: Tag,
@@ -197,9 +197,9 @@ pub enum Message {
     },
     /// A member answers `Gather` with its data in the requested range of keys.
     Gathered {
-        /// The tag of the `Gather`.
+        /// The id (tag) of the membership change, copied from the `Gather`.
         tag: Tag,
-        /// The `after` of the `Gather`, which identifies the range.
+        /// The key after which the range starts, copied from the `Gather`.
         after: Option<Key>,
         /// A batch of the sender's keys, with their values and versions.
         piece: Piece,
@@ -213,7 +213,7 @@ pub enum Message {
     },
     /// A member acknowledges `Settle`: it has stored the data for that range of keys.
     Settled {
-        /// The tag of the `Settle`.
+        /// The id (tag) of the membership change, copied from the `Settle`.
         tag: Tag,
         /// The last key of the stored range, or `None` if the range extends to the end.
         last: Option<Key>,
@@ -226,7 +226,8 @@ pub enum Message {
     /// A recovering replica asks another replica to stop counting its earlier acknowledgements. The number is the nonce of the
     /// recovery.
     Disregard(u64),
-    /// A replica confirms `Disregard`, with the same nonce.
+    /// A replica confirms that it no longer counts a recovering replica's earlier acknowledgements. The number is the nonce from
+    /// `Disregard`.
     Disregarded(u64),
     /// A recovering replica asks for the receiver's data in a range of keys. It does so only after all other replicas have
     /// confirmed `Disregard`.
@@ -238,13 +239,13 @@ pub enum Message {
     },
     /// A replica answers `Recover` with its data and its promised Paxos ballots in the requested range of keys.
     Recovered {
-        /// The nonce of the `Recover`.
+        /// The number that identifies the recovery, copied from the `Recover`.
         nonce: u64,
-        /// The `after` of the `Recover`, which identifies the range.
+        /// The key after which the range starts, copied from the `Recover`.
         after: Option<Key>,
         /// A batch of the sender's keys, with their values and versions.
         piece: Piece,
-        /// The Paxos ballots that the sender has promised in the same range.
+        /// The Paxos ballots that the sender has promised for the keys in this batch's range.
         promised: Vec<(Key, Version)>,
     },
 }

@@ -70,8 +70,8 @@ pub(crate) fn is_obsolete(
     }
 }
 
-/// Whether `receiver` will never need an answer with `tag`. That is so if the tag is from an earlier incarnation or membership,
-/// if the request has ended, or if `is_counted` finds that the request's stage has already counted this answer.
+/// Whether `receiver` will never need an answer with the correlation id `tag`. That is so if the tag is from before a restart or a
+/// membership change, if the request has ended, or if `is_counted` finds that the request's stage has already counted this answer.
 fn is_past(
     policy: &Leaderless,
     tag: Tag,
@@ -95,7 +95,7 @@ fn is_past(
     }
 }
 
-/// Whether the promise of `ballot` by `from` has already been counted, or is no longer needed.
+/// Whether replica `from`'s Paxos promise for `ballot` has already been counted, or is no longer needed.
 fn has_promised(stage: &Stage, from: ReplicaId, ballot: Version) -> bool {
     match stage {
         Stage::Preparing { promises, ballot: own } => {

@@ -7,31 +7,31 @@ use crate::{Agreement, Cell, Deletion, Leaderless, Register, Safeguard, TieBreak
 use holdfast_contract::vocabulary::{Key, Value, Version};
 
 impl Register {
-    /// A register with only `cell`, and an empty causal context.
+    /// Creates a key's stored state (register) from one versioned value, `cell`. The causal context is empty.
     #[must_use]
     pub fn of(cell: Cell) -> Self {
         Self { cells: vec![cell], ..Self::default() }
     }
 
-    /// Whether the register has no cell, not even a tombstone, like that of a key that was never written.
+    /// Whether nothing is stored for the key, not even a tombstone, as for a key that was never written.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.cells.is_empty()
     }
 
-    /// The cell with the highest version.
+    /// The stored value or tombstone (cell) with the highest version.
     #[must_use]
     pub fn latest(&self) -> Option<&Cell> {
         self.cells.last()
     }
 
-    /// The versions of the cells, in ascending order.
+    /// The versions that are stored for the key, in ascending order.
     #[must_use]
     pub fn versions(&self) -> Vec<Version> {
         self.cells.iter().map(|cell| cell.version).collect()
     }
 
-    /// The distinct values of the cells, in ascending order. Tombstones are left out.
+    /// The distinct values that are stored for the key, in ascending order. Tombstones are left out.
     #[must_use]
     pub fn values(&self) -> Vec<Value> {
         let mut values: Vec<_> = self.cells.iter().filter_map(|cell| cell.value.clone()).collect();
@@ -40,8 +40,9 @@ impl Register {
         values
     }
 
-    /// Merges two registers, and keeps concurrent versions as siblings. A version is dropped if the other register has it in its
-    /// causal context but no longer contains it. A later update has then replaced that version (Preguiça et al. 2010).
+    /// Merges two copies of a key, and keeps concurrent versions as siblings. A version is dropped if the other copy has seen it,
+    /// according to its causal context, but no longer stores it. In that case a later update has replaced the version (Preguiça et
+    /// al. 2010).
     fn union(&self, other: &Self) -> Self {
         let stays = |cell: &&Cell, there: &Self| {
             there.cells.contains(cell) || !there.seen.contains(cell.version.dot())
@@ -58,7 +59,7 @@ impl Register {
 }
 
 impl Leaderless {
-    /// Merges the incoming register `heard` into the stored register `held`. The result has the winning cell, or all siblings.
+    /// Merges an incoming copy of a key (`heard`) into the stored copy (`held`). The result has the winning version, or all siblings.
     #[must_use]
     pub fn merge(&self, held: &Register, heard: &Register) -> Register {
         if self.keeps_siblings() {
@@ -71,7 +72,7 @@ impl Leaderless {
         }
     }
 
-    /// Whether the incoming cell `new` replaces the stored cell `old`.
+    /// Whether the incoming versioned value `new` replaces the stored one, `old`.
     fn supersedes(&self, new: &Cell, old: &Cell) -> bool {
         let (at, was) = (new.version, old.version);
         let by_time = (at.time, at.tick).cmp(&(was.time, was.tick));
@@ -82,8 +83,8 @@ impl Leaderless {
                 by_time.then(at.origin.cmp(&was.origin)).then(by_author)
             }
             (Agreement::Nothing, TieBreak::Author) => by_time.then(by_author),
-            // Cells with equal values need an order, too. Otherwise replicas could keep different versions of the same value, and
-            // anti-entropy would try to repair them forever.
+            // Two writes of the same value need an order, too. Otherwise replicas could keep different versions of the same value,
+            // and anti-entropy would try to repair them forever.
             (Agreement::Nothing, TieBreak::Value) => {
                 by_time.then(new.value.cmp(&old.value)).then(by_author)
             }
@@ -95,8 +96,8 @@ impl Leaderless {
 }
 
 impl Turn<'_> {
-    /// Returns this replica's value and version of `key`. If it stores none, the result is the merge of its hints for `key`, which
-    /// may be empty.
+    /// Returns this replica's value and version of `key`. If it stores none, it merges the hints that it keeps for `key` and
+    /// returns the result. Without hints, the result is empty.
     pub(crate) fn held(&self, key: &Key) -> Register {
         let durable = &self.replica.durable;
         if let Some(register) = durable.registers.get(key) {
@@ -109,18 +110,20 @@ impl Turn<'_> {
     /// Merges `register` into this replica's register for `key`, and persists any change.
     ///
     /// # Rule 1.2: *Hold* a register, which means to store it locally if it is newer
-    /// 1. If the given register has a higher version than `registers[key]`, set `registers[key]` to the given register, and
-    ///    persist. Otherwise change nothing. An empty register counts as older than any other, and is never put into `registers`.
+    /// 1. If the given register (a value with its version) is newer than this replica's own, `registers[key]`, set `registers[key]`
+    ///    to the given register, and persist. Otherwise change nothing. An empty register counts as older than any other, and is
+    ///    never put into `registers`.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `ties value`, `ties arrival`: these settings break the tie between two writes whose versions have the same `time` and
-    ///   `tick`. With `value`, the greater value wins, and if the values are equal, the higher version. With `arrival`, the write
-    ///   that arrives later wins.
-    /// - `versions siblings`: a replica merges an incoming register with its own, instead of keeping only the newer one (rule 1.2).
-    ///   It drops a value only if the other register has replaced it: that register lists the value's update id (dot) in its causal
-    ///   context `seen`, but no longer contains the value. The new `seen` is the union of both contexts.
+    /// - `ties value`, `ties arrival`: these settings break the tie between two writes whose versions have the same timestamp
+    ///   (`time` and `tick`). With `value`, the greater value wins, and if the values are equal, the higher version. With
+    ///   `arrival`, the write that arrives later wins.
+    /// - `versions siblings`: a replica merges an incoming copy of a key with its own copy, instead of keeping only the newer one
+    ///   (rule 1.2). It drops a value from one copy only if the other copy has replaced that value. A copy has replaced a value if
+    ///   it no longer contains the value, but has the value's update id (dot) in its causal context `seen`. The new `seen` is the
+    ///   union of both contexts.
     /// - `deletion erased`: a replica keeps no tombstones. If an incoming tombstone wins over the stored value (rule 1.2), the
     ///   replica removes the value and stores nothing in its place.
     pub(crate) fn hold(&mut self, key: &Key, register: &Register) {

@@ -53,8 +53,8 @@ impl Turn<'_> {
         Piece { registers, last: range.1 }
     }
 
-    /// Whether a data transfer message may be handled. The configuration must allow membership changes, and the sender's membership
-    /// in `tag` must not be outdated.
+    /// Whether a data transfer message may be handled. The configuration must allow membership changes, and the sender's
+    /// membership, which `tag` carries, must not be outdated.
     fn is_about_changes(&mut self, from: ReplicaId, tag: Tag) -> bool {
         match self.policy.membership {
             // ignored: the membership is fixed here, so the sender must have a different configuration.
@@ -79,10 +79,11 @@ impl Turn<'_> {
     ///
     /// # Rule 7.3: On message `Gathered`, for the current range
     /// 1. Record the sender's batch of keys. Once a majority of the old members has answered, merge all batches. The batches may
-    ///    end at different keys, so the merged batch ends at the smallest `last` that is not empty.
-    /// 2. A new member counts as having stored the range if the batch that it sent already equals the merged batch. If this replica
-    ///    is a new member, it stores each merged value that is newer than its own (rule 1.2), and counts, too. Send the merged
-    ///    batch as `Settle` to the remaining new members. Then check whether a majority has stored the range (rule 7.5).
+    ///    end at different keys, so the merged batch ends at the smallest of their last keys (`last`, if it is not empty).
+    /// 2. Copy the merged batch of keys to the new members. A new member whose own batch already equals the merged batch counts as
+    ///    having stored it. If this replica is a new member, it stores each merged value that is newer than its own (rule 1.2), and
+    ///    counts itself, too. Send the merged batch as `Settle` to the remaining new members. Then check whether a majority has
+    ///    stored the range (rule 7.5).
     pub(crate) fn on_gathered(
         &mut self,
         from: ReplicaId,
@@ -95,7 +96,7 @@ impl Turn<'_> {
                 pieces.entry(from).or_insert(piece);
                 self.spread_if_gathered(tag.author);
             }
-            // ignored: the change no longer waits for the registers of this range.
+            // ignored: this batch is late, because the membership change no longer waits for data of its key range.
             Some(
                 Stage::Gathering { .. }
                 | Stage::Settling { .. }
@@ -176,15 +177,15 @@ impl Turn<'_> {
     /// # Rule 7.5: On message `Settled`, for the current range
     /// 1. Record that the sender has stored the current key range. Once a majority of the new members has done so, send `Gather`
     ///    for the next range.
-    /// 2. If there is no next range, the membership change is complete: clear `unsettled`, persist, and reply `Done` to the
-    ///    operator.
+    /// 2. If that was the last key range, the membership change is complete: clear the record of the old members (`unsettled`),
+    ///    persist, and reply `Done` to the operator.
     pub(crate) fn on_settled(&mut self, from: ReplicaId, tag: Tag, until: &Option<Key>) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Settling { piece, holders }) if piece.last == *until => {
                 *holders = holders.with(from);
                 self.go_on_if_spread(tag.author);
             }
-            // ignored: the change no longer waits for acknowledgements of this range.
+            // ignored: this acknowledgement is late, because the membership change no longer waits for its key range.
             Some(
                 Stage::Settling { .. }
                 | Stage::Gathering { .. }
@@ -239,7 +240,7 @@ impl Turn<'_> {
                 let (tag, piece) = (self.tag(author), piece.clone());
                 (members.difference(*holders), Message::Settle { tag, piece })
             }
-            // These stages belong to requests for a single key, which `ask_again` handles.
+            // These stages belong to requests for a single key. The function `ask_again` resends their messages.
             Stage::Asking { .. }
             | Stage::Storing { .. }
             | Stage::Preparing { .. }

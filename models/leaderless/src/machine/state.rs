@@ -24,8 +24,8 @@ pub struct Cell {
 
 /// What a replica stores for one key: the newest version with its value (a cell), or all concurrent cells if siblings are kept.
 ///
-/// With siblings, each update is identified by a dot: its coordinator and a counter. `seen` contains the dot of every cell, and
-/// also the dots of the cells that have been replaced.
+/// With siblings, each update has an id (a dot), which consists of its coordinator and a counter. `seen` contains the ids of all
+/// current cells, and of the cells that have been replaced.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Register {
     /// The key's versions with their values, sorted by version. There is at most one, unless siblings are kept.
@@ -44,7 +44,7 @@ pub struct Hint {
     pub key: Key,
 }
 
-/// A numbered membership: the replicas that store all keys under `membership one-by-one`.
+/// The cluster's members, with a version number. With the setting `membership one-by-one`, each member stores all keys.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -87,7 +87,7 @@ pub struct Durable {
     /// membership, sets this field.
     pub unsettled: Option<ReplicaSet>,
     /// The nonce of the current recovery, or none if the replica is not recovering. A replica recovers if its disk may have lost
-    /// registers or Paxos promises.
+    /// data or Paxos promises.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
@@ -104,8 +104,8 @@ pub struct Replica {
     /// For each client and key, the causal context of the values that the client has read or written here. Used only with
     /// siblings.
     pub shown: BTreeMap<(ClientId, Key), Context>,
-    /// The deletions that this replica coordinated, and whose tombstones some replicas have yet to store. Used only with
-    /// `deletion reaped-everywhere`.
+    /// The deletions that this replica coordinated, and whose tombstones some replicas have yet to store. Used only with the
+    /// setting `deletion reaped-everywhere`.
     pub reaping: BTreeMap<Key, Reaping>,
     /// The acknowledged updates that some replicas of the key have yet to store. If those replicas do not answer in time, the
     /// coordinator sends hints to fallback replicas.
@@ -132,8 +132,8 @@ pub struct Recovery {
 pub struct Pending {
     /// The client's operation.
     pub operation: Operation,
-    /// The request's options: its own quorums and its causal context. The coordinator extends this context with the versions that
-    /// the client reads or writes, and returns it in the reply.
+    /// The request's options: any quorum sizes that override the configured ones, and its causal context. The coordinator extends
+    /// this context with the versions that the client reads or writes, and returns it in the reply.
     pub terms: Terms,
     /// The time at which the request arrived. It is `None` if the configuration has no timeouts per request (`patience`).
     pub since: Option<Timestamp>,
@@ -153,11 +153,11 @@ pub enum Stage {
     Storing {
         /// The value to store, with its version.
         register: Register,
-        /// The replicas of the key that have stored the register.
+        /// The replicas of the key that have stored the value.
         holders: ReplicaSet,
-        /// The replicas of the key for which a fallback replica keeps the register as a hint.
+        /// The replicas of the key for which a fallback replica keeps the value as a hint.
         hinted: ReplicaSet,
-        /// How many replicas, or which ones, must store the register.
+        /// How many replicas, or which ones, must store the value.
         wanted: Wanted,
         /// The outcome that the client gets when this phase ends.
         outcome: Outcome,
@@ -197,7 +197,7 @@ pub enum Stage {
 /// How many replicas, or which ones, must store a value before the coordinator replies to the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Wanted {
-    /// Any replicas of the key, as long as there are this many.
+    /// At least this many replicas of the key, no matter which ones.
     Homes(u8),
     /// Every replica in this set.
     All(ReplicaSet),
@@ -221,17 +221,17 @@ pub struct Owed {
 pub struct Reaping {
     /// The tombstone's version.
     pub version: Version,
-    /// The register to store: the tombstone, with the causal context of the values that it replaces.
+    /// What the replicas have to store: the tombstone, with the causal context of the values that it replaces.
     pub register: Register,
     /// The replicas that have stored the tombstone.
     pub holders: ReplicaSet,
 }
 
-/// The correlation id that matches answers to a coordinator's messages. It includes the incarnation, so no tag is reused after a
-/// restart.
+/// The correlation id that matches answers to a coordinator's messages. It includes the coordinator's restart counter
+/// (`incarnation`), so no tag is reused after a restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Tag {
-    /// The client's request.
+    /// The id of the client's request.
     pub author: Author,
     /// The coordinator's incarnation, which grows with each restart.
     pub incarnation: u64,
@@ -249,8 +249,8 @@ pub enum Timer {
     Fallback,
     /// The coordinator ends the requests that have timed out.
     Deadline,
-    /// The coordinator checks whether it can reply to requests in commit wait, which delays a reply until every clock has passed
-    /// the write's timestamp.
+    /// The coordinator checks whether it can reply to writes whose replies it has delayed. Such a *commit wait* lasts until every
+    /// clock has passed the write's timestamp.
     CommitWait,
     /// A fallback replica sends its hints to the replicas that they are meant for.
     Handoff,

@@ -14,7 +14,8 @@ impl Turn<'_> {
         register: Register,
         holders: ReplicaSet,
     ) {
-        // The register of a repeated deletion may have siblings beside the tombstone, so find the tombstone by its request id.
+        // If the deletion is a retry, the key may have siblings beside the tombstone. So find the tombstone by the deletion's
+        // request id.
         let mut versions = register.cells.iter().map(|cell| cell.version);
         let Some(version) = versions.find(|version| version.author == author) else { return };
         match self.policy.deletion {
@@ -67,7 +68,7 @@ impl Turn<'_> {
     /// Drops a tombstone that all replicas of the key have stored. Siblings that are concurrent with the deletion are kept.
     ///
     /// # Rule 4.10: On message `Reap`
-    /// 1. If the key's register has a tombstone with `m.version`, drop that tombstone, and persist.
+    /// 1. If this replica stores a tombstone for the key with the version `m.version`, drop that tombstone, and persist.
     ///
     /// # Other settings
     /// - `deletion reaped-everywhere`: the coordinator of a deletion keeps resending `Store` after it has replied to the client
@@ -113,8 +114,8 @@ impl Turn<'_> {
     /// 1. Drop every key for which this replica stores only tombstones, and persist.
     ///
     /// # Other settings
-    /// - `deletion reaped-after-a-while`: tombstones are dropped after a grace period. Whenever a replica stores a change to a key
-    ///   (rule 1.2), it arms the timer `Reap` if it has any tombstones. When that timer fires, the replica drops its tombstones
+    /// - `deletion reaped-after-a-while`: tombstones are dropped after a grace period. A replica that has any tombstones arms the
+    ///   timer `Reap` whenever it stores a change to a key (rule 1.2). When that timer fires, the replica drops its tombstones
     ///   (rule 4.11).
     pub(crate) fn on_reap_timer(&mut self) {
         if self.policy.deletion != Deletion::ReapedAfterAWhile {

@@ -20,7 +20,7 @@ impl Turn<'_> {
         self.store(author, operation, register, wanted, Outcome::Done);
     }
 
-    /// Builds the register that an update writes: its value under a new version.
+    /// Builds what an update writes: its value with a new version.
     pub(crate) fn written(
         &mut self,
         author: Author,
@@ -51,7 +51,7 @@ impl Turn<'_> {
     /// 1. Set the request's `stage := Storing`. Remember the value and version to store (the register), and the outcome for the
     ///    client. Send `Store` to the other replicas of the key, and arm `Resend` and `Deadline`.
     /// 2. If the coordinator is itself a replica of the key, it stores the value locally unless it has a newer version (the rule
-    ///    *Hold*). It counts that as a `Stored` from itself.
+    ///    *Hold*). It counts that as its own acknowledgement (`Stored`).
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn store(
@@ -96,7 +96,7 @@ impl Turn<'_> {
             return;
         }
         if !self.is_home(key) {
-            // ignored: this replica does not store the key, so the sender must have a different configuration.
+            // ignored: the message is for a key that this replica does not store, so the sender must have a different configuration.
             return;
         }
         self.hold(key, register);
@@ -105,7 +105,7 @@ impl Turn<'_> {
 
     /// Handles a replica's acknowledgement in the store phase.
     ///
-    /// # Rule 2.6: On message `Stored`, while the request is `Storing` these versions
+    /// # Rule 2.6: On message `Stored`, while the request is `Storing` the versions that the message names
     /// 1. Add the sender to `holders`, the set of replicas that have acknowledged this store phase.
     /// 2. Once `holders` has w replicas, reply to the client with the outcome that was chosen when the store phase began. Remove
     ///    the request from `pending`, and save the reply in `answered`.
@@ -134,7 +134,7 @@ impl Turn<'_> {
         }
     }
 
-    /// Replies to the client if enough replicas have stored the register, and any commit wait is over.
+    /// Replies to the client if enough replicas have stored the value, and the reply need not wait for clocks (commit wait).
     pub(crate) fn conclude(&mut self, author: Author) {
         let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
             return;
@@ -170,7 +170,7 @@ impl Turn<'_> {
         self.finish(author, outcome);
     }
 
-    /// Whether commit wait must delay the reply, because some replica's clock may not have passed the register's version yet.
+    /// Whether commit wait must delay the reply, because some replica's clock may not have passed the write's timestamp yet.
     fn is_future(&self, register: &Register) -> bool {
         match self.policy.versions {
             Versions::CommitWait { uncertainty } => register
@@ -188,8 +188,8 @@ impl Turn<'_> {
     /// Replies to the requests whose commit wait is over.
     ///
     /// # Rule 4.2: On timer `CommitWait`
-    /// 1. For each request in the stage `Storing`, reply to the client if enough replicas have stored the value and the commit wait
-    ///    is over (rule 2.6).
+    /// 1. For each request in its store phase, reply to the client if enough replicas have stored the value, and every clock has
+    ///    passed the write's timestamp (rule 2.6).
     pub(crate) fn on_commit_wait(&mut self) {
         for author in self.authors() {
             self.conclude(author);

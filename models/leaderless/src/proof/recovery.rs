@@ -1,8 +1,8 @@
 //! Proves that a replica recovers correctly after it has lost synced data. First every coordinator stops counting the replica's
 //! earlier acknowledgements, and then the replica copies the data of all other replicas.
 //!
-//! Afterwards, each acknowledged version is again stored on a whole write quorum, which overlaps every read quorum. The replica
-//! answers no queries until then.
+//! After the recovery, each acknowledged version is again stored on a whole write quorum, which overlaps every read quorum. The
+//! replica answers no queries until then.
 
 use holdfast_prove::prelude::*;
 

@@ -31,7 +31,8 @@
 //! # A read
 //!
 //! `execute` answers a read from this replica's applied state, which may be stale. If a read barrier is configured, `ask_for_end`
-//! first asks the leader how far the log is acknowledged, and the read waits until this replica has applied that much.
+//! first asks the leader for a log position that covers every write acknowledged to a client. The read then waits until this
+//! replica has applied the log up to there.
 //!
 //! # Rooms
 //!

@@ -1,4 +1,4 @@
-//! Makes the sharded protocol available to the commands of `check`.
+//! Makes the sharded protocol available to the model checker's command-line program, `check`.
 
 use crate::check::properties::*;
 use crate::check::witnesses::{A_READ_FINDS_A_VALUE, NOTHING_IS_PREPARED_AT_REST};

@@ -51,8 +51,8 @@ impl Turn<'_> {
         if prepared.get(&transaction).is_none() {
             let is_late = self.replica.durable.decided.get(&author.client) >= Some(&author.request);
             if is_late || prepared.iter().any(|(other, _)| other.author == author) {
-                // The client may have sent this request to another coordinator, too. That one may commit it, so the outcome is
-                // unknown.
+                // The client may have sent this request to another coordinator, too. The other coordinator may commit the request,
+                // so the outcome is unknown.
                 return self.send(coordinator, Message::Refused(author, Outcome::Indeterminate));
             }
             if prepared.iter().any(|(_, other)| other.part.meets(&part)) {
@@ -124,7 +124,7 @@ impl Turn<'_> {
     pub(crate) fn on_refused(&mut self, author: Author, outcome: Outcome) {
         let update = self.replica.durable.coordinated.get(&author);
         let Some(Coordinated::Preparing { operation, .. }) = update else {
-            // ignored: the transaction is no longer being prepared.
+            // ignored: this refusal is late, because the transaction is no longer being prepared.
             return;
         };
         let parts = Part::by_shard(operation, self.policy);
@@ -140,7 +140,7 @@ impl Turn<'_> {
     pub(crate) fn on_decided(&mut self, coordinator: ReplicaId, author: Author, at: Option<Stamp>) {
         let durable = &mut self.replica.durable;
         let Some(prepared) = durable.prepared.take(&Transaction { author, coordinator }) else {
-            // ignored: the transaction is not prepared here, for example because the decision has arrived before.
+            // ignored: this decision is for a transaction that is not prepared here. For example, the decision may be a duplicate.
             return;
         };
         let last = durable.decided.get(&author.client).copied().max(Some(author.request));

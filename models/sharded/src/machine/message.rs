@@ -38,7 +38,7 @@ pub enum Message {
     Read(Read),
     /// A shard answers `Read` with the values at a timestamp.
     Found {
-        /// The read-only transaction.
+        /// The id of the read-only transaction that this message answers.
         author: Author,
         /// The timestamp of the values: the requested one, or that of a later write that the read has to see.
         at: Stamp,

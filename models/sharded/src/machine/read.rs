@@ -8,8 +8,8 @@ use crate::{Found, Message, Part, Read, ReadRule, Reading, Safeguard, Stamp};
 use holdfast_contract::vocabulary::{Author, Operation, ReplicaId};
 
 impl Turn<'_> {
-    /// On the coordinator: starts a client's read, with the current clock reading as its snapshot. Other clocks may be up to
-    /// `uncertainty` ahead, so the read must also see writes with timestamps up to that much later.
+    /// On the coordinator: starts a client's read, with the current clock reading as the timestamp of its snapshot. Other clocks
+    /// may be up to `uncertainty` ahead, so the read must also see writes with timestamps up to that much later.
     pub(crate) fn begin_read(&mut self, author: Author, operation: Operation) {
         if self.replica.reading.contains_key(&author) {
             // ignored: this is a duplicate of a read that is still in progress.
@@ -56,7 +56,7 @@ impl Turn<'_> {
         let Some(reading) = self.replica.reading.get_mut(&author) else { return };
         match at.cmp(&reading.at) {
             Ordering::Less => {
-                // ignored: the snapshot has moved to a later timestamp since this shard was asked.
+                // ignored: this answer is outdated, because the snapshot has moved to a later timestamp since the shard was asked.
             }
             Ordering::Equal => reading.found.extend(found),
             Ordering::Greater => {

@@ -53,7 +53,7 @@ pub struct Stamp {
 /// The id of an update transaction. It includes the coordinator, because a client may send the same request to two coordinators.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transaction {
-    /// The client's request.
+    /// The id of the client's request.
     pub author: Author,
     /// The shard that coordinates this attempt.
     pub coordinator: ReplicaId,
@@ -98,8 +98,8 @@ pub struct Reading {
     pub operation: Operation,
     /// The timestamp of the snapshot, at which all shards are read.
     pub at: Stamp,
-    /// The end of the uncertainty interval. A write with a clock reading up to this one may have been acknowledged before the
-    /// read began, so the read has to see it.
+    /// The end of the uncertainty interval. A write whose timestamp is at most this clock reading may have been acknowledged before
+    /// the read began, so the read has to see it.
     pub until: Timestamp,
     /// The values that shards have returned for the snapshot so far.
     pub found: Found,
@@ -108,7 +108,7 @@ pub struct Reading {
 /// The part of a read-only transaction that one shard has to serve.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Read {
-    /// The read-only transaction.
+    /// The id of the read-only transaction that this read belongs to.
     pub author: Author,
     /// The keys to read on this shard.
     pub keys: Vec<Key>,

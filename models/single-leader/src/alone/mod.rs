@@ -1,9 +1,10 @@
 //! Implements the single-replica check, which runs one replica in isolation, against every message that correct peers could send
 //! it.
 //!
-//! `past` defines what the simulated peers assume has happened, such as earlier leaders and their logs. From that, `peers` derives
-//! the inputs that the replica may receive. `worlds` lists the combinations that are explored. A step passes if the configuration's
-//! safety theorem allows it, if it omits no required action, and if it satisfies the postconditions in `duties`.
+//! The module `past` defines the cluster history that the simulated peers assume, such as earlier leaders and their logs. From
+//! that, `peers` derives the inputs that the replica may receive. `worlds` lists the combinations that are explored. A step passes
+//! if the configuration's safety theorem allows it, if it omits no required action, and if it satisfies the postconditions in
+//! `duties`.
 
 mod duties;
 mod past;

@@ -1,5 +1,5 @@
-//! Checks the properties of epochs, votes and leases. Each property tries inputs on a copy of a replica. So it detects a broken
-//! rule even in a scenario that is too small for the bug to lose data.
+//! Checks the properties of epochs, votes and leases. Each property feeds test inputs to a copy of a replica, and checks its
+//! reaction. So it detects a broken rule even in a scenario that is too small for the bug to lose data.
 
 use super::predicates::replica;
 use super::probe::changes_nothing;

@@ -1,6 +1,6 @@
-//! Defines the properties that check every use of a quorum: commits, elections, reads and leases. They count the replicas
-//! independently of the handlers' own arithmetic, in the step that makes the decision. So they detect a wrong quorum even in a
-//! scenario that is too small for it to lose data.
+//! Defines the properties that check every use of a quorum: commits, elections, reads and leases. Whenever a replica makes such a
+//! decision, these properties count the quorum again, without using the protocol's own code. So they detect a wrong quorum even in
+//! a scenario that is too small for it to lose data.
 
 use super::predicates::{Moment, leaders, leads, replica_of, written};
 use crate::{

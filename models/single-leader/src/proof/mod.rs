@@ -14,8 +14,9 @@
 //! In the theorems, the entries of all logs form a tree, and a log is a path from the root of that tree. This works because only one
 //! leader appends entries in an epoch, so an entry's epoch and position identify all the entries before it.
 //!
-//! `refinement/` maps each step of the real state machine to actions of a theorem. `progress` proves that the required actions of `raft`
-//! elect a leader and commit an entry. `outline` defines the terms that the statements use.
+//! `refinement/` maps each step of the real state machine to actions of a theorem. `progress` proves that a leader is elected and
+//! commits an entry if replicas take the actions that the theorem `raft` requires. `outline` defines the terms that the statements
+//! use.
 
 pub mod abstraction;
 mod coverage;

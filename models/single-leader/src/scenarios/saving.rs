@@ -1,5 +1,5 @@
-//! In these scenarios, a replica crashes in the middle of a save. Of the snapshot, its applied position and the log, only some have
-//! then reached the disk.
+//! In these scenarios, a replica crashes in the middle of a save. A save writes the snapshot, its applied position and the log, and
+//! the crash leaves only some of these three on disk.
 
 use super::*;
 use crate::Notice;

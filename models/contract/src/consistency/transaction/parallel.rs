@@ -1,13 +1,13 @@
 //! Checks parallel snapshot isolation, which requires an order of the commits for each register, but no single order of all
 //! commits.
 //!
-//! A history satisfies it if there is an acyclic and transitive relation "sees" between its transactions, with two properties. Of
-//! any two transactions that write the same register, one sees the other. And each read returns the value of the register's last
-//! writer among the transactions that the reader sees (Sovran et al. 2011; Cerone, Bernardi & Gotsman 2015).
+//! A history satisfies parallel snapshot isolation if there is an acyclic and transitive relation "sees" between its transactions,
+//! with two properties. Of any two transactions that write the same register, one sees the other. And each read returns the value
+//! of the register's last writer among the transactions that the reader sees (Sovran et al. 2011; Cerone, Bernardi & Gotsman 2015).
 //!
 //! The check tries each order of every register's writers, and each choice of the writer that a read saw. These choices determine
-//! the smallest possible relation. It then suffices to check that this relation has no cycle, and that it does not make a reader
-//! see a later writer than the chosen one.
+//! the smallest possible relation "sees" between the transactions. It then suffices to check that this relation has no cycle, and
+//! that it does not make a reader see a later writer than the chosen one.
 
 use super::{Transaction, registers, transactions};
 use crate::consistency::facts::Fact;

@@ -3,8 +3,9 @@
 //! A transaction can require that a key has not changed since some log position. The store keeps no tombstones. So if the key is
 //! absent, and any key was deleted after that position, the store has to assume a conflict.
 //!
-//! The leader can do better while its log still has the entries since that position, because they show whether the key was really
-//! touched. If it was not, the leader relaxes the transaction's condition before it appends the transaction.
+//! The leader can avoid such a false conflict while its log still has the entries since the position that the transaction names.
+//! Those entries show whether the key has really changed. If it has not, the leader relaxes the transaction's condition before it
+//! appends the transaction.
 
 use std::collections::BTreeMap;
 

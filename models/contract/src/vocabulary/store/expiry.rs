@@ -1,10 +1,10 @@
 //! Expiry of keys. The code calls a key's expiry time its *deadline*.
 //!
-//! A key's [`Deadline`] is stored as decimal text under a separate, reserved key. The deadline is valid only if both keys were last
-//! written by the same log entry, so writing the value alone cancels the deadline.
+//! A key's [`Deadline`] is stored as decimal text under a separate, reserved key. The deadline is valid only if the key and its
+//! reserved key were last written by the same log entry, so writing the value alone cancels the deadline.
 //!
-//! Because a deadline is stored like any other value, logs, snapshots and messages need no new layout. Replicas of releases without
-//! expiry therefore apply them in the same way.
+//! Because a deadline is stored like any other value, logs, snapshots and messages need no new layout. A replica that runs an older
+//! release without expiry therefore applies the same log entries with the same result.
 //!
 //! The deletion of an expired key also goes through the log. Replicas therefore never disagree about whether a key exists, and a
 //! key that a client has seen expire cannot reappear.

@@ -1,6 +1,6 @@
-//! Defines the postconditions (`duties` in the code) of the single-replica check. They state what the specification requires of a
-//! step but the correctness proof does not cover: which replicas get a message, and which answers count. They also cover all of
-//! recovery, hinted handoff, anti-entropy and Paxos.
+//! Defines the postconditions (`duties` in the code) of the single-replica check. That check runs one replica in isolation. The
+//! postconditions test the requirements that the correctness proof leaves out: which replicas get a message, and which answers
+//! count. They also cover all of recovery, hinted handoff, anti-entropy and Paxos.
 
 mod coordinating;
 mod recovering;

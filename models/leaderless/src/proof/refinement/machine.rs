@@ -1,4 +1,5 @@
-//! Extracts from a step of the real state machine the facts that the refinement mapping needs.
+//! Extracts from a step of the real state machine the facts that are needed to translate the step into actions of the proved
+//! abstract protocol.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

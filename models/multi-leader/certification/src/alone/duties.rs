@@ -1,6 +1,6 @@
-//! Defines what must be true after each step in the single-replica check (postconditions, `duties` in the code). They cover the
-//! requirements of the specification that the safety theorem leaves out: which snapshot a transaction uses, its write set, the
-//! results of reads, and who receives each message.
+//! Defines what must be true after each step in the single-replica check (postconditions, `duties` in the code). That check runs
+//! one replica in isolation. The postconditions cover the requirements of the specification that the safety theorem leaves out:
+//! which snapshot a transaction uses, its write set, the results of reads, and who receives each message.
 
 use std::collections::BTreeSet;
 

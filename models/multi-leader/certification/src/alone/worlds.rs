@@ -1,5 +1,5 @@
-//! The cases of the single-replica check: the replica as a follower and as the leader, combined with each cluster size and each
-//! setting.
+//! Lists the cases in which one replica is checked in isolation: the replica as a follower and as the leader, combined with each
+//! cluster size and each setting.
 
 use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};

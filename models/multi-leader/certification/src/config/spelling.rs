@@ -1,4 +1,4 @@
-//! The names of the policies' values, as they are written on command lines and in cluster files.
+//! The names of each setting's values, as they are written on command lines and in cluster files.
 
 use crate::{Certificate, SnapshotRule};
 use holdfast_contract::protocol::Choices;

@@ -2,8 +2,8 @@
 //! holds for any number of replicas and transactions.
 //!
 //! All replicas certify transactions in the order of one log (Pedone, Guerraoui & Schiper, *The database state machine approach*,
-//! 2003). This proof assumes that all replicas apply the same log, which the theorem about replicated logs shows. `refinement.rs`
-//! maps each step of the real state machine to the theorem's abstract actions.
+//! 2003). This proof assumes that all replicas apply the same log. A separate theorem, about replicated logs, proves that
+//! assumption. `refinement.rs` maps each step of the real state machine to the theorem's abstract actions.
 
 mod refinement;
 

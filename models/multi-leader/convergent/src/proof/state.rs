@@ -1,4 +1,4 @@
-//! The abstract state of the convergence theorem: the relations that its actions change.
+//! The abstract state of the convergence theorem: the logical predicates (relations) that its actions change.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,4 @@
-//! Scenarios about compare-and-set: which value it compares with, and whether one that failed can still take effect.
+//! Scenarios about compare-and-set: which value it compares with, and whether a failed compare-and-set can still take effect.
 
 use super::*;
 

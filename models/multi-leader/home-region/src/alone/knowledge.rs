@@ -1,5 +1,5 @@
-//! A reference model of what a region knows, for the postconditions to compare with. The model adds a log entry and a complete
-//! state by the same merge operation (a semilattice join), which never drops a version.
+//! Computes which data a region should have after it has received certain messages, so that checks can compare the real region with
+//! that. Single log entries and complete states are merged by the same operation, a semilattice join that never drops a version.
 
 use holdfast_contract::vocabulary::{Map, ReplicaId};
 

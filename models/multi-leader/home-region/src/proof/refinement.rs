@@ -1,8 +1,8 @@
 //! The refinement mapping: for each key, it translates a step of the state machine into the abstract actions of the proof in
 //! `theorem.rs`. The theorem then determines whether those actions are allowed.
 //!
-//! The proof relies on this mapping to state the order of stamps and epochs correctly. Values and replies are not checked here,
-//! but by the postconditions in `alone/duties`.
+//! The proof relies on this mapping to state correctly how the timestamps of versions and a key's ownership epochs are ordered.
+//! Values and replies are not checked here, but by the postconditions in `alone/duties`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;

@@ -4,9 +4,9 @@
 //! A scenario answers one question. It changes only the settings of a base configuration that the question is about, and uses the
 //! smallest cluster and workload that show the answer.
 //!
-//! The first homes of the keys follow from their hashes. With two regions, region 0 is the first home of `m` and `y`, and region
-//! 1 of `n`, `x` and `packet`. With three regions, region 0 is the first home of `packet`, region 1 of `y`, and region 2 of `n`
-//! and `x`.
+//! A key's hash determines its first home, the region that initially accepts its updates. With two regions, region 0 is the first
+//! home of `m` and `y`, and region 1 of `n`, `x` and `packet`. With three regions, region 0 is the first home of `packet`, region 1
+//! of `y`, and region 2 of `n` and `x`.
 
 mod doubt;
 mod homes;

@@ -1,4 +1,4 @@
-//! Helper predicates over the replicas' states, from which the properties and witnesses are built.
+//! Helper predicates over the replicas' states, from which the checked properties and reachability checks are built.
 
 use crate::machine::state::{Durable, Transaction};
 use crate::{Locking, Replica};

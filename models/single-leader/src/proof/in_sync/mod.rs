@@ -1,11 +1,13 @@
-//! Proves that replication with an in-sync set is safe for any number of replicas. Here a registry appoints the leader, like Kafka's
-//! controller.
+//! Proves that replication with an in-sync set is safe for any number of replicas. Here a controller appoints the leader, as in
+//! Kafka. The theorem calls the controller the *registry*.
 //!
-//! This is Kafka's replication. A leader waits for every replica in the in-sync set, however small that set is. The registry appoints a
-//! replica from the set as the leader, and accepts changes to the set only from the leader that it appointed last. The theorem counts
-//! eligible leader replicas (KIP-966) as in sync. That is safe because no entry is committed while there are any eligible replicas.
+//! This is Kafka's replication. A leader waits for every replica in the in-sync set, however small that set is. The controller
+//! (registry) appoints a replica from the set as the leader, and accepts changes to the set only from the leader that it appointed
+//! last. The theorem counts eligible leader replicas (KIP-966) as in sync. That is safe because no entry is committed while there
+//! are any eligible replicas.
 //!
-//! The registry is modelled as a separate participant. Each version of the registry lists the replicas that may become leader.
+//! The controller (registry) is modelled as a separate participant. Each version of its metadata lists the replicas that may become
+//! leader.
 
 mod statements;
 

@@ -4,8 +4,9 @@
 //! A snapshot is modelled as the entries that it replaces. Pre-vote, check-quorum and learners need no actions of their own. They only
 //! prevent a replica from taking steps, or make it move to a later epoch or step down, and the abstract protocol allows both at any time.
 //!
-//! The first argument of an action is the replica that takes the action. Every guard reads only that replica's own relations, and facts
-//! that stay true once they hold. A step of the real state machine can therefore be checked by looking only at the replica that takes it.
+//! The first argument of an action is the replica that takes the action. An action's precondition reads only that replica's own
+//! state, and stable facts, which never become false again. A step of the real state machine can therefore be checked by looking
+//! only at the replica that takes it.
 //!
 //! The theorems about logs share one definition of the state, so that a single mapping from the code's state serves all of them.
 

@@ -8,9 +8,9 @@
 //! before that entry existed, so its log lacks the entry. That majority therefore never votes for the first candidate, whose
 //! candidacy is called *doomed*.
 //!
-//! Two votes in one epoch are therefore harmless, provided that each vote counts only for the candidacy that asked for it. The contract
-//! between a protocol and its node ensures this: between two boots, a replica starts at most one election in an epoch, and an answer is
-//! never delivered to a later boot of the replica that asked.
+//! A second vote in one epoch, after a recovery, is therefore harmless, provided that each vote counts only for the candidacy that
+//! asked for it. The contract between a protocol and its node ensures this: between two restarts, a replica starts at most one
+//! election in an epoch, and it never receives the answer to a message that it sent before a restart.
 
 mod statements;
 

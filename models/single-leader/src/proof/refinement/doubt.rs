@@ -1,5 +1,5 @@
 //! Translates the steps of a recovery from lost data (`doubt` in the code) into actions of the theorem `raft-recovery`. It covers
-//! the start and the end of a recovery, and links each vote to the candidate's log for which it was granted.
+//! the start and the end of a recovery, and records for each vote which log the candidate had when it asked for that vote.
 
 use holdfast_cluster::Handled;
 use holdfast_contract::protocol::Input;

@@ -1,5 +1,5 @@
 //! Implements the refinement mapping, which translates each step of the real state machine into actions of a theorem. The theorem's
-//! guards then decide whether these actions are allowed.
+//! preconditions (guards) then decide whether these actions are allowed.
 //!
 //! `things` names the entries and replicas of a step. `shown` translates states and messages into the theorem's relations. `registry`
 //! maps the steps and states of in-sync sets, and `doubt` maps the steps in which a recovery begins or ends. `obliged` lists the required

@@ -1,8 +1,8 @@
 //! Translates steps and messages into actions of the theorem `in-sync-set`. It covers the controller, which keeps the registry of
 //! the leader and the in-sync replicas, and the leaders that the controller appoints.
 //!
-//! In the theorem, the registry has a single list of the replicas that may lead. That list corresponds to the in-sync set together with
-//! the eligible leader replicas.
+//! In the theorem, the controller's registry has a single list of the replicas that may lead. That list corresponds to the in-sync
+//! set together with the eligible leader replicas.
 
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};

@@ -5,12 +5,13 @@
 //! which is nearly always the right choice if the store is correct. Three more rules limit the time that is spent on wrong
 //! choices:
 //!
-//! - A value is not overwritten if an unplaced operation still has to read it, and no unplaced update can write it again.
-//! - If no unplaced operation reads a write's value, that write is placed directly before another write that overwrites it. The
-//!   search need not try any other place for it.
+//! - The search does not overwrite a value that a remaining operation still has to read, unless a remaining update can write that
+//!   value again.
+//! - If none of the operations that remain to be ordered reads a write's value, that write is placed directly before another write
+//!   that overwrites it. The search need not try any other place for it.
 //! - An operation that got no reply is placed only where it makes a difference. If several such operations have the same effect,
-//!   only one is tried. Of two states with the same progress, the search keeps the one that has used up fewer of these
-//!   operations.
+//!   only one is tried. If two search states have advanced equally far in every session, the search keeps the one that has placed
+//!   fewer unanswered operations.
 
 mod plan;
 

@@ -2,7 +2,7 @@
 //! state machine is translated into the theorem's actions, and states and messages into its relations. The theorem then
 //! determines whether those actions are allowed.
 //!
-//! `item` translates the data stored at each key, and `things` assigns the theorem's objects to updates, items and replies.
+//! `item` translates the data stored at each key, and `things` represents updates, stored data and replies as objects of the theorem.
 //! `merge` checks the merging of complete states separately, because the theorem has no action for it.
 
 mod item;

@@ -1,6 +1,6 @@
-//! Defines what must be true after each step in the single-replica check (postconditions, `duties` in the code). They cover the
-//! requirements of the specification that the safety theorem leaves out: which values are written, which transactions wait, which
-//! messages are resent, and the whole of recovery.
+//! Defines what must be true after each step in the single-replica check (postconditions, `duties` in the code). That check runs
+//! one replica in isolation. The postconditions cover the requirements of the specification that the safety theorem leaves out:
+//! which values are written, which transactions wait, which messages are resent, and the whole of recovery.
 
 mod coordinating;
 mod participating;
