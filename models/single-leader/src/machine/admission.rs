@@ -1,5 +1,5 @@
-//! Decides which requests a node accepts from clients. Scenarios also send other requests, to show what would go wrong without this
-//! check.
+//! Decides which requests a node accepts from clients. The model checker's scenarios also send requests that a node refuses, to show
+//! what would go wrong if it accepted them.
 
 use holdfast_contract::vocabulary::{Operation, Request, Timed};
 
@@ -9,10 +9,11 @@ impl SingleLeader {
     /// Whether a node passes `request` on to its replica. Otherwise the node refuses the request as unsupported.
     ///
     /// # Rule 1.5: Before the rule of any request
-    /// 1. Refuse the request with `Unsupported` if its options (`terms`) have a quorum or a non-empty causal context, which belong
-    ///    to other protocols. The one exception is `RemoveReplica` with `read_quorum = 1`, by which an operator forces a removal.
-    /// 2. Refuse `Certify` with `Unsupported`. That operation logs a result that a replica has already computed, so only replicas
-    ///    may create it. Also refuse a `Custom` request, unless it is a `Timed` update, which sets a TTL.
+    /// 1. Refuse the request with `Unsupported` if its options (`terms`) set a read or write quorum, or carry a non-empty causal
+    ///    context (a version vector). Only other protocols use those options. The one exception is `RemoveReplica` with
+    ///    `read_quorum = 1`, by which an operator forces a removal.
+    /// 2. Refuse a `Certify` request with `Unsupported`. That operation logs a result that a replica has already computed, so only
+    ///    replicas may create it. Also refuse a `Custom` request, unless it sets a TTL (a `Timed` update).
     ///
     /// This is one of the core rules, which the specification lists first.
     #[must_use]
@@ -35,7 +36,7 @@ impl SingleLeader {
             | Operation::Edit { .. }
             | Operation::Transact { .. } => true,
             Operation::Custom(_) => Timed::of(operation).is_some(),
-            // Only replicas may create this operation.
+            // `Certify` logs a result that a replica has computed, so clients may not send it.
             Operation::Certify(_) => false,
         };
         is_for_clients && (terms.are_default() || is_forced_removal)

@@ -4,17 +4,18 @@ use crate::machine::turn::Turn;
 use crate::{Replica, Role, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{Clocks, LogPosition, Timestamp};
 
-/// The offset between a replica's own clock and the cluster time, with the entry from which it was computed.
+/// The offset between a replica's own clock and the cluster's shared clock for TTLs, and the log entry from which it was computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Anchor {
-    /// The position of the entry that wrote the latest timestamp that the replica has seen.
+    /// The position of the log entry with the latest timestamp that the replica has seen. Leaders log timestamps to keep TTLs in step.
     pub(crate) position: LogPosition,
-    /// The replica's own clock minus that timestamp, in ticks, at the moment when the replica first saw the timestamp.
+    /// The replica's own clock minus the latest timestamp in the log, in milliseconds, measured when the replica first saw the
+    /// timestamp.
     offset: i64,
 }
 
 impl SingleLeader {
-    /// The wall-clock time and the cluster time at `replica`, when its own clock shows `now`.
+    /// The wall-clock time and the cluster time (the shared clock for TTLs) at `replica`, when its own clock shows `now`.
     #[must_use]
     pub fn clocks(&self, replica: &Replica, now: Timestamp) -> Clocks {
         if !self.has(Safeguard::ExpiryLogged) {
@@ -32,16 +33,19 @@ impl<L> Turn<'_, L> {
 }
 
 impl Turn<'_> {
-    /// Updates the offset between this replica's clock and the cluster time. A replica sees a timestamp only after it was written,
-    /// so the replica's cluster time is never ahead of the writer's, and no key expires early.
+    /// Updates the offset between this replica's clock and the cluster time, the shared clock for TTLs. Leaders write timestamps to the
+    /// log, and a replica sees each one with some delay. So the replica's cluster time is never ahead of the leader's, and no key
+    /// expires early.
     ///
     /// # Rule 5.7: Track the cluster time, after every input and every start
-    /// 1. The *timestamp* is the cluster time that a leader last wrote to the reserved key `\0expires;`. A leader reads it from
-    ///    `tip`, and any other replica from its applied state (`exposed`). The replica remembers which log entry wrote the
-    ///    timestamp. Whenever that entry changes, set `offset := clock − timestamp`, where `clock` is this replica's own clock.
-    /// 2. The replica's *cluster time* is `clock − offset`. While there is no timestamp, `offset` is 0.
-    /// 3. Also compute `offset` again after a restart, after installing a snapshot from the leader, and after truncating the entry
-    ///    that wrote the timestamp.
+    /// 1. The *timestamp* is the cluster time that a leader last wrote to the reserved key `\0expires;`. A leader reads that key from
+    ///    the state with its whole log applied (`tip`). Any other replica reads it from its applied state (`exposed`). The replica
+    ///    remembers which log entry wrote the timestamp. Whenever that entry changes, set `offset := clock − timestamp`, where `clock`
+    ///    is this replica's own clock.
+    /// 2. The replica's *cluster time*, in which TTLs are measured, is its own clock minus the offset from step 1. Until a leader has
+    ///    logged a timestamp, the offset is 0.
+    /// 3. Also recompute the offset between this replica's clock and the last logged timestamp in three cases: after a restart, after
+    ///    installing a snapshot from the leader, and after truncating the entry that wrote the timestamp.
     pub(crate) fn follow_cluster_time(&mut self) {
         let store = match &self.replica.role {
             Role::Leader(leader) => &leader.tip,

@@ -59,8 +59,8 @@ pub enum Message {
         epoch: Epoch,
         /// The position up to which the two logs match.
         position: LogPosition,
-        /// The follower's incarnation, which grows whenever it may have lost entries. The leader discards acknowledgements of
-        /// earlier incarnations, whose entries may have been lost.
+        /// A counter that grows whenever the follower may have lost entries. The leader discards acknowledgements that carry an older
+        /// value.
         incarnation: u64,
     },
     /// A follower rejects an `Append` that does not continue its log, and asks for the entries after `resume`.
@@ -69,7 +69,7 @@ pub enum Message {
         epoch: Epoch,
         /// The position after which the leader should resend entries. `None` asks for a snapshot.
         resume: Option<LogPosition>,
-        /// The follower's incarnation.
+        /// The follower's incarnation, a counter that grows whenever the follower may have lost entries.
         incarnation: u64,
     },
     /// The leader sends a follower its snapshot and all entries after it (Raft's `InstallSnapshot`).
@@ -77,33 +77,33 @@ pub enum Message {
     Snapshot {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The leader's snapshot, which is the store at the base of its log.
+        /// The leader's snapshot, which is the key-value state that results from all compacted entries.
         snapshot: StateMachine,
         /// All entries of the leader's log after the snapshot.
         entries: Sequence<LogEntry>,
         /// The position up to which the follower may apply the log, normally the leader's commit index.
         commit: LogPosition,
     },
-    /// A candidate asks a member for its vote, and gives its last log id in `last`.
+    /// A candidate asks a member for its vote, and gives the epoch and position of its last log entry in `last`.
     RequestVote {
         /// The epoch in which the candidate wants to become leader.
         epoch: Epoch,
-        /// The candidate's last log id.
+        /// The epoch and position of the candidate's last log entry.
         last: LogMark,
     },
-    /// A member answers a candidate's request for a vote. If elections need only a majority, a refusal is not sent. `Vote` without
-    /// `granted` also serves to inform a replica of a later epoch.
+    /// A member answers a candidate's request for a vote. If elections need only a majority, a refusal is not sent. A `Vote` with
+    /// `granted = false` also serves to inform a replica of a later epoch.
     Vote {
         /// The epoch of the election.
         epoch: Epoch,
         /// Whether the member votes for the candidate.
         granted: bool,
     },
-    /// The leader asks a member to confirm that it is still the leader.
+    /// Before it answers reads, the leader asks a member to confirm that no later leader exists (Raft's read index).
     Confirm {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The number of this round of confirmations.
+        /// The sequence number of this leadership check. The leader sends the same number to all members, and their answers repeat it.
         round: u64,
         /// The leader's clock when it sent this message, or 0 without leases. The answer repeats it, and a lease is counted from
         /// this time.
@@ -113,15 +113,15 @@ pub enum Message {
     Confirmed {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The round of the `Confirm` that this message answers.
+        /// The sequence number of the leadership check (`Confirm`) that this message answers.
         round: u64,
-        /// The `asked_at` of that `Confirm`, which is a reading of the leader's clock.
+        /// The time at which the leader sent the `Confirm` that this message answers, by the leader's clock.
         asked_at: Timestamp,
     },
     /// The leader asks the controller to replace the in-sync set.
     Propose {
-        /// The version of the registry that the proposal is based on. Every appointment raises the version, so the controller also
-        /// recognises a deposed leader by it.
+        /// The version of the controller's state that the proposal is based on. Appointing a leader raises the version, so a deposed
+        /// leader's proposal has an old version and is rejected.
         version: u64,
         /// The proposed in-sync set.
         in_sync: ReplicaSet,
@@ -133,28 +133,30 @@ pub enum Message {
         /// Whether the replica may have lost entries that it had acknowledged.
         unclean: bool,
     },
-    /// The controller sends a replica the current registry.
+    /// The controller sends a replica its registry, which names the current epoch, leader and in-sync set.
     Announce(Registry),
-    /// A recovering follower reports that its log matches up to `position`, which does not count as an acknowledgement. With the
-    /// nonce 0, the message is instead a *reminder* from the leader to a follower.
+    /// A follower that is recovering from data loss reports that its log matches up to `position`. The report does not count as an
+    /// acknowledgement. If `nonce` is 0, the message instead goes from the leader to a follower, as a *reminder*.
     ///
-    /// A reminder says that the follower has acknowledged `position` in `incarnation`. A follower that has less than that has lost
-    /// data.
+    /// A reminder says that the follower has earlier acknowledged `position`, in `incarnation`. A follower whose log is shorter learns
+    /// from it that its disk has lost data.
     AppendedInDoubt {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The position up to which the two logs match. In a reminder, the position that the follower has acknowledged.
+        /// The position up to which the two logs match. If the leader sends this message so that a follower can detect lost data, it is
+        /// the position that the follower acknowledged earlier.
         position: LogPosition,
-        /// The follower's incarnation.
+        /// The follower's incarnation, a counter that grows whenever the follower may have lost entries.
         incarnation: u64,
-        /// The nonce of the follower's recovery, which the leader has to write to the log. It is 0 in a reminder.
+        /// The number that identifies the follower's recovery from data loss. The leader has to write this number to the log. It is 0
+        /// if the leader is the sender.
         nonce: u64,
     },
     /// A follower whose election timeout has fired asks a member whether it would vote for that follower.
     PreVote {
         /// The sender's current epoch. A pre-vote does not increment it.
         epoch: Epoch,
-        /// The sender's last log id.
+        /// The epoch and position of the sender's last log entry.
         last: LogMark,
     },
     /// A member answers that it would vote for the follower. The answer does not bind the member.
@@ -166,7 +168,8 @@ pub enum Message {
     TakeOver {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The leader's last log id. A follower whose log is behind it ignores the message, and waits for its election timeout.
+        /// The epoch and position of the leader's last log entry. A follower whose log is less up to date ignores the message, and
+        /// waits for its election timeout.
         last: LogMark,
     },
 }

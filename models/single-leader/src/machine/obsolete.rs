@@ -28,7 +28,7 @@ pub(crate) fn is_obsolete(
         return false;
     }
     match receiver {
-        // A witness answers an `Append` of an earlier epoch, so that the old leader steps down.
+        // A witness (a member that stores no data) answers an `Append` of an earlier epoch, so that the old leader steps down.
         Participant::Witness(_)
             if policy.election == Election::Majority
                 && matches!(message, Message::Append { .. }) =>
@@ -58,8 +58,8 @@ fn is_past(
     // A replica that has been leader or follower in an epoch never becomes a candidate in that epoch. If each replica has only one
     // vote in an epoch, a leader that restarts also never leads the same epoch again.
     let leads_once = policy.elects_by_majority() || policy.election == Election::Fenced;
-    // A repeated acknowledgement is obsolete only if acknowledgements do nothing but advance the commit index. For example, a
-    // leader that keeps entries after a snapshot compacts in several steps, and any acknowledgement may trigger the next step.
+    // A repeated acknowledgement is obsolete only if acknowledgements do nothing but advance the commit index. They can do more: if the
+    // leader delays compaction to keep recent entries, any acknowledgement may trigger that compaction.
     let compacts_at_once = policy.compact_after.is_none() || policy.compact_keeping == 0;
     let answers_count = policy.counts_answers();
     let acks_only_count = compacts_at_once
@@ -79,7 +79,8 @@ fn is_past(
             leads_once && acks_only_count && tells_nothing
         }
         (Message::AppendedInDoubt { position, incarnation, nonce: REMINDER, .. }, _) => {
-            // If restarts lose nothing, a log never becomes shorter than the replica has acknowledged in this epoch.
+            // This message only matters to a replica that has lost acknowledged entries. If restarts lose nothing, that cannot happen
+            // later in this epoch.
             !policy.may_forget() && !replica.has_forgotten(*position, *incarnation)
         }
         (Message::AppendedInDoubt { position, incarnation, nonce, .. }, Role::Leader(leader)) => {

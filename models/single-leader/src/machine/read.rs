@@ -21,7 +21,8 @@ impl Turn<'_> {
     /// Handles a leader's question whether it still leads. The answer is yes if this replica can follow the sender in `epoch`.
     ///
     /// # Rule 4.2: On message `Confirm`
-    /// 1. *Follow* the sender, and answer `Confirmed` with the same `epoch`, `round` and `asked_at`.
+    /// 1. *Follow* the sender, which accepts it as the leader. Answer `Confirmed`, and copy the fields `epoch`, `round` and `asked_at`
+    ///    from the `Confirm`.
     pub(crate) fn on_confirm(
         &mut self,
         from: ReplicaId,
@@ -34,7 +35,7 @@ impl Turn<'_> {
             return;
         }
         if self.keeps_back(Safeguard::NoConfirmationInDoubt) {
-            // ignored: before it lost data, this recovering replica may have voted for a later leader.
+            // ignored: a recovering replica does not confirm the leader, because it may have voted for a later one before it lost data.
             return;
         }
         self.replica.promised_at = self.replica.promised_at.max(self.lease_clock());
@@ -43,8 +44,8 @@ impl Turn<'_> {
 }
 
 impl<L> Turn<'_, L> {
-    /// Answers a read from this replica's applied state. With `read token`, it refuses instead if the client has already seen a
-    /// later position.
+    /// Answers a read from this replica's applied state. With the setting `read token`, the replica refuses instead if the client has
+    /// already seen a later position.
     fn read_locally(&mut self, client: ClientId, request: &Request) {
         let exposed = &self.replica.exposed;
         if self.policy.read == ReadRule::FollowerWithToken
@@ -83,19 +84,19 @@ impl Leading<'_> {
     /// With leases, an earlier confirmation is enough until the lease expires.
     ///
     /// A retry of an answered read gets the same answer again. That is linearizable, because the answer was current at some moment
-    /// after the client first asked. A retry starts no new round, since any number of duplicates may arrive.
+    /// after the client first asked. A retry does not trigger a new leadership check, since any number of duplicates may arrive.
     ///
     /// # Rule 4.1: On request to read
-    /// 1. If this replica is not the leader, refuse the request with `NotLeader`, which carries `leader`.
-    /// 2. `served` caches the reply to each client's latest read. If it has the reply to this request, send that reply again, and
-    ///    stop. If `served` has a later request of the same client, or this request is already in `reads`, drop the request.
+    /// 1. If this replica is not the leader, refuse the request with `NotLeader`, and name the last leader that it knows of (`leader`).
+    /// 2. `served` caches the reply to each client's latest read. If it has the reply to this request, send that reply again, and stop.
+    ///    If `served` has a later request of the same client, or this request is already queued in `reads`, drop the request.
     /// 3. Add the read to the queue `reads`, where it waits for the next round of `Confirm` messages, `round + 1`. The read cannot
     ///    use the current round, whose confirmations may have been sent before the read arrived. Then *serve reads*.
     ///
     /// # Other settings
     /// - `read follower`: every replica answers a read at once from its own applied state (`exposed`), which may be stale.
-    /// - `read token`: like `read follower`, but a replica refuses with `Behind` if it has not yet applied the log up to the
-    ///   request's token. The token is the latest position that the client has seen.
+    /// - `read token`: like `read follower`, but each request carries a session token, the latest log position that the client has
+    ///   seen. A replica that has not yet applied the log up to that position refuses with `Behind`.
     fn await_confirmation(&mut self, client: ClientId, request: RequestId, operation: Operation) {
         if let Some(last) = self.leader.served.get(&client).filter(|last| last.request >= request) {
             if last.request == request {
@@ -107,7 +108,8 @@ impl Leading<'_> {
         if self.leader.reads.iter().any(|read| read.client == client && read.request == request) {
             return;
         }
-        // The read must wait for the next round, because followers may have confirmed the current one before the read arrived.
+        // The read must wait for the next round of leadership confirmations, because followers may have answered the current round
+        // before the read arrived.
         let is_under_way = self.leader.reads.iter().any(|read| read.round == self.leader.round);
         let joins = is_under_way && !self.policy.has(Safeguard::ReadsAwaitNextRound);
         let round = if joins { self.leader.round } else { self.leader.round + 1 };
@@ -142,8 +144,8 @@ impl Leading<'_> {
     /// Handles a member's confirmation that this replica is still the leader.
     ///
     /// # Rule 4.3: On message `Confirmed`, at a leader
-    /// 1. Record that the sender has answered, by adding it to `heard`. In the sender's `Progress`, set
-    ///    `round := max(round, m.round)`. Then *serve reads*.
+    /// 1. Record that the sender has answered, by adding it to `heard`. In the leader's record of that follower (`Progress`), note the
+    ///    latest round of `Confirm` messages that it has answered: `round := max(round, m.round)`. Then *serve reads*.
     pub(crate) fn on_confirmed(&mut self, from: ReplicaId, round: u64, asked_at: Timestamp) {
         let Some(progress) = self.leader.followers.get_mut(&from) else { return };
         progress.round = progress.round.max(round);
@@ -151,28 +153,31 @@ impl Leading<'_> {
         self.serve_reads();
     }
 
-    /// Answers the reads whose round is confirmed, and starts the next round if reads are waiting for it.
+    /// Answers the queued reads for which a majority has confirmed this leader. Starts a new round of `Confirm` messages if other reads
+    /// need one.
     ///
     /// A new leader has all committed entries, but may not know yet that they are committed. So it answers no read until it has
     /// committed an entry of its own epoch (Ongaro, *Consensus*, 2014, §6.4).
     ///
     /// # Rule 4.4: *Serve reads*, which also runs after each *commit*
-    /// 1. Do this step only if the leader has committed an entry of its own epoch (`commit_position ≥ epoch_start`). Answer each
-    ///    read in `reads` whose round a majority has confirmed. A follower has confirmed all rounds up to the `round` in its
-    ///    `Progress`, and the leader counts as having confirmed every round. Answer from the applied state (`exposed`), in the
-    ///    order of arrival. Remove each answered read from `reads`, and record its reply in `served`.
-    /// 2. If reads remain, and all of them wait for round `round + 1`, start that round: set `round := round + 1`, and send
-    ///    `Confirm` with `asked_at = 0` to the other members.
-    /// 3. While `reads` is not empty, each `Heartbeat` also sends `Confirm` with the current `round` to the other members, after
-    ///    its `Append` messages. This repeats a round whose messages were lost.
+    /// 1. Do this step only if the leader has committed an entry of its own epoch (`commit_position ≥ epoch_start`). Each read in the
+    ///    queue `reads` waits for a numbered round of leadership confirmations. Answer each read whose round a majority has confirmed.
+    ///    A follower has confirmed all rounds up to the `round` in its `Progress`, and the leader counts as having confirmed every
+    ///    round. Answer from the applied state (`exposed`), in the order of arrival. Remove each answered read from `reads`, and record
+    ///    its reply in `served`.
+    /// 2. If reads remain queued, and all of them wait for the next round of leadership confirmations (`round + 1`), start that round:
+    ///    set `round := round + 1`, and send `Confirm` with `asked_at = 0` to the other members.
+    /// 3. While reads are queued, the leader repeats its current `Confirm` (with the same `round`) on each `Heartbeat`, in case it was
+    ///    lost. It sends the `Confirm` to the other members after the heartbeat's `Append` messages.
     ///
     /// # Other settings
     /// - `read leader`: the leader serves reads (rule 4.4) without sending `Confirm` or waiting for confirmations, so a deposed
     ///   leader can return stale values.
-    /// - `read lease=D/P`: every heartbeat (3.9) sends `Confirm`, with the leader's clock as `asked_at`. The leader holds a lease
-    ///   while a majority has answered a `Confirm` that was sent less than D ticks ago. During that time it answers reads without a
-    ///   further round (rule 4.4). For P ticks after answering a `Confirm` (rule 4.2), a replica ignores `PreVote` and
-    ///   `RequestVote`, and starts no election. It does the same for P ticks after it starts.
+    /// - `read lease=D/P`: the leader answers reads under a lease of D milliseconds (ticks). Every heartbeat (rule 3.9) sends
+    ///   `Confirm`, with the leader's clock as `asked_at`. The leader holds a lease while a majority has answered a `Confirm` that was
+    ///   sent less than D ticks ago. During that time it answers reads without asking the followers (rule 4.4). For P ticks after
+    ///   answering a `Confirm` (rule 4.2), a replica ignores `PreVote` and `RequestVote`, and starts no election. It does the same for
+    ///   P ticks after it starts.
     pub(crate) fn serve_reads(&mut self) {
         let knows_all = self.replica.commit_position >= self.leader.epoch_start;
         if knows_all || !self.policy.has(Safeguard::ReadsAfterOwnCommit) {
@@ -201,12 +206,13 @@ impl Leading<'_> {
         }
     }
 
-    /// The latest round that a majority has confirmed. The leader counts as having confirmed every round.
+    /// The latest round of leadership confirmations (`Confirm` messages) that a majority has answered. The leader counts as having
+    /// confirmed every round.
     fn confirmed_round(&self) -> u64 {
         self.confirmed(u64::MAX, |of| of.round)
     }
 
-    /// Whether the leader holds a valid lease, which means that a majority has recently promised not to elect another leader.
+    /// Whether the leader holds a valid lease, which means that a majority has recently agreed not to elect another leader.
     pub(crate) fn lease_runs(&self) -> bool {
         let ReadRule::Lease { duration, .. } = self.policy.read else { return false };
         let promised = |of: &Progress| (of.round > 0).then_some(of.asked_at);
@@ -214,8 +220,8 @@ impl Leading<'_> {
         asked_at.is_some_and(|asked_at| self.now < asked_at.plus(duration))
     }
 
-    /// The greatest value that a majority has confirmed. `own` is the leader's value, and `value` reads a follower's value from its
-    /// progress.
+    /// The greatest value, such as the number or the time of a leadership check, that a majority has confirmed. `own` is the leader's
+    /// value, and `value` reads a follower's value from its progress.
     fn confirmed<T: Copy + Default + Ord>(&self, own: T, value: impl Fn(&Progress) -> T) -> T {
         let value = |id| {
             let follower = || self.leader.followers.get(&id).map(&value).unwrap_or_default();
@@ -226,7 +232,7 @@ impl Leading<'_> {
 }
 
 impl Leader {
-    /// Answers from `store` the reads that wait for round `confirmed` or an earlier one.
+    /// Answers from `store` the queued reads that wait for the leadership check with the number `confirmed`, or for an earlier check.
     fn serve_confirmed_reads(
         &mut self,
         store: &StateMachine,
@@ -242,8 +248,8 @@ impl Leader {
         replies
     }
 
-    /// The number of the next round, if reads are waiting for it and no read still waits for an earlier round. So all reads that
-    /// arrive during one round share the next one.
+    /// The number of the next leadership check (a round of `Confirm` messages), if it should start now. It starts once the reads of
+    /// earlier checks are answered and further reads are queued. So reads that arrive during one check are batched into the next.
     fn next_round(&self) -> Option<u64> {
         let next = self.round + 1;
         let is_due = !self.reads.is_empty() && self.reads.iter().all(|r| r.round == next);

@@ -27,7 +27,7 @@ impl SingleLeader {
                 leader.surely_in_sync().len() >= usize::from(at_least)
                     && leader.in_sync.is_subset(heard)
             }
-            // An arbiter votes, but acknowledges no entries.
+            // Leave out the arbiters, which vote but acknowledge no entries.
             AckRule::Majority => self.can_decide(replica, heard.difference(self.arbiters)),
         }
     }

@@ -22,9 +22,9 @@ pub const FIRST_LEADER: ReplicaId = ReplicaId(0);
 pub enum Participant {
     /// A replica that stores the log and the data.
     Replica(Box<Replica>),
-    /// The controller, which appoints leaders and records them in its registry.
+    /// The controller, which appoints leaders and records the in-sync set.
     Controller(Controller),
-    /// A member that stores no data. Its log has no entries, and the base of that log is the last entry that the member
+    /// A member that stores no data. Its log has no entries, and records only the epoch and position of the last entry that the member
     /// acknowledged.
     Witness(Box<Replica>),
     /// A second participant, beside the controller, that watches the leader and can appoint a new one.
@@ -37,7 +37,7 @@ pub enum Participant {
 pub enum Remembered {
     /// The durable state of a replica.
     Replica(Durable),
-    /// The durable state of the controller, which is its registry.
+    /// The durable state of the controller, which is its record of the leader and the in-sync set.
     Controller(Registry),
     /// The durable state of a recovering replica, whose disk may have lost synced data.
     InDoubt {
@@ -58,7 +58,7 @@ impl Remembered {
         }
     }
 
-    /// The nonce of the replica's current recovery, or `None` if it is not recovering.
+    /// The number that identifies the replica's current recovery from data loss, or `None` if it is not recovering.
     #[must_use]
     pub const fn doubt(&self) -> Option<u64> {
         match self {
@@ -203,9 +203,9 @@ pub struct Leader {
     pub reads: Vec<PendingRead>,
     /// The reply to each client's latest read, which the leader sends again if the client retries that read.
     pub served: BTreeMap<ClientId, Reply>,
-    /// The number of the latest round of `Confirm` messages that the leader has sent.
+    /// The number of the latest leadership check for reads (a round of `Confirm` messages) that the leader has started.
     pub round: u64,
-    /// What the leader knows of the controller's registry, and the change of the in-sync set that it has proposed, if any.
+    /// The in-sync set as the controller last announced it, and the change to that set that the leader has proposed, if any.
     pub registry: RegistryView,
 }
 
@@ -228,13 +228,13 @@ impl Leader {
     }
 }
 
-/// What the leader knows of the controller's registry.
+/// The leader's copy of the in-sync set that the controller has recorded, and any change to it that the leader has proposed.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct RegistryView {
-    /// The latest version of the registry that the leader has seen.
+    /// The version number of the latest announcement that the leader has received from the controller.
     pub version: u64,
-    /// The in-sync set in that version of the registry.
+    /// The in-sync set in the latest announcement that the leader has received from the controller.
     pub in_sync: ReplicaSet,
     /// The new in-sync set that the leader has proposed, until the controller announces a later version.
     pub proposed: Option<ReplicaSet>,
@@ -249,15 +249,15 @@ pub struct Progress {
     /// The position up to which the follower has acknowledged the log (Raft's `matchIndex`).
     #[doc(alias("match_index", "matchIndex"))]
     pub matched: LogPosition,
-    /// The position up to which a recovering follower has copied the log, which does not count towards commits. For a member that
-    /// stores no data, it is the end of the log, since such a member needs no entries.
+    /// The position up to which a follower that is recovering from data loss has copied the log. That copy does not count towards
+    /// commits. For a witness or arbiter, which never stores entries, it is the end of the leader's log.
     pub held: LogPosition,
     /// The position of the next entry to send to the follower (Raft's `nextIndex`).
     #[doc(alias("next_index", "nextIndex"))]
     pub next: LogPosition,
     /// The highest incarnation that the follower has reported. That counter grows whenever the follower may have lost entries.
     pub incarnation: u64,
-    /// The latest round of `Confirm` messages that the follower has answered.
+    /// The number of the latest leadership check for reads (`Confirm`) that the follower has answered.
     pub round: u64,
     /// The time, by the leader's clock, at which the leader sent the latest `Confirm` that the follower has answered.
     pub asked_at: Timestamp,
@@ -285,7 +285,7 @@ pub struct PendingRead {
     pub request: RequestId,
     /// The read operation.
     pub operation: Operation,
-    /// The round that a majority must confirm before this read is answered.
+    /// The number of the leadership check (a round of `Confirm` messages) that a majority must answer before this read is served.
     pub round: u64,
 }
 
@@ -293,15 +293,17 @@ pub struct PendingRead {
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Controller {
-    /// The registry. It is the controller's only state, and is saved to disk after every change.
+    /// The record of the epoch, the leader and the in-sync set. It is the controller's only state, and is saved to disk after every
+    /// change.
     pub registry: Registry,
 }
 
-/// The state of a second monitor, which can appoint leaders but has only a copy of the controller's registry.
+/// The state of a second monitor, which can appoint leaders but has only a copy of the controller's record of the leader and the
+/// in-sync set.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Monitor {
-    /// The latest version of the registry that the monitor has received.
+    /// The controller's record of the leader and the in-sync set, as the monitor last received it.
     pub seen: Registry,
 }
 
@@ -312,7 +314,7 @@ pub struct Monitor {
 pub struct Registry {
     /// The epoch in which the controller last appointed or removed a leader.
     pub epoch: Epoch,
-    /// A number that grows by 1 with every change of the registry.
+    /// A number that grows by 1 whenever the controller changes this record.
     pub version: u64,
     /// The current leader, if there is one.
     pub leader: Option<ReplicaId>,
@@ -330,7 +332,8 @@ pub struct Registry {
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Timer {
-    /// The heartbeat interval: a leader resends unacknowledged entries, and the controller resends its registry.
+    /// The heartbeat interval: a leader resends unacknowledged entries, and the controller announces the leader and the in-sync set
+    /// again.
     Heartbeat,
     /// The election timeout: a follower has not heard from the leader, or a candidate has not received enough votes.
     Suspect,

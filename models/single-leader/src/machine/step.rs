@@ -60,7 +60,8 @@ impl Protocol for SingleLeader {
         let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
         let mut replica = Replica::from_durable(durable, now);
         replica.doubt = remembered.and_then(Remembered::doubt);
-        // A saved recovery is abandoned if an operator has switched to trusting disks, or if the cluster is too small to finish it.
+        // The replica may have been recovering from data loss before the restart. It abandons that recovery if an operator has switched
+        // recovery off, or if the cluster is too small to finish it.
         let is_trusted =
             self.rejoin == Rejoin::Trusted || self.is_indispensable(me, replica.members);
         let doubt_ends = replica.doubt.take_if(|_| is_trusted).is_some();
@@ -105,7 +106,7 @@ impl Protocol for SingleLeader {
         effects: &mut Effects<Self>,
     ) {
         if matches!(input, Input::Message { from, .. } if from.0 >= self.replicas()) {
-            // ignored: the sender's id is not in the cluster.
+            // ignored: the message is from an id that is not in the cluster.
             return;
         }
         match participant {

@@ -70,8 +70,9 @@ impl<'a> Turn<'a> {
     /// # Rule 1.3: Before the rule of any message
     /// 1. If `m.epoch < epoch`, drop the message. Unlike in Raft, send no answer: a deposed leader learns the new epoch from its
     ///    successor's messages.
-    /// 2. If `m.epoch > epoch`, set `epoch := m.epoch`, clear `vote` and `contact`, become a follower, arm `Suspect`, and persist.
-    ///    Clear `leader` only if it names this replica.
+    /// 2. If the message's epoch is later than this replica's, adopt it (`epoch := m.epoch`), and clear the vote (`vote`) and the
+    ///    record of contact with the leader (`contact`). Become a follower, restart the election timeout (`Suspect`), and persist.
+    ///    Clear the last known leader (`leader`) only if it is this replica.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {
@@ -94,8 +95,8 @@ impl<'a> Turn<'a> {
     ///
     /// # Rule 1.4: *Follow* the sender
     /// 1. If this replica is a leader, drop the message.
-    /// 2. If it is a candidate, it has lost the election. Become a follower, set `vote` to the sender, and persist, so that the
-    ///    candidacy is also over after a restart.
+    /// 2. If this replica is a candidate, it has lost the election. Become a follower, set `vote` to the sender, and persist, so that
+    ///    the candidacy is also over after a restart.
     /// 3. Set `leader` to the sender, and record that this replica has heard from it (`contact := Heard`). Restart the election
     ///    timeout by arming `Suspect`.
     ///
@@ -127,11 +128,12 @@ impl<'a> Turn<'a> {
 }
 
 impl<L> Turn<'_, L> {
-    /// Saves the durable state, and syncs it as `sync` asks. With `persistence lazy`, it does not wait for the sync, unless this
-    /// step already does.
+    /// Saves the durable state, and syncs it as `sync` asks. With `persistence lazy`, it does not wait for the sync, unless handling
+    /// the current input already requires one.
     pub(crate) fn persist(&mut self, sync: SyncPolicy) {
         match (self.policy.persistence, &self.effects.persist) {
-            // A step saves its state only once, so a lazy save must not cancel a sync that the step has already asked for.
+            // The state is saved only once for each input. So a save that need not wait for the disk must not cancel a sync that was
+            // already requested.
             (_, Some(Persist { sync: SyncPolicy::BeforeRelease, .. })) => {
                 self.keep(SyncPolicy::BeforeRelease);
             }
@@ -152,9 +154,9 @@ impl<L> Turn<'_, L> {
     /// `persistence lazy`.
     ///
     /// # Other settings
-    /// - `persistence lazy`: a replica waits for its disk only when it saves its initial state or a new `incarnation`, or takes a
-    ///   later epoch in a cluster with a controller. Everywhere else it persists lazily.
-    /// - `persistence epoch-only`: only `epoch`, `vote` and `incarnation` survive a crash.
+    /// - `persistence lazy`: a replica waits for its disk only when it saves its initial state or a new restart count (`incarnation`),
+    ///   or adopts a later epoch in a cluster with a controller. It writes all other changes without waiting for the sync.
+    /// - `persistence epoch-only`: only the epoch, the vote and the restart count (`incarnation`) survive a crash. The log is lost.
     /// - `persistence log-only`: everything except `epoch` and `vote` survives a crash.
     /// - `persistence nothing`: nothing survives a crash.
     pub(crate) fn keep(&mut self, sync: SyncPolicy) {
@@ -202,8 +204,8 @@ impl<L> Turn<'_, L> {
         self.reply(client, request, Outcome::Refused(refusal), Token::default());
     }
 
-    /// The members other than this replica. During a joint change, this includes both the old and the new members, even if the new
-    /// ones do not vote yet.
+    /// The members other than this replica. During a membership change by joint consensus, this includes both the old and the new
+    /// members, even if the new ones do not vote yet.
     pub(crate) fn others(&self) -> ReplicaSet {
         self.voters().union(self.replica.members).without(self.me)
     }
@@ -266,7 +268,7 @@ impl<L> Turn<'_, L> {
         self.replica.durable.log.append(entry)
     }
 
-    /// Applies the log to `exposed` up to `target`, so that reads see those entries.
+    /// Applies the log to the key-value state (`exposed`) up to `target`, so that reads see those entries.
     pub(crate) fn expose_to(&mut self, target: LogPosition) {
         let replica = &mut *self.replica;
         if let Some(store) = replica.replayed.between(replica.exposed.applied.position, target) {

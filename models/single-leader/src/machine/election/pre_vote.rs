@@ -35,14 +35,16 @@ impl Turn<'_> {
 
     /// Handles a request for a pre-vote.
     ///
-    /// The receiver adopts a later epoch from this message, as from any other. Otherwise a replica with a long log in an earlier
-    /// epoch and a replica with a short log in a later epoch would refuse each other for ever. A replica that runs without pre-vote
-    /// does not track `contact`, so it agrees even if it hears from the leader. That lets both settings work in one cluster.
+    /// The receiver adopts a later epoch from this message, as from any other. Otherwise two replicas could refuse each other for ever:
+    /// one with the longer log, and one with the later epoch.
+    ///
+    /// A cluster may mix replicas with and without pre-vote. A replica without it does not record whether it hears from the leader, so
+    /// it grants pre-votes even while the leader is alive.
     ///
     /// # Rule 2.2: On message `PreVote`
     /// 1. Answer `PreVoted` if three conditions hold. This replica is not a leader. It has not recently heard from a leader
-    ///    (`contact ≠ Heard`). The sender's log is up to date, so `m.last` is at least this replica's last log id. Otherwise send
-    ///    nothing.
+    ///    (`contact ≠ Heard`). The sender's log is up to date, so the epoch and position of its last entry (`m.last`) are at least
+    ///    those of this replica's last entry. Otherwise send nothing.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
@@ -52,7 +54,7 @@ impl Turn<'_> {
             || self.keeps_back(Safeguard::NoVoteInDoubt)
             || !self.observe_epoch(epoch)
         {
-            // ignored: this replica would not vote at present, or the sender's epoch is over.
+            // ignored: the pre-vote request gets no answer if this replica may not vote at present, or if the sender's epoch is over.
             return;
         }
         let leads = matches!(self.replica.role, Role::Leader(_));
@@ -88,7 +90,8 @@ impl Turn<'_> {
 }
 
 impl Leading<'_> {
-    /// Records that `follower` has answered, for check-quorum and for the check before a membership change.
+    /// Records that `follower` has answered. The leader needs to know who is reachable for check-quorum, and before it changes the
+    /// members.
     pub(crate) fn count_answer(&mut self, follower: ReplicaId) {
         if self.policy.counts_answers() {
             self.leader.heard = self.leader.heard.with(follower);
@@ -99,10 +102,11 @@ impl Leading<'_> {
     /// that the followers time out and can elect another leader.
     ///
     /// # Rule 2.8: On timer `CheckQuorum`, at a leader
-    /// 1. `heard` lists the followers that have answered since the last check. If they and the leader are a majority, clear `heard`
-    ///    and arm `CheckQuorum`.
-    /// 2. Otherwise step down: become a follower, clear `leader`, and arm `Suspect`. Without this step, followers that still
-    ///    receive heartbeats would refuse every pre-vote, although the leader cannot commit.
+    /// 1. `heard` lists the followers that have answered since the last check. If they and the leader are a majority, clear `heard` and
+    ///    restart the timer `CheckQuorum`.
+    /// 2. If no majority has answered since the last check, step down: become a follower, clear `leader`, and arm the election timeout
+    ///    (`Suspect`). Without this step, followers that still receive heartbeats would refuse every pre-vote, although the leader
+    ///    cannot commit.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_check_quorum(&mut self) {

@@ -15,33 +15,34 @@ impl Turn<'_> {
     /// Handles the election timeout: a follower has not heard from its leader, or a candidate has not received enough votes.
     ///
     /// # Rule 2.1: On timer `Suspect`, at a follower or candidate
-    /// 1. Become a follower, and record that contact with the leader is lost: set `contact := Missed`. That value carries the set
-    ///    of pre-votes, which begins with only this replica's own.
-    /// 2. Send `PreVote` to the other members, and arm `Suspect`. The message carries the current epoch, so a replica that cannot
-    ///    win does not depose a working leader.
+    /// 1. Become a follower, and record that contact with the leader is lost: set `contact := Missed`. The value `Missed` also holds
+    ///    the set of pre-votes received. At first that set has only this replica's own pre-vote.
+    /// 2. Send `PreVote` to the other members, and restart the election timeout (`Suspect`). `PreVote` carries the current epoch
+    ///    without incrementing it, so a replica that cannot win does not depose a working leader.
     /// 3. If this replica is the only member, *start an election* at once.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `election never`, `election appointed`: `Suspect` is never armed, so no replica starts an election.
+    /// - `election never`, `election appointed`: the election timeout (`Suspect`) is never armed, so no replica starts an election.
     /// - `election majority`: there is no pre-vote and no check-quorum. The election timeout (rule 2.1) starts an election at once
-    ///   (rule 2.4), `contact` stays empty, and `CheckQuorum` is never armed. Each heartbeat (3.9) clears `heard`.
+    ///   (rule 2.4). Followers do not record whether they hear from the leader (`contact` stays empty), and the timer `CheckQuorum` is
+    ///   never armed. Instead, each heartbeat (rule 3.9) clears the leader's list of followers that have answered (`heard`).
     /// - `election anyone`: on an election timeout (rule 2.1), the replica increments `epoch`, votes for itself, and persists.
     ///   Without asking any other replica, it then becomes leader as if it had won an election (rule 2.6).
-    /// - `election fenced`: the election timeout (rule 2.1) starts an election at once. The candidate needs the vote of every
-    ///   member except the leader that it has timed out on. A voter that refuses answers `Vote` with `granted = false`, and the
-    ///   candidate then becomes a follower.
-    /// - `election best-reachable`: like `fenced`, except that a voter only compares the logs, and changes none of its state. The
-    ///   candidate also arms `Decide`, which limits how long it waits for answers (7.2).
+    /// - `election fenced`: the election timeout (rule 2.1) starts an election at once. The candidate needs the vote of every member
+    ///   except the old leader. A voter that refuses answers `Vote` with `granted = false`, and the candidate then becomes a follower.
+    /// - `election best-reachable`: a candidate wins unless a member refuses it. Elections work as with `election fenced`, except that
+    ///   a voter only compares the logs, and changes none of its state. The candidate also arms the timer `Decide`, which limits how
+    ///   long it waits for answers (rule 7.2).
     pub(crate) fn on_suspect(&mut self) {
         if matches!(self.replica.role, Role::Leader(_)) {
             // ignored: a leader has no election timeout.
             return;
         }
         if self.is_outsider() {
-            // A replica outside the cluster must not start an election. But it may have been added without knowing it, so it
-            // forgets its contact with the leader, which allows it to grant pre-votes.
+            // A non-member must not start an election. But it may have been added without knowing it, so it must be able to grant
+            // pre-votes. Clear the record that it has heard from a leader, because that record would make it refuse them.
             self.replica.contact = Contact::None;
             return;
         }
@@ -86,10 +87,11 @@ impl Turn<'_> {
     /// Starts an election in the next epoch, and asks the members in `electorate` for their votes.
     ///
     /// # Rule 2.4: *Start an election*
-    /// 1. Set `epoch := epoch + 1`, and set `vote` to this replica. Clear `contact`, which records contact with the leader and any
-    ///    pre-votes. Become a candidate, and persist.
-    /// 2. Send `RequestVote` to the other members, and arm `Suspect`.
-    /// 3. If this replica is the only member, it has already won. Continue as a candidate does when `Vote` completes its majority.
+    /// 1. Set `epoch := epoch + 1`, and set `vote` to this replica. Clear `contact`, the record of having heard from the leader or of
+    ///    pre-votes received. Become a candidate, and persist.
+    /// 2. Send `RequestVote` to the other members, and restart the election timeout (`Suspect`).
+    /// 3. If this replica is the only member, its own vote is a majority. It becomes leader at once, in the same way as a candidate
+    ///    that receives the deciding `Vote`.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
@@ -130,17 +132,17 @@ impl Turn<'_> {
     /// Handles a candidate's request for a vote.
     ///
     /// # Rule 2.5: On message `RequestVote`
-    /// 1. Grant the vote if this replica is a follower, `vote` is empty or already names the sender, and `m.last` is at least its
-    ///    own last log id. To grant it, set `vote` to the sender, persist if `vote` has changed, and answer `Vote` with
-    ///    `granted = true`.
-    /// 2. Otherwise send nothing. Raft sends a refusal, but a candidate counts only the votes that are granted.
-    /// 3. Unlike in Raft, granting a vote does not arm `Suspect`. That timer was already restarted when this replica adopted the
-    ///    candidate's epoch.
+    /// 1. Grant the vote if this replica is a follower, `vote` is empty or already names the sender, and the candidate's log is up to
+    ///    date: its last log id (`m.last`, an epoch and a position) is at least this replica's. To grant the vote, set `vote` to the
+    ///    sender, persist if `vote` has changed, and answer `Vote` with `granted = true`.
+    /// 2. If the vote is not granted, send nothing. Raft sends a refusal, but a candidate counts only the votes that are granted.
+    /// 3. Unlike in Raft, granting a vote does not restart the election timeout (`Suspect`). That timer was already restarted when this
+    ///    replica adopted the candidate's epoch.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         if self.has_left(from, last) {
-            // ignored: a removed replica would otherwise depose the leader again and again.
+            // ignored: the vote request comes from a removed replica, which could otherwise depose the leader again and again.
             return;
         }
         self.tell_epoch(from, epoch);
@@ -148,8 +150,8 @@ impl Turn<'_> {
             || self.has_promised()
             || self.keeps_back(Safeguard::NoVoteInDoubt)
         {
-            // ignored: the epoch is over, this replica may not vote during the leader's lease, or this replica is recovering and
-            // may have voted already.
+            // ignored: the vote request gets no answer if its epoch is over, or while the leader's lease forbids voting. A replica that
+            // is recovering from data loss does not answer either, because it may have voted already.
             return;
         }
         let (granted, tells_refusal) = match self.policy.election {
@@ -166,12 +168,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether `candidate` appears to have been removed from the members without learning of it (Ongaro, *Consensus*, 2014,
-    /// §4.2.3). A candidate may also be unknown here because it was added recently. That candidate has a more up-to-date log, and
-    /// must not be ignored, since it may be the only replica that can win.
+    /// Whether `candidate` appears to have been removed from the members without learning of it (Ongaro, *Consensus*, 2014, §4.2.3). A
+    /// recently added candidate may also be missing from this replica's list of members, but its log is more up to date. Such a
+    /// candidate must not be ignored, since it may be the only replica that can win.
     fn has_left(&self, candidate: ReplicaId, last: LogMark) -> bool {
-        // A witness stores no entries, so it does not know the members. With `best-reachable`, ignoring a candidate would help it
-        // to win.
+        // A witness (a member that stores no entries) does not know who the members are. With `election best-reachable`, a candidate
+        // wins unless it is refused, so ignoring it would help it to win.
         self.policy.has(Safeguard::HeardLeaderKept)
             && !self.keeps_no_data()
             && self.policy.election != Election::BestReachable
@@ -181,16 +183,15 @@ impl Turn<'_> {
 
     /// Sends the current epoch to a candidate whose epoch is behind, if the candidate would not learn it otherwise.
     ///
-    /// Normally such a candidate learns the epoch from this replica's own vote requests. But this replica sends it none if it has
-    /// missed the entry that added the candidate, or the entry that added this replica itself.
+    /// Normally the candidate learns the epoch from this replica's own vote requests. But it gets none if this replica's log lacks the
+    /// entry that made one of the two a member.
     ///
     /// # Rule 2.9: Vote requests that involve a non-member, before the epochs are compared (1.3)
-    /// 1. Drop a `RequestVote` if the sender is not a member according to this replica's log, and `m.last` is less than this
-    ///    replica's last log id. A removed replica could otherwise depose the leader again and again.
-    /// 2. This step applies only if replicas can be added, because the configuration has more replicas than initial members. It
-    ///    concerns a `PreVote` or `RequestVote` with `m.epoch < epoch`. Answer `Vote` with `granted = false` if this replica is
-    ///    outside the cluster (an outsider, rule 5.4), or if its log does not list the sender as a member. The sender might never
-    ///    learn the current epoch otherwise.
+    /// 1. Drop a `RequestVote` if the sender is not a member according to this replica's log, and the sender's log (`m.last`) is less
+    ///    up to date than this replica's. A removed replica could otherwise depose the leader again and again.
+    /// 2. A `PreVote` or `RequestVote` from an earlier epoch (`m.epoch < epoch`) gets an answer in two cases: this replica knows that
+    ///    it is not a member (rule 5.4), or its log does not list the sender as a member. Answer `Vote` with `granted = false`, because
+    ///    the sender might otherwise never learn the current epoch. Skip this step if every configured replica is an initial member.
     pub(crate) fn tell_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
         let epoch = self.replica.durable.epoch;
         if stale < epoch
@@ -217,8 +218,8 @@ impl Turn<'_> {
         granted
     }
 
-    /// Whether a log with the last log id `last` is at least as up to date as this replica's log. The later last epoch wins, and if
-    /// the epochs are equal, the longer log wins (Raft, §5.4.1).
+    /// Whether a log that ends at `last` (an epoch and a position) is at least as up to date as this replica's log. The later last
+    /// epoch wins, and if the epochs are equal, the longer log wins (Raft, §5.4.1).
     pub(crate) fn is_up_to_date(&self, last: LogMark) -> bool {
         if !self.policy.has(Safeguard::BehindLogsRefused) {
             return true;
@@ -235,9 +236,9 @@ impl Turn<'_> {
     ///
     /// # Rule 2.6: On message `Vote`
     /// 1. If this replica is a candidate and `m.granted` is true, count the sender's vote.
-    /// 2. If the votes, including its own, are a majority, the candidate has won. *Become leader* with
-    ///    `epoch_start := last_position + 1`, and *append* the no-op `NewEpoch`. Committing that entry also commits all entries of
-    ///    earlier epochs.
+    /// 2. If the votes, including its own, are a majority, the candidate has won. *Become leader*, and *append* the no-op `NewEpoch` as
+    ///    the first entry of the epoch (`epoch_start := last_position + 1`). Committing that entry also commits all entries of earlier
+    ///    epochs.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_vote(&mut self, from: ReplicaId, epoch: Epoch, granted: bool) {
@@ -250,7 +251,7 @@ impl Turn<'_> {
             return self.count_votes();
         }
         match self.policy.election {
-            // These elections need every answer to be a vote, so one refusal ends the candidacy.
+            // With these two election settings, a single refusal ends the candidacy.
             Election::BestReachable | Election::Fenced => self.become_follower(),
             Election::Never
             | Election::Anyone
@@ -278,8 +279,8 @@ impl Turn<'_> {
     /// Ends the candidate's wait for answers, with `election best-reachable`.
     ///
     /// # Rule 7.2: On timer `Decide`, at a candidate
-    /// 1. The candidate has won, and continues as if it had a majority of the votes (rule 2.6). No member has refused it, and the
-    ///    members that have not answered count as unreachable.
+    /// 1. The wait for votes is over, and no member has refused the candidate. Members that have not answered count as unreachable. So
+    ///    the candidate has won, and continues as if it had a majority of the votes (rule 2.6).
     pub(crate) fn on_decide(&mut self) {
         if matches!(self.replica.role, Role::Candidate(_)) {
             self.become_leader(self.replica.members);
@@ -310,10 +311,11 @@ impl Turn<'_> {
     /// The leader does not know yet which entries the followers have, so it first assumes that they have its whole log.
     ///
     /// # Rule 2.7: *Become leader*
-    /// 1. Create a new `Leader` state, and set `leader` to this replica. Set `tip` to the key-value state that results from
-    ///    applying the whole log. Set `synced := last_position`, because the whole log is on this replica's disk.
-    /// 2. Create a `Progress` for each other member, with `next := last_position + 1`.
-    /// 3. Arm `Heartbeat` and `CheckQuorum`.
+    /// 1. Create a new `Leader` state, and set `leader` to this replica. Set `tip` to the key-value state that results from applying
+    ///    the whole log. Record that the whole log is on this replica's disk: `synced := last_position`.
+    /// 2. Create a replication record (`Progress`) for each other member. The next entry to send is the one after the end of the
+    ///    leader's log: `next := last_position + 1`.
+    /// 3. Start the timers `Heartbeat` and `CheckQuorum`.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn begin_leading(&mut self, epoch_start: LogPosition, in_sync: ReplicaSet) {

@@ -1,9 +1,9 @@
 //! Implements the controller, as in Kafka (KIP-966). It keeps the registry, which records the leader and the in-sync set (Kafka's
 //! ISR). When the leader fails, the controller appoints a new leader from that set.
 //!
-//! The controller is a participant with the last id, so one state machine type serves both replicas and the controller. It never fails
-//! in scenarios, because it represents a replicated service. It does not answer stale proposals, because its periodic announcement of
-//! the registry repairs any lost message.
+//! The controller is a participant with the last id, so one state machine type serves both replicas and the controller. The model
+//! checker never crashes the controller, because it represents a replicated service. The controller does not answer a leader's stale
+//! proposal, because it sends the current registry to all replicas periodically anyway.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use holdfast_contract::protocol::{Effects, Input, Persist, SyncPolicy};
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Token};
 
 impl Registry {
-    /// The registry of a new cluster.
+    /// The controller's initial registry (its record of the leader and the in-sync set) in a new cluster.
     pub(crate) fn first(policy: &SingleLeader) -> Self {
         Self {
             epoch: FIRST_EPOCH,
@@ -27,7 +27,7 @@ impl Registry {
         }
     }
 
-    /// The latest incarnation that `replica` has reported, or 0 if it has reported no restart.
+    /// The latest incarnation (restart count) that `replica` has reported, or 0 if it has reported no restart.
     pub(crate) fn incarnation(&self, replica: ReplicaId) -> u64 {
         self.incarnations.get(&replica).copied().unwrap_or_default()
     }
@@ -123,7 +123,7 @@ impl Controller {
             Message::Announce(next) if policy.second_monitor() == Some(from) => {
                 self.on_replacement(policy, next, effects);
             }
-            // ignored: the controller holds no log and has no vote.
+            // ignored: these messages are about logs and votes, and the controller has neither.
             Message::Append { .. }
             | Message::Appended { .. }
             | Message::AppendedInDoubt { .. }
@@ -162,16 +162,18 @@ impl Controller {
         }
     }
 
-    /// Handles a leader's proposal of a new in-sync set, as a compare-and-set on the registry's version.
+    /// Handles a leader's proposal of a new in-sync set, as a compare-and-set on the version of the registry (the controller's record
+    /// of the leader and the in-sync set).
     ///
     /// # Rule 7.6: On message `Propose`, at the controller
-    /// 1. Drop the message unless `m.version` is the registry's current version.
-    /// 2. The message shows that the leader is alive, so arm `Appoint` for each replica. Stop if `m.in_sync` equals the registry's
-    ///    `in_sync`.
-    /// 3. Set `in_sync := m.in_sync`. If the new set has fewer than the N replicas of `ack in-sync=N`, nothing can be committed, so
-    ///    the replicas that have left the set still have every committed entry. Add them to `eligible`, the other replicas that may
-    ///    become leader. Otherwise clear `eligible`. A replica in `in_sync` is never also in `eligible`. Save the registry and
-    ///    announce it to the replicas (rule 7.9).
+    /// 1. Drop the proposal unless it is based on the current version (`m.version`) of the registry, the controller's record of the
+    ///    leader and the in-sync set.
+    /// 2. The message shows that the leader is alive, so restart the failover timer `Appoint` for each replica. Stop if the proposed
+    ///    in-sync set (`m.in_sync`) equals the current one.
+    /// 3. Accept the proposed in-sync set: `in_sync := m.in_sync`. If it is smaller than the minimum that the setting `ack in-sync=N`
+    ///    requires, nothing can be committed, so the replicas that have left the set still have every committed entry. Add them to
+    ///    `eligible`, the other replicas that may become leader. Otherwise clear `eligible`. A replica in `in_sync` is never also in
+    ///    `eligible`. Save the controller's changed state (the registry), and announce it to the replicas (rule 7.9).
     fn on_propose(
         &mut self,
         policy: &SingleLeader,
@@ -181,7 +183,7 @@ impl Controller {
     ) {
         let is_current = version == self.registry.version;
         if !is_current && policy.has(Safeguard::ProposalsFenced) {
-            // ignored: the sender has been deposed, or has not yet seen the current version of the registry.
+            // ignored: the proposal is stale. Its sender has been deposed, or has not yet seen the controller's latest change.
             return;
         }
         self.watch_leader(policy, effects);
@@ -196,12 +198,13 @@ impl Controller {
     /// was the leader, the controller decides again whether it may lead.
     ///
     /// # Rule 7.7: On message `Register`, at the controller
-    /// 1. Drop the message unless `m.incarnation` is greater than the sender's incarnation in the registry. Record the new
-    ///    incarnation.
-    /// 2. If `m.unclean` is true, the sender may have lost entries, so remove it from `in_sync` and `eligible`.
-    /// 3. If the sender is the registry's leader, increment the registry's epoch. The sender stays leader if it is still in
-    ///    `in_sync`, and otherwise the new epoch has no leader.
-    /// 4. Save the registry and announce it to the replicas (rule 7.9).
+    /// 1. Drop the message unless the sender's restart count (`m.incarnation`) is greater than the one that the controller has
+    ///    recorded. Record the new count.
+    /// 2. If `m.unclean` is true, the sender may have lost entries, so it must not become leader. Remove it from the in-sync set
+    ///    (`in_sync`) and from the other possible leaders (`eligible`).
+    /// 3. If the restarted replica is the current leader, increment the controller's epoch. That replica stays leader if it is still in
+    ///    the in-sync set. Otherwise the new epoch has no leader.
+    /// 4. Save the controller's changed state (the registry), and announce it to the replicas (rule 7.9).
     fn on_register(
         &mut self,
         policy: &SingleLeader,
@@ -229,15 +232,16 @@ impl Controller {
     /// Handles a failover: the controller has not heard from the leader for too long, and tries to appoint `replica`.
     ///
     /// # Rule 7.8: On timer `Appoint`, at the controller
-    /// 1. The timer names a replica. Arm the timer again. Stop if that replica is already the leader, or is in neither `in_sync`
-    ///    nor `eligible`.
-    /// 2. Remove the old leader from `in_sync` and add the replica, updating `eligible` as for a leader's proposal (rule 7.6).
-    ///    Increment the registry's epoch, make the replica its leader, and publish the registry (7.9).
+    /// 1. The timer names a replica. Arm the timer again. Stop if that replica is already the leader. Also stop if it may lack
+    ///    committed entries, which means that it is in neither the in-sync set (`in_sync`) nor `eligible`.
+    /// 2. Appoint the replica that the timer names. Remove the old leader from the in-sync set, and add the new one. Update the other
+    ///    possible leaders (`eligible`) as in rule 7.6. Increment the epoch, record the new leader, and announce these changes (rule
+    ///    7.9).
     ///
     /// # Other settings
-    /// - `election appointed-unclean`: like `appointed`, but the controller may also appoint a replica that is in neither `in_sync`
-    ///   nor `eligible` (rule 7.8). This can lose committed entries. That replica becomes the only one in `in_sync`, and `eligible`
-    ///   is cleared.
+    /// - `election appointed-unclean`: like `appointed`, but the controller may also appoint a replica that may lack committed entries
+    ///   (rule 7.8), so those entries can be lost. That replica becomes the only one in the in-sync set, and the list of other possible
+    ///   leaders (`eligible`) is cleared.
     fn on_appoint(
         &mut self,
         policy: &SingleLeader,
@@ -245,7 +249,7 @@ impl Controller {
         effects: &mut Effects<SingleLeader>,
     ) {
         if replica.0 >= policy.replicas {
-            // ignored: there is no such replica.
+            // ignored: the timer names a replica that does not exist.
             return;
         }
         effects.arm.push(Timer::Appoint(replica));
@@ -254,19 +258,20 @@ impl Controller {
         }
     }
 
-    /// Saves and announces a change of the registry, as a new version.
+    /// Saves a new version of the registry (the record of the leader and the in-sync set), and announces it to the replicas.
     ///
     /// # Rule 7.9: Publish the registry
-    /// 1. Set `version := version + 1`, persist, and send `Announce` with the registry to every replica. The controller repeats
-    ///    that message on each `Heartbeat`, in case it was lost.
+    /// 1. Set `version := version + 1`, persist, and send every replica an `Announce` with the registry (the controller's record of the
+    ///    epoch, the leader and the in-sync set). The controller repeats that message on each `Heartbeat`, in case it was lost.
     fn change(&mut self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         self.registry.version += 1;
         self.keep(effects);
         self.announce(policy, effects);
     }
 
-    /// Sends the registry to every replica. The controller repeats this on every heartbeat, because messages may be lost. That also
-    /// repairs a lost `Register`: a replica registers again if the announcement lacks its latest restart.
+    /// Sends every replica the registry, which names the leader and the in-sync set. The controller repeats this on every heartbeat,
+    /// because messages may be lost. If the announcement lacks a replica's latest restart, that replica's `Register` message was lost,
+    /// and the replica sends it again.
     pub(crate) fn announce(&self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         let announcement = Message::Announce(self.registry.clone());
         let listeners = policy.replica_ids().chain(policy.second_monitor());

@@ -1,9 +1,10 @@
 //! Maintains the leader's in-sync set, which lists the replicas that must acknowledge each entry. The leader evicts followers that
 //! stop answering, and adds them again when they have caught up.
 //!
-//! Only the in-sync set that the controller has registered counts for the required minimum, because a set that is merely proposed could
-//! acknowledge a write with too few replicas (KIP-966). The registry's version alone is enough to reject the proposals of a deposed
-//! leader, because every appointment increases the version. That would need another look if versions were kept for each key.
+//! A write needs a minimum number of in-sync replicas. Only replicas that the controller has accepted count towards that minimum, or a
+//! write could be acknowledged with too few copies (KIP-966). The controller keeps one version number for its whole state, and
+//! increases it with every appointment. So the version alone is enough to reject a deposed leader's proposals. That might not hold with
+//! a version for each key.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -28,20 +29,21 @@ impl Leading<'_> {
     /// Evicts `follower` from the in-sync set, because the leader has not heard from it for too long.
     ///
     /// # Rule 7.4: On timer `Evict`, at a leader
-    /// 1. The timer names a follower. The leader arms it when it becomes leader (2.7), on each acknowledgement from that follower,
-    ///    and each time it fires. When it fires, remove the follower from `in_sync`, in the way that the setting `eviction`
-    ///    specifies.
-    /// 2. When an evicted member acknowledges entries (rule 3.6), check whether it has caught up:
-    ///    `matched ≥ max(commit_position, epoch_start)`. If so, add it back to `in_sync`, again in the way that `eviction`
-    ///    specifies.
+    /// 1. The timer names a follower. The timer is armed when this replica becomes leader (rule 2.7), on each acknowledgement from that
+    ///    follower, and after it has fired. When it fires, remove the follower from the in-sync set, in the way that the setting
+    ///    `eviction` specifies.
+    /// 2. When an evicted member acknowledges entries (rule 3.6), check whether it has reached both the commit index and the first
+    ///    entry of this epoch: `matched ≥ max(commit_position, epoch_start)`. If so, add it back to the in-sync set, in the way that
+    ///    the setting `eviction` specifies.
     ///
     /// # Other settings
-    /// - `eviction deposed`: a new leader leaves its predecessor out of `in_sync`. `Evict` is never armed.
-    /// - `eviction local`: to evict or add a follower (rule 7.4), the leader changes `in_sync` at once, without asking any other
-    ///   participant, and then commits (3.7).
-    /// - `eviction registered`: to evict or add a follower (rule 7.4), the leader sends the new set to the controller in `Propose`,
-    ///   unless an earlier proposal is still unanswered. Until the answer arrives (7.5), the leader waits for the replicas of both
-    ///   the old and the new set. Only the old set counts towards the minimum size of `ack in-sync=N`.
+    /// - `eviction deposed`: a new leader leaves the previous leader out of the in-sync set. Silent followers are never evicted (the
+    ///   timer `Evict` is not armed).
+    /// - `eviction local`: to evict or add a follower (rule 7.4), the leader changes its in-sync set at once, without asking any other
+    ///   participant. It then recomputes the commit index (rule 3.7).
+    /// - `eviction registered`: to evict or add a follower (rule 7.4), the leader sends the new in-sync set to the controller in a
+    ///   `Propose` message, unless an earlier proposal is still unanswered. Until the answer arrives (rule 7.5), the leader waits for
+    ///   the replicas of both the old and the new set. Only the old set counts towards the minimum size of `ack in-sync=N`.
     pub(crate) fn on_evict(&mut self, follower: ReplicaId) {
         self.effects.arm.push(Timer::Evict(follower));
         if !self.leader.in_sync.contains(follower) {
@@ -63,9 +65,10 @@ impl Leading<'_> {
 
     /// Adds `follower` to the in-sync set if it has caught up, which means that it has every committed entry.
     ///
-    /// Reaching this leader's commit index is not enough, because that index may still be behind the previous leader's. So the
-    /// follower must also reach `epoch_start`, which comes after everything that earlier leaders committed (KIP-320). A removed
-    /// member is never added, even if it still answers: it gets no more entries, so the leader would wait for it for ever.
+    /// Reaching this leader's commit index is not enough, because that index may still be behind the previous leader's. So the follower
+    /// must also reach this leader's first entry (`epoch_start`), which comes after everything that earlier leaders committed
+    /// (KIP-320). A removed member is never added, even if it still answers: it gets no more entries, so the leader would wait for it
+    /// for ever.
     pub(crate) fn consider_in_sync(&mut self, follower: ReplicaId) {
         let committed = self.replica.commit_position;
         if self.leader.in_sync.contains(follower) || !self.replica.members.contains(follower) {
@@ -91,26 +94,28 @@ impl Leading<'_> {
 }
 
 impl Turn<'_> {
-    /// Handles the controller's announcement of the current registry.
+    /// Handles the controller's announcement of its registry, which names the current epoch, leader and in-sync set.
     ///
     /// # Rule 7.5: On message `Announce`, at a replica
-    /// 1. If the registry's incarnation for this replica differs from `incarnation`, the controller has missed a restart. Send it
-    ///    `Register`, and stop. Otherwise treat the registry's epoch like the epoch of any message (rule 1.3): drop the message if
-    ///    that epoch is earlier, and adopt the epoch if it is later.
-    /// 2. If this replica is a leader, and the registry's version is later than the one that it knows, adopt the registry: take
-    ///    over its version, its `in_sync` and the followers' incarnations, and clear the unanswered proposal. Then *commit*.
-    /// 3. If this replica is not a leader, but the registry names it as the leader, become leader as if it had won an election
-    ///    (rule 2.6). Then adopt the registry's version, `in_sync` and incarnations. Any other follower or candidate sets `leader`
-    ///    to the registry's leader.
+    /// 1. The message carries the controller's registry, which includes each replica's restart count. If the count for this replica
+    ///    differs from its own (`incarnation`), the controller has missed a restart. Send the controller `Register`, and stop.
+    ///    Otherwise treat the registry's epoch like the epoch of any message (rule 1.3): drop the message if that epoch is earlier, and
+    ///    adopt the epoch if it is later.
+    /// 2. If this replica is a leader, and the announced version is later than the one that it knows, adopt the announced version,
+    ///    in-sync set and restart counts (incarnations) of the followers. Clear any unanswered proposal to change the in-sync set. Then
+    ///    *commit*.
+    /// 3. If this replica is not a leader, but the announcement names it as the leader, become leader as if it had won an election
+    ///    (rule 2.6). Then adopt the announced version, in-sync set and restart counts (incarnations). Any other follower or candidate
+    ///    sets `leader` to the announced leader.
     ///
     /// # Other settings
-    /// - `election appointed`: there are no elections. A controller, which has the highest id, keeps the registry and appoints the
-    ///   leaders. The registry begins with epoch 1, version 0, replica 0 as leader, and all members in sync. The controller refuses
-    ///   clients' requests with `NotLeader`. A replica that restarts (1.2) sends `Register` to the controller. The members cannot
-    ///   be changed.
+    /// - `election appointed`: there are no elections. The participant with the highest id is a controller that appoints the leaders.
+    ///   Its durable record, the registry, begins with epoch 1, version 0, replica 0 as leader, and all members in sync. The controller
+    ///   refuses clients' requests with `NotLeader`. A replica that restarts (rule 1.2) sends `Register` to the controller. The members
+    ///   cannot be changed.
     pub(crate) fn on_announce(&mut self, registry: &Registry) {
         if registry.incarnation(self.me) != self.replica.durable.incarnation {
-            // The registry lacks this replica's last restart, so the `Register` message may have been lost.
+            // The controller does not know of this replica's last restart. The `Register` message may have been lost, so send it again.
             return self.register();
         }
         if !self.observe_epoch(registry.epoch) {
@@ -125,7 +130,7 @@ impl Turn<'_> {
                     turn.advance_commit_index();
                 });
             }
-            // ignored: the leader already knows this version of the registry, or a later one.
+            // ignored: the leader already has this announcement, or a later one.
             Role::Leader(_) => {}
             Role::Follower | Role::Candidate(_)
                 if registry.leader == Some(self.me) && !is_blank =>
@@ -163,15 +168,16 @@ impl Leader {
         self.proposal(policy)
     }
 
-    /// The `Propose` message for the controller, if there is a controller. It carries the unanswered proposal. If there is none, it
-    /// carries the current set, and serves as the leader's heartbeat.
+    /// The `Propose` message for the controller, if there is a controller. It repeats the proposed in-sync set that the controller has
+    /// not answered yet. If no proposal is open, it carries the current set, and serves as the leader's heartbeat.
     pub(crate) fn proposal(&self, policy: &SingleLeader) -> Option<(ReplicaId, Message)> {
         let RegistryView { version, proposed, .. } = self.registry;
         let in_sync = proposed.unwrap_or(self.in_sync);
         Some((policy.controller()?, Message::Propose { version, in_sync }))
     }
 
-    /// Adopts the version, the in-sync set and the followers' incarnations from `registry`, and clears the unanswered proposal.
+    /// Adopts the version, the in-sync set and the followers' restart counts that the controller has announced. Clears this leader's
+    /// open proposal to change the in-sync set.
     fn learn(&mut self, registry: &Registry) {
         for (id, incarnation) in &registry.incarnations {
             if let Some(progress) = self.followers.get_mut(id) {

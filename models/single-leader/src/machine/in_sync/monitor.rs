@@ -1,4 +1,5 @@
-//! Implements a second monitor, which watches the leader and appoints a new one based on its own copy of the registry.
+//! Implements a second monitor, which watches the leader and appoints a new one based on its own copy of the registry (the record of
+//! the leader and the in-sync set).
 //!
 //! The controller keeps the registry, and is the first monitor. The second monitor's copy may be out of date. So the monitor sends
 //! its appointment as the next version of the registry, and the controller accepts it only if that version directly follows the
@@ -9,7 +10,7 @@ use holdfast_contract::protocol::{Effects, Input};
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, Reply, Token};
 
 impl SingleLeader {
-    /// The id of the second monitor, if the settings have one.
+    /// The id of the second monitor, which watches the leader alongside the controller. `None` if the settings have no such monitor.
     #[must_use]
     pub fn second_monitor(&self) -> Option<ReplicaId> {
         let controller = self.controller().filter(|_| self.monitors == Monitors::Two);
@@ -47,7 +48,7 @@ impl Monitor {
                     self.seen = registry;
                 }
             }
-            // ignored: a monitor holds no log and has no vote.
+            // ignored: these messages are not meant for a monitor, which holds no log and has no vote.
             Message::Append { .. }
             | Message::Appended { .. }
             | Message::AppendedInDoubt { .. }
@@ -72,7 +73,7 @@ impl Monitor {
             return;
         };
         if replica.0 >= policy.replicas {
-            // ignored: there is no such replica.
+            // ignored: the timer names a replica that does not exist.
             return;
         }
         effects.arm.push(timer);
@@ -85,13 +86,14 @@ impl Monitor {
 }
 
 impl Controller {
-    /// Handles the second monitor's request to replace the registry by `next`. Like a leader's proposal, it is a compare-and-set on
-    /// the version.
+    /// Handles the second monitor's request to appoint a new leader. `next` is the monitor's changed copy of the controller's state
+    /// (the registry). The request is a compare-and-set on the registry's version.
     ///
     /// # Other settings
-    /// - `monitors two`: a second monitor appoints a leader as the controller would (rule 7.8), but in its own latest copy of the
-    ///   registry. It sends the changed copy to the controller in `Announce`. The controller adopts and announces that registry
-    ///   only if its version is the current version plus 1, and its epoch is not earlier than the current epoch.
+    /// - `monitors two`: besides the controller, a second monitor watches the leader. It appoints a new leader as the controller would
+    ///   (rule 7.8), but in its own copy of the controller's state (the registry). It sends the changed copy to the controller in
+    ///   `Announce`. The controller adopts and announces that registry only if its version is the current version plus 1, and its epoch
+    ///   is not earlier than the current epoch.
     pub(crate) fn on_replacement(
         &mut self,
         policy: &SingleLeader,
@@ -101,7 +103,7 @@ impl Controller {
         let follows = next.version.checked_sub(1) == Some(self.registry.version);
         let is_fenced = !follows && policy.has(Safeguard::MonitorsFenced);
         if is_fenced || next.epoch < self.registry.epoch {
-            // ignored: the monitor's copy was out of date. The next announcement will update it.
+            // ignored: the monitor's request is based on stale state. The controller's next announcement will update the monitor.
             return;
         }
         self.registry = next;

@@ -26,8 +26,8 @@ impl Durable {
             .fold(self.snapshot.members, |members, (_, entry)| entry.command.members_after(members))
     }
 
-    /// The position just before the last entry that ends a joint change, or 0 if there is none. A leader appends an end only after
-    /// it has committed the change, so the changes up to this position are committed.
+    /// A position up to which all membership changes are known to be committed, or 0. A leader ends each joint-consensus change with a
+    /// no-op, and appends that no-op only after committing the change. The result is the position before the last such no-op.
     fn ended_change(&self) -> LogPosition {
         let mut epoch = self.log.base().epoch;
         let mut ended = LogPosition::ZERO;
@@ -40,7 +40,7 @@ impl Durable {
         ended
     }
 
-    /// The outgoing members of the joint change that is in progress at `position`, or the empty set if there is no such change.
+    /// The old members of the joint-consensus change that is in progress at `position`, or the empty set if there is no such change.
     ///
     /// A log is never compacted up to a position inside a joint change, so no change is in progress at the base of the log.
     fn outgoing(&self, position: LogPosition) -> ReplicaSet {
@@ -48,7 +48,8 @@ impl Durable {
         let mut outgoing = ReplicaSet::EMPTY;
         let mut epoch = self.log.base().epoch;
         for (_, entry) in self.log.iter().take_while(|(at, _)| *at <= position) {
-            // A leader's first no-op does not end a change, because it may be appended before the change is committed.
+            // The no-op that begins an epoch does not end a membership change, because a new leader may append it before the change is
+            // committed.
             let ends = entry.command == Command::NewEpoch && entry.epoch == epoch;
             if ends {
                 outgoing = ReplicaSet::EMPTY;
@@ -63,7 +64,7 @@ impl Durable {
 }
 
 impl SingleLeader {
-    /// The outgoing members of the joint change that is in progress at the end of the log, or the empty set if there is none.
+    /// The old members of the joint-consensus change that is in progress at the end of the log, or the empty set if there is none.
     pub(crate) fn outgoing(&self, durable: &Durable) -> ReplicaSet {
         self.outgoing_at(durable, durable.log.last_position())
     }
@@ -72,13 +73,13 @@ impl SingleLeader {
         if self.changes_jointly() { durable.outgoing(position) } else { ReplicaSet::EMPTY }
     }
 
-    /// Whether a joint change is under way at `position` of the log.
+    /// Whether a membership change by joint consensus is under way at `position` of the log.
     pub(crate) fn is_joint(&self, replica: &Replica, position: LogPosition) -> bool {
         !self.outgoing_at(&replica.durable, position).is_empty()
     }
 
-    /// The new members and the outgoing members that `replica` uses for its quorums. With `jointly-once-committed`, only changes
-    /// that it knows to be committed count.
+    /// The new and the old members that `replica` uses for its quorums. With the setting `changing jointly-once-committed`, only
+    /// membership changes that the replica knows to be committed count.
     fn counted(&self, replica: &Replica) -> (ReplicaSet, ReplicaSet) {
         let durable = &replica.durable;
         if self.changing != Changing::JointlyOnceCommitted || !self.changes_jointly() {
@@ -86,20 +87,20 @@ impl SingleLeader {
         }
         let mut known = replica.commit_position;
         if self.has(Safeguard::EndProvesCommit) {
-            // A restart resets the commit index, so the end of a change may be the replica's only evidence that the change is
-            // committed.
+            // A restart resets the commit index, so the no-op that ends a membership change may be the replica's only evidence that the
+            // change is committed.
             known = known.max(durable.ended_change());
         }
         (durable.members_at(known), durable.outgoing(known))
     }
 
-    /// All replicas whose votes count at `replica`: the members and, during a joint change, the outgoing members.
+    /// All replicas whose votes count at `replica`: the members and, during joint consensus, the old members too.
     pub(crate) fn voters(&self, replica: &Replica) -> ReplicaSet {
         let (members, outgoing) = self.counted(replica);
         members.union(outgoing)
     }
 
-    /// The sets that must each agree by a majority: the members and, during a joint change, the outgoing members.
+    /// The sets that must each agree by a majority: the members and, during joint consensus, the old members too.
     pub(crate) fn electorates(&self, replica: &Replica) -> (ReplicaSet, Option<ReplicaSet>) {
         let (members, outgoing) = self.counted(replica);
         if outgoing.is_empty() {
@@ -113,7 +114,7 @@ impl SingleLeader {
         }
     }
 
-    /// Whether the replicas in `some` are a majority of the members and, during a joint change, also of the outgoing members.
+    /// Whether the replicas in `some` are a majority of the members and, during joint consensus, also of the old members.
     pub(crate) fn can_decide(&self, replica: &Replica, some: ReplicaSet) -> bool {
         let (members, outgoing) = self.electorates(replica);
         is_majority(some, members) && outgoing.is_none_or(|outgoing| is_majority(some, outgoing))
@@ -121,7 +122,7 @@ impl SingleLeader {
 }
 
 impl<L> Turn<'_, L> {
-    /// All replicas whose votes count: the members and, during a joint change, the outgoing members.
+    /// All replicas whose votes count: the members and, during joint consensus, the old members too.
     pub(crate) fn voters(&self) -> ReplicaSet {
         self.policy.voters(self.replica)
     }
@@ -137,16 +138,16 @@ impl Leading<'_> {
     /// one.
     ///
     /// # Other settings
-    /// - `changing jointly`: members change by joint consensus. From the first entry that changes the members, every majority has
-    ///   to be both a majority of the old members and a majority of the new members. The leader accepts further changes at once,
-    ///   unless an earlier leader began the joint change and `commit_position < epoch_start`. Once all changes are committed and
-    ///   `commit_position ≥ epoch_start`, the leader appends `NewEpoch`, which ends the joint change. The operator gets the reply
-    ///   when that entry is committed.
-    /// - `changing jointly-once-committed`: like `jointly`, but a replica uses a change for its majorities only once it knows that
-    ///   the change is committed, or has the entry that ends the change.
+    /// - `changing jointly`: members change by joint consensus. From the first entry that changes the members, every majority has to be
+    ///   both a majority of the old members and a majority of the new members. The leader accepts further changes at once. But if an
+    ///   earlier leader began the joint change, the leader must first commit an entry of its own epoch
+    ///   (`commit_position ≥ epoch_start`). Once it has committed such an entry and all changes, it appends the no-op `NewEpoch` to end
+    ///   the joint change. The operator gets the reply when that entry is committed.
+    /// - `changing jointly-once-committed`: members change by joint consensus, as with `changing jointly`. But a replica uses a
+    ///   membership change for its majorities only once it knows that the change is committed, or has the entry that ends the change.
     pub(crate) fn end_joint_change(&mut self) -> bool {
-        // Check this first. The function runs for every update, and the search for uncommitted changes below is slow when many
-        // updates wait.
+        // Return early if no membership change is in progress. This function runs for every update, and the search for uncommitted
+        // changes below is slow when many updates wait.
         if self.policy.outgoing(&self.replica.durable).is_empty() {
             return false;
         }

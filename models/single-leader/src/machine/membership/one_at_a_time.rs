@@ -1,9 +1,9 @@
 //! Implements membership changes, which are entries of the log. They change one member at a time, unless the settings choose [joint
 //! consensus](super::joint).
 //!
-//! The state machine measures a learner's lag in entries, because measuring it in time would need a new field in the public type
-//! `Progress`. A node additionally refuses the change until the learner is at most one election timeout behind. That refusal is
-//! temporary, and safety does not depend on it.
+//! A new replica first catches up as a non-voting learner. The state machine measures its lag in entries, because measuring it in time
+//! would need a new field in the public type `Progress`. A node additionally refuses to add the learner until it is at most one
+//! election timeout behind. That refusal is temporary, and safety does not depend on it.
 
 use crate::machine::turn::Leading;
 use crate::{AckRule, Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
@@ -17,8 +17,8 @@ impl SingleLeader {
         matches!(self.joining, Joining::AsLearner)
     }
 
-    /// Whether replicas can be added, so that a voter may not know that it or a candidate is a member. A replica then answers some
-    /// vote requests of earlier epochs (rule 2.9).
+    /// Whether replicas answer some vote requests of earlier epochs, to pass on the current epoch (rule 2.9). That is needed only if
+    /// replicas can be added, because a voter may then be unaware that it or the candidate has become a member.
     pub(crate) fn tells_epochs(&self) -> bool {
         self.elects_by_majority() && self.members.len() < usize::from(self.replicas)
     }
@@ -41,30 +41,33 @@ impl Leading<'_> {
     ///
     /// # Rule 5.3: Check a membership change, before it is appended
     /// 1. Refuse with `ChangeImpossible` if the named replica is not in the configuration, if no member would be left, or if the
-    ///    settings need more members than would be left. Adding a replica that is already a member, or removing one that is not, is
-    ///    handled like any other change.
-    /// 2. If the replica to add is neither a member nor a learner, add it to `learners`, *replicate* to it at once, and refuse with
-    ///    `ChangeUnderWay`. From then on, replicate to it whenever a rule replicates to the other members. Refuse further requests
-    ///    to add it in the same way, until its `matched` is at least nine tenths of `commit_position`, rounded up. A member with an
-    ///    empty log could otherwise stall commits.
-    /// 3. Refuse with `ChangeUnderWay` if the log has an uncommitted membership change, or if `commit_position < epoch_start`.
-    /// 4. Refuse with `Unavailable` unless a majority of the resulting members is responsive, because the change could not be
-    ///    committed otherwise. The leader itself is responsive. A follower is responsive if it is in `heard`, and either its
-    ///    `matched > 0` or `commit_position = 0`. An operator can skip this step with `read_quorum = 1` in the request.
-    /// 5. A change takes effect at each replica as soon as its entry is in that replica's log, and is undone if the entry is
-    ///    truncated. A learner that has no `Progress` gets one with `next := last_position + 1`. The leader keeps the `Progress` of
-    ///    a removed follower.
+    ///    settings need more members than would be left. It is not an error to add a replica that is already a member, or to remove one
+    ///    that is not.
+    /// 2. If the replica to add is neither a member nor a learner (a non-voting replica that is catching up), add it to `learners`,
+    ///    *replicate* to it at once, and refuse with `ChangeUnderWay`. From then on, replicate to it whenever a rule replicates to the
+    ///    other members. Refuse further requests to add it in the same way, until it has acknowledged nine tenths of the committed log:
+    ///    its `matched` must be at least nine tenths of `commit_position`, rounded up. A member with an empty log could otherwise stall
+    ///    commits.
+    /// 3. Refuse with `ChangeUnderWay` if the log has an uncommitted membership change, or if this leader has not yet committed an
+    ///    entry of its own epoch (`commit_position < epoch_start`).
+    /// 4. Refuse with `Unavailable` unless a majority of the resulting members is responsive, because the change could not be committed
+    ///    otherwise. The leader itself is responsive. A follower is responsive if it has answered recently (it is in `heard`) and has
+    ///    acknowledged an entry (`matched > 0`). The second condition is dropped while nothing is committed. An operator can skip this
+    ///    step with `read_quorum = 1` in the request.
+    /// 5. A change takes effect at each replica as soon as its entry is in that replica's log, and is undone if the entry is truncated.
+    ///    If the leader has no replication record (`Progress`) for a replica that is joining as a learner, it creates one with
+    ///    `next := last_position + 1`. The leader keeps the record of a removed follower.
     ///
     /// # Other settings
     /// - `joining at-once`: a replica is added without first copying the log. The leader also does not check that a majority of the
     ///   resulting members is responsive (steps 2 and 4 of rule 5.3).
-    /// - `arbiters`: an arbiter is added without first copying the log (step 2 of rule 5.3), because an arbiter acknowledges no
-    ///   entries.
-    /// - `ack k=N`, `ack all`, `ack in-sync=N`: the leader accepts a membership change only if the responsive members are also
-    ///   enough to commit (step 4 of rule 5.3). With `ack k=N`, they must include N followers. With the other two settings, they
-    ///   must include all of `in_sync` as it will be after the change, and with `ack in-sync=N` that set must have at least N
-    ///   replicas.
-    /// - `members`: the initial members. The other replicas take no part until they are added.
+    /// - `arbiters`: an arbiter (a member that only votes) is added without first copying the log (step 2 of rule 5.3), because it
+    ///   acknowledges no entries.
+    /// - `ack k=N`, `ack all`, `ack in-sync=N`: the leader accepts a membership change only if the responsive members are also enough
+    ///   to commit (step 4 of rule 5.3). With `ack k=N`, they must include N followers. With the other two settings, they must include
+    ///   the whole in-sync set as it will be after the change, and with `ack in-sync=N` that set must have at least N replicas.
+    /// - `members`: this setting lists the replicas that are members when the cluster is created. The other replicas take no part until
+    ///   they are added.
     /// - `replicas N`: the number of replicas, which have the ids 0 to N − 1. Only these can become members.
     pub(crate) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if !self.is_possible(operation) {
@@ -130,8 +133,8 @@ impl Leading<'_> {
         uncommitted.filter_map(|at| log.get(at)).any(|entry| entry.command.changes_members())
     }
 
-    /// Whether `change` names an existing replica, and leaves enough members to commit updates. If a controller appoints the
-    /// leaders, no change is possible, because its registry decides which replicas count.
+    /// Whether `change` names an existing replica, and leaves enough members to commit updates. If a controller appoints the leaders,
+    /// no change is possible, because the controller's in-sync set decides which replicas count.
     fn is_possible(&self, change: &Operation) -> bool {
         let members = self.replica.members;
         let is_enough =
@@ -144,8 +147,8 @@ impl Leading<'_> {
                 Operation::RemoveReplica(removed) => {
                     let has_successor =
                         *removed != self.me || self.policy.election != Election::Never;
-                    // Refuse to remove an unknown id, because candidates send vote requests to replicas whose removal is
-                    // uncommitted.
+                    // Refuse to remove an id that does not exist. Candidates send vote requests to replicas whose removal is
+                    // uncommitted, so they would send to that id.
                     let exists =
                         ReplicaSet::first(self.policy.replicas).union(members).contains(*removed);
                     exists && has_successor && is_enough(members.without(*removed))
@@ -191,14 +194,15 @@ impl Leading<'_> {
     /// that the followers learn of that commit.
     ///
     /// # Rule 5.4: Leave the cluster
-    /// 1. A replica is an *outsider* if it is neither in `members` nor among the members of `exposed`, and no uncommitted entry of
-    ///    its log removes it. A replica whose removal is uncommitted is not yet an outsider, because it may have to become leader
-    ///    to commit that removal.
-    /// 2. On `Suspect`, an outsider only clears `contact`. It starts no election, and does not arm the timer again.
-    /// 3. If a leader is an outsider after a *commit*, it replicates to the members once more, so that they learn of the commit.
-    ///    Then it clears `leader`, becomes a follower, and arms `Suspect`.
-    /// 4. Also send `PreVote` and `RequestVote` to each replica that an uncommitted entry removes, so that it learns the epoch. Its
-    ///    answers do not count.
+    /// 1. A replica is an *outsider* if it is a member neither according to its whole log (`members`) nor according to its applied
+    ///    state (`exposed`). In addition, its log must have no uncommitted entry that removes it. A replica whose removal is
+    ///    uncommitted is not yet an outsider, because it may have to become leader to commit that removal.
+    /// 2. When the election timeout (`Suspect`) fires at an outsider (a non-member), the outsider only clears its record of having
+    ///    heard from the leader (`contact`). It starts no election, and does not arm the timer again.
+    /// 3. If a *commit* leaves the leader outside the cluster (an outsider), it replicates to the members once more, so that they learn
+    ///    of the commit. Then it clears `leader`, becomes a follower, and arms `Suspect`.
+    /// 4. A replica that asks for votes also sends `PreVote` and `RequestVote` to each replica whose removal is uncommitted, so that
+    ///    those replicas learn the epoch. Their answers do not count.
     pub(crate) fn leave_if_removed(&mut self) {
         let exposed = &self.replica.exposed;
         let is_removed = !self.replica.members.union(exposed.members).contains(self.me)
@@ -212,8 +216,8 @@ impl Leading<'_> {
 }
 
 impl Replica {
-    /// The replicas that are removed by entries after the commit index. This reads the log rather than comparing with `exposed`,
-    /// because after a restart `exposed` is the snapshot, which may be from before those replicas joined.
+    /// The replicas that are removed by entries after the commit index. This reads the log rather than comparing with the applied
+    /// state. After a restart, the applied state is the snapshot, which may be from before those replicas joined.
     pub(crate) fn awaiting_removal(&self) -> ReplicaSet {
         let all = ReplicaSet::first(ReplicaSet::CAPACITY);
         let uncommitted = self.durable.log.iter().filter(|(at, _)| *at > self.commit_position);

@@ -11,7 +11,7 @@ use holdfast_contract::vocabulary::{
 };
 
 impl SingleLeader {
-    /// The witnesses and arbiters. The set is empty unless both commits and elections use majorities.
+    /// The members that store no data (witnesses and arbiters). The set is empty unless both commits and elections use majorities.
     #[must_use]
     pub const fn without_data(&self) -> ReplicaSet {
         if matches!(self.ack, AckRule::Majority) && self.elects_by_majority() {
@@ -23,24 +23,26 @@ impl SingleLeader {
 }
 
 impl Turn<'_> {
-    /// Whether this replica is a witness or an arbiter.
+    /// Whether this replica stores no data, which means that it is a witness or an arbiter.
     pub(crate) fn keeps_no_data(&self) -> bool {
         self.policy.without_data().contains(self.me)
     }
 
-    /// Handles an `Append` or a snapshot at a witness or arbiter. `last` is the leader's last log id. A witness never goes back to
-    /// an earlier log id, because it may have acknowledged the later one to another leader.
+    /// Handles an `Append` or a snapshot at a member that stores no data. Such a member records at most `last`, the epoch and position
+    /// of the leader's last entry. It never goes back to an earlier value, because it may have acknowledged the later one to another
+    /// leader.
     ///
     /// # Other settings
-    /// - `witnesses`: these members store no data. The leader sends a witness `Append` without entries, with the leader's last log
-    ///   id as `previous`. The witness persists the highest log id that it has received as the base of its empty log, and
-    ///   acknowledges the position in the message. When it votes, it compares the candidate's log with that base. A witness never
-    ///   starts an election.
-    /// - `arbiters`: these members store neither data nor a log id. An arbiter always acknowledges position 0, votes for a
+    /// - `witnesses`: these members store no data. The leader sends a witness an `Append` without entries, whose `previous` is the log
+    ///   id (epoch and position) of the leader's last entry. The witness acknowledges that position, and persists the highest log id
+    ///   that it has received, as the base of its empty log. When it votes, it compares the candidate's log with that log id. A witness
+    ///   never starts an election.
+    /// - `arbiters`: these members only vote, and store nothing about the log. An arbiter always acknowledges position 0, votes for a
     ///   candidate whatever its log is, and never starts an election.
     pub(crate) fn bear_witness(&mut self, leader: ReplicaId, epoch: Epoch, last: LogMark) {
         if self.policy.arbiters.contains(self.me) {
-            // Acknowledging position 0 commits nothing, but shows the leader that the arbiter is up.
+            // An arbiter stores nothing, so it acknowledges position 0. That commits nothing, but shows the leader that the arbiter is
+            // up.
             return self.confirm_appended(leader, epoch, LogPosition::ZERO);
         }
         let is_news = last > self.replica.durable.log.last_mark();
@@ -52,21 +54,21 @@ impl Turn<'_> {
         self.confirm_appended(leader, epoch, last.position);
     }
 
-    /// Handles an `Append` from the leader of an earlier epoch. A witness or arbiter answers with its own epoch, so that this
-    /// leader steps down. Other replicas spread their epoch by starting an election, which a witness never does. Without
-    /// check-quorum, a leader that needs the witness's acknowledgement would otherwise wait for ever.
+    /// Handles an `Append` from the leader of an earlier epoch. A member that stores no data (a witness or arbiter) answers with its
+    /// own epoch, so that this leader steps down. Other replicas spread their epoch by starting an election, which a witness never
+    /// does. Without check-quorum, a leader that needs the witness's acknowledgement would otherwise wait for ever.
     ///
     /// # Other settings
-    /// - `witnesses`, `arbiters`: with `election majority`, such a member answers an `Append` of an earlier epoch with `Vote` and
-    ///   `granted = false`. The old leader learns the later epoch from that answer, and steps down.
+    /// - `witnesses`, `arbiters`: with `election majority`, these members, which store no data, answer an `Append` of an earlier epoch
+    ///   with `Vote` and `granted = false`. The old leader learns the later epoch from that answer, and steps down.
     pub(crate) fn depose(&mut self, leader: ReplicaId) {
         if self.keeps_no_data() && self.policy.election == Election::Majority {
             self.send(leader, Message::Vote { epoch: self.replica.durable.epoch, granted: false });
         }
     }
 
-    /// Handles the election timeout at a witness or arbiter. It starts no election, but clears `contact`, so that it grants
-    /// pre-votes to other replicas.
+    /// Handles the election timeout at a member that stores no data. Such a member starts no election. It only records that it has lost
+    /// contact with the leader, so that it grants pre-votes to other replicas.
     pub(crate) fn miss_leader(&mut self) {
         self.replica.contact = Contact::None;
     }

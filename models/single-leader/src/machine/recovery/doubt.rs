@@ -24,27 +24,27 @@ use holdfast_contract::vocabulary::{
     ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
 };
 
-/// The reserved nonce that no recovery uses. A [`Message::AppendedInDoubt`] with this nonce goes from the leader to a follower, and
-/// reminds the follower of what it has acknowledged. Earlier releases ignore a reminder, because to them it is an answer sent to a
-/// replica that is not the leader.
+/// The value of `nonce` that turns a [`Message::AppendedInDoubt`] into a reminder. The leader sends a reminder to show a follower what
+/// it has acknowledged, so that the follower can detect lost data. No recovery uses this value. Earlier releases ignore a reminder,
+/// because to them it is an answer sent to a replica that is not the leader.
 pub(crate) const REMINDER: u64 = 0;
 
 impl SingleLeader {
-    /// Whether this configuration supports recovery. The other replicas must be able to commit and elect without the recovering
-    /// one, which needs majority quorums and at least three replicas. All replicas count here, because any of them may become a
-    /// member.
+    /// Whether this configuration lets a replica recover from the loss of synced data. The other replicas must be able to commit and
+    /// elect without the recovering one, which needs majority quorums and at least three replicas. All replicas count here, because any
+    /// of them may become a member.
     #[must_use]
     pub fn can_doubt(&self) -> bool {
-        // A witness stores no entries, so it could not see that its recovery entry is committed.
+        // A recovery ends when a special log entry is committed. A witness stores no entries, so it could not see that happen.
         self.ack == AckRule::Majority
             && self.elects_by_majority()
             && self.replicas >= 3
             && self.without_data().is_empty()
     }
 
-    /// Whether replica `me` skips recovery although its disk may have lost data. It does if it is one of fewer than three
-    /// `members`, because the others could never commit its recovery entry. This does not apply to a cluster that began with three
-    /// or more members: there the replica's log may just end in the middle of replacing a member.
+    /// Whether replica `me` skips recovery although its disk may have lost data. With fewer than three `members`, the others could
+    /// never commit the entry that ends the recovery, so it is skipped. A cluster that began with three or more members never skips it:
+    /// there the replica's log may just end in the middle of replacing a member.
     #[must_use]
     pub const fn is_indispensable(&self, me: ReplicaId, members: ReplicaSet) -> bool {
         self.members.len() < 3 && members.len() < 3 && members.contains(me)
@@ -55,16 +55,17 @@ impl SingleLeader {
     ///
     /// # Rule 6.1: *Start a recovery*, when the replica starts
     /// 1. If the disk lacks data that was synced, and the configuration has at least three replicas, choose a nonce that is greater
-    ///    than all earlier ones. Set `doubt := nonce` and `incarnation := max(incarnation + 1, nonce)`, and persist both. The
-    ///    replica is recovering while `doubt` is set.
-    /// 2. A restart does not end a recovery. But a replica never recovers while it is one of fewer than three members, in a cluster
-    ///    that also began with fewer than three. The other members could not commit without it.
+    ///    than all earlier ones. Store it in `doubt`: the replica is recovering while that field is set. Set
+    ///    `incarnation := max(incarnation + 1, nonce)`, so that the leader discards earlier acknowledgements. Persist both fields.
+    /// 2. A restart does not end a recovery. A member skips recovery altogether if the cluster has fewer than three members and also
+    ///    began with fewer than three, because the others could not commit without it.
     ///
     /// # Other settings
-    /// - `rejoin trusted`: replicas always trust their disks. No replica starts a recovery, and the leader sends no reminders
-    ///   (6.4). Whatever `rejoin` is, a replica starts a recovery (rule 6.1) only if commits and elections need a majority, and all
-    ///   members store data.
-    /// - `rejoin always-in-doubt`: a replica starts a recovery (6.1) at every restart, even if its disk looks intact.
+    /// - `rejoin trusted`: replicas always trust their disks. No replica starts a recovery, and the leader does not warn a follower
+    ///   that seems to have lost data (rule 6.4). With the other values of `rejoin`, a replica starts a recovery (rule 6.1) only if
+    ///   commits and elections need a majority, and all members store data.
+    /// - `rejoin always-in-doubt`: at every restart, a replica assumes that its disk has lost data, even if the disk looks intact. It
+    ///   starts a recovery (rule 6.1).
     pub(crate) fn doubts(
         &self,
         remembered: &Remembered,
@@ -77,14 +78,16 @@ impl SingleLeader {
             Rejoin::AlwaysInDoubt => true,
         };
         let mut durable = remembered.durable().filter(|_| doubts && self.can_doubt())?.clone();
-        // The new incarnation must exceed any that a leader has seen, so that the leader discards the earlier acknowledgements.
+        // Acknowledgements carry the counter `incarnation`. Raise it above any value that a leader has seen, so that the leader
+        // discards the acknowledgements from before the data loss.
         durable.incarnation = durable.incarnation.saturating_add(1).max(nonce);
         Some(Remembered::InDoubt { durable, nonce })
     }
 }
 
 impl Replica {
-    /// Whether this replica has lost data, given that it acknowledged `position` in `incarnation` during its current epoch.
+    /// Whether this replica has lost data, given that it acknowledged `position` earlier in this epoch. `incarnation` is the value that
+    /// its counter of possible data losses had then.
     pub(crate) fn has_forgotten(&self, position: LogPosition, incarnation: u64) -> bool {
         (self.durable.incarnation, self.durable.log.last_position()) < (incarnation, position)
     }
@@ -96,15 +99,17 @@ impl Turn<'_> {
     /// # Rule 6.5: On message `AppendedInDoubt` with the nonce 0, which is a reminder
     /// 1. Do not adopt a later epoch from this message, unlike from other messages (rule 1.3). Drop the message unless
     ///    `m.epoch = epoch`.
-    /// 2. If `(incarnation, last_position) < (m.incarnation, m.position)`, comparing incarnations first, this replica has lost
-    ///    data. *Start a recovery* with the nonce `m.incarnation + 1`.
+    /// 2. The message says what this replica has acknowledged earlier. If the replica now has less, it has lost data. The test is
+    ///    `(incarnation, last_position) < (m.incarnation, m.position)`, comparing the first components first. In that case, *start a
+    ///    recovery* with the nonce `m.incarnation + 1`.
     pub(crate) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
         if epoch != self.replica.durable.epoch || !self.replica.has_forgotten(position, incarnation)
         {
-            // ignored: the reminder is from another epoch, or it answers a stale rejection and nothing was lost.
+            // ignored: the leader's message is from another epoch, or this replica still has everything that it acknowledged.
             return;
         }
-        // No earlier recovery has used this nonce, because each recovery raises the incarnation to at least its nonce.
+        // Each recovery needs an unused number (nonce). This one is unused, because every recovery raises the counter `incarnation` to
+        // at least its own nonce.
         let nonce = incarnation.saturating_add(1);
         let remembered = Remembered::Replica(self.replica.durable.clone());
         if let Some(Remembered::InDoubt { durable, nonce }) =
@@ -116,8 +121,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this replica is recovering and `safeguard` is on, so that the replica has to withhold its vote, acknowledgement or
-    /// confirmation.
+    /// Whether this replica must withhold a vote, acknowledgement or read confirmation because it is recovering from data loss.
+    /// `safeguard` names the restriction, which only the model checker can switch off.
     pub(crate) fn keeps_back(&self, safeguard: Safeguard) -> bool {
         self.replica.doubt.is_some() && self.policy.has(safeguard)
     }
@@ -134,22 +139,23 @@ impl Turn<'_> {
         }
     }
 
-    /// Ends the recovery once this replica knows that its recovery entry is committed.
+    /// Ends the recovery from data loss, once the entry that the leader appended for this recovery is known to be committed.
     ///
     /// The replica must also have a committed entry of its current epoch. It may have voted in that epoch and lost the vote, and
     /// such an entry makes it refuse every candidate of that epoch.
     ///
     /// # Rule 6.2: While recovering, instead of answering `Appended`
-    /// 1. The recovery is complete if two conditions hold. First, this replica has applied the entry that the leader appended for
-    ///    this recovery (rule 6.3). To check that, look up the client id 2⁶³ plus this replica's id in the client table of
-    ///    `exposed`: its request must be the nonce. Second, the entry at `commit_position` has the current `epoch`. If both hold,
-    ///    clear `doubt`, persist, and answer `Appended`.
-    /// 2. Otherwise answer `AppendedInDoubt`, with the same position and with the nonce.
+    /// 1. The recovery is complete if two conditions hold. First, this replica has applied the entry that the leader appended for this
+    ///    recovery (rule 6.3). To check that, look up the client id 2⁶³ plus this replica's id in the applied state's table of each
+    ///    client's latest request. That request's id must be the recovery's nonce. Second, the entry at `commit_position` has the
+    ///    current `epoch`. If both hold, end the recovery (clear `doubt`), persist, and answer `Appended`.
+    /// 2. If the recovery is not complete, answer `AppendedInDoubt`, which does not count as an acknowledgement. It carries the
+    ///    position that `Appended` would have had, and the nonce that identifies this recovery.
     ///
     /// # Rule 6.7: While recovering, do not vote or confirm
-    /// 1. On `Suspect`, start no election. Instead, send `Vote` with `granted = false` to the other members, so that a leader of an
-    ///    earlier epoch steps down. Arm `Suspect` again.
-    /// 2. On `Confirm`, *follow* the sender, but do not answer.
+    /// 1. When the election timeout (`Suspect`) fires, start no election. Instead, send `Vote` with `granted = false` to the other
+    ///    members, so that a leader of an earlier epoch steps down. Arm `Suspect` again.
+    /// 2. When a leader asks for confirmation of its leadership (`Confirm`), *follow* that leader, but do not answer.
     /// 3. On `PreVote` or `RequestVote`, first apply the checks for vote requests that involve a non-member (rule 2.9). Then drop
     ///    the message without adopting its epoch.
     pub(crate) fn end_doubt(&mut self) {
@@ -169,14 +175,15 @@ impl Turn<'_> {
 }
 
 impl Leading<'_> {
-    /// Sends `follower` a reminder if it has acknowledged more than it reports. The follower has reported that its log ends at
-    /// `position` in `incarnation`.
+    /// Warns `follower` that it may have lost data, if it has earlier acknowledged more than it reports now. `position` and
+    /// `incarnation` are from the follower's report.
     ///
     /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before the incarnations are compared (6.8)
-    /// 1. If `m.resume` is not empty, compare the message with the follower's `Progress`. If
-    ///    `(m.incarnation, m.resume) < (incarnation, matched)`, comparing incarnations first, the follower may have lost data. Send
-    ///    it `AppendedInDoubt` with that `incarnation`, with `matched` as the position, and with the nonce 0.
-    /// 2. A cluster of fewer than three replicas sends no reminders, because its replicas trust their disks.
+    /// 1. If the rejection names a position to resume from (`m.resume`), compare it with what the follower has acknowledged earlier, as
+    ///    recorded in its `Progress`. If `(m.incarnation, m.resume) < (incarnation, matched)`, comparing incarnations first, the
+    ///    follower may have lost data. Send it `AppendedInDoubt` with that `incarnation`, with `matched` as the position, and with the
+    ///    nonce 0.
+    /// 2. A cluster of fewer than three replicas sends no such warnings of lost data, because its replicas trust their disks.
     pub(crate) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
         let Some(known) = self.leader.followers.get(&follower) else { return };
         if self.policy.rejoin != Rejoin::Trusted
@@ -191,15 +198,15 @@ impl Leading<'_> {
         }
     }
 
-    /// Handles a recovering follower's report that it has the log up to `position`. The report does not count as an
-    /// acknowledgement. The leader appends the follower's recovery entry, unless the log already has it.
+    /// Handles a recovering follower's report that it has the log up to `position`. The report does not count as an acknowledgement.
+    /// The leader appends an entry whose commit will end the follower's recovery, unless the log already has that entry.
     ///
     /// # Rule 6.3: On message `AppendedInDoubt` with a nonce other than 0, at a leader
-    /// 1. Handle the message like a follower's `Appended` (3.6), but do not commit. Record the position in `held` instead of
-    ///    `matched`, so that it does not count towards a majority.
-    /// 2. The *recovery entry* is an `Update` with an empty `Transact`. Its client id is 2⁶³ plus the sender's id, and its request
-    ///    id is `m.nonce`. Unless the client table of `tip` already has that request, *append* this entry, which also commits and
-    ///    replicates.
+    /// 1. Handle the message like a follower's `Appended` (rule 3.6), but do not commit. The sender is recovering from data loss, so
+    ///    record its position in the field `held` of its `Progress`, and not in `matched`. Then it does not count towards a majority.
+    /// 2. The sender's recovery ends when its *recovery entry* is committed. That entry is an `Update` with an empty transaction
+    ///    (`Transact`). Its client id is 2⁶³ plus the sender's id, and its request id is `m.nonce`. *Append* the entry, unless the log
+    ///    already has it according to the client table of `tip`. Appending also runs *commit* and *replicate*.
     pub(crate) fn on_appended_in_doubt(
         &mut self,
         from: ReplicaId,
@@ -226,6 +233,7 @@ impl Leading<'_> {
     }
 }
 
-/// The operation of a recovery entry: an empty transaction. Only the entry's client id and request id matter.
+/// The operation of the log entry whose commit ends a follower's recovery: an empty transaction. Only the entry's client id and request
+/// id matter.
 const NOTHING: Operation =
     Operation::Transact { reads: Vec::new(), writes: Vec::new(), unchanged: Vec::new() };

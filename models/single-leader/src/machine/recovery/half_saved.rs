@@ -23,9 +23,9 @@ pub(crate) fn half_saved(
     })
 }
 
-/// The state after a crash during a save that leaves the snapshot unchanged. Normally entries are saved atomically with the epoch,
-/// so this returns `None`. Without the safeguard `epoch-not-behind`, the epoch and the vote are in a separate file that is written
-/// last.
+/// The state after a crash during a save that leaves the snapshot unchanged. Normally entries are saved atomically with the epoch, so
+/// this returns `None`. If the model checker switches off the safeguard `epoch-not-behind`, the epoch and the vote are instead in a
+/// separate file that is written last.
 fn half_appended(policy: &SingleLeader, was: &Durable, is: &Durable) -> Option<Durable> {
     if policy.has(Safeguard::EpochNotBehind) || was.epoch == is.epoch || was.log == is.log {
         return None;
@@ -46,8 +46,9 @@ fn half_replaced(policy: &SingleLeader, was: &Durable, is: &Durable) -> Durable 
     Durable { snapshot, log, ..is.clone() }
 }
 
-/// The snapshot that is on disk after the crash, normally the new one. Without the safeguard `position-not-ahead` or
-/// `position-not-behind`, the applied position and the data are in separate files, and only one of them is new.
+/// The snapshot that is on disk after a crash in the middle of replacing `was` by `is`. Normally it is `is`. The model checker can
+/// switch off one of the safeguards `position-not-ahead` and `position-not-behind`. The snapshot's log position and its data are then
+/// in separate files, and only one of the two has been replaced.
 fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> StateMachine {
     let (data, applied) = if !policy.has(Safeguard::PositionNotAhead) {
         (was, is.applied)
@@ -61,9 +62,9 @@ fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> Sta
     snapshot
 }
 
-/// The entries of `log` that follow a snapshot whose last entry is `applied`. There are none if the log ends before that entry,
-/// begins after it, or has a different entry at that position. Without the safeguard `snapshot-continued`, the entry at that
-/// position is not compared.
+/// The entries of `log` that follow a snapshot whose last entry is `applied`. There are none if the log ends before that entry, begins
+/// after it, or has a different entry at that position. The model checker can skip the last of these tests, by switching off the
+/// safeguard `snapshot-continued`.
 fn continued(policy: &SingleLeader, log: &Log, applied: LogMark) -> Log {
     let is_same = |epoch| epoch == applied.epoch || !policy.has(Safeguard::SnapshotContinued);
     if !log.epoch_at(applied.position).is_some_and(is_same) {

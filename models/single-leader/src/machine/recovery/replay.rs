@@ -12,7 +12,7 @@ pub struct Replayed {
     /// The key-value state that resulted from replaying the log at the restart. It is kept until the applied state has caught up
     /// with it. It is only a cache, so comparing and hashing states ignores it.
     store: Option<StateMachine>,
-    /// The offset between the replica's clock and the cluster time.
+    /// The offset between the replica's clock and the cluster's shared clock for TTLs.
     pub(crate) anchor: Option<Anchor>,
 }
 
@@ -48,8 +48,8 @@ impl Replayed {
         Self { store: Some(store), anchor: None }
     }
 
-    /// The replayed store, if its position is after `from` and at most `target`. The caller can then start from it instead of
-    /// applying those entries again.
+    /// The key-value state that was replayed at the restart, if its position is after `from` and at most `target`. The caller can then
+    /// start from it instead of applying those entries again.
     pub(crate) fn between(&self, from: LogPosition, target: LogPosition) -> Option<&StateMachine> {
         let store = self.store.as_ref();
         store.filter(|store| from < store.applied.position && store.applied.position <= target)
@@ -61,7 +61,7 @@ impl Replayed {
         self.anchor.take_if(|anchor| anchor.position > position);
     }
 
-    /// Discards the replayed store, once `exposed` has taken it over.
+    /// Discards the key-value state that was replayed at the restart, once the applied state (`exposed`) has caught up with it.
     pub(crate) fn drop_store(&mut self) {
         self.store = None;
     }

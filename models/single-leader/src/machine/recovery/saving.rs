@@ -14,5 +14,5 @@ pub enum Part {
     Log,
 }
 
-/// The order in which a node writes the two parts. The model checker explores a crash after the first write.
+/// The order in which a node writes the snapshot and the log. The model checker explores a crash after the first write.
 pub const SAVING_ORDER: [Part; 2] = [Part::Snapshot, Part::Log];

@@ -14,9 +14,9 @@ impl Turn<'_> {
     ///
     /// # Rule 1.1: On start, the first time
     /// 1. Set `epoch := 1`, set `vote` to replica 0, set `snapshot` to an empty store with the initial members, and persist.
-    /// 2. Unlike in Raft, the first epoch needs no election, because every replica begins with a vote for replica 0. At replica 0,
-    ///    *become leader* with `epoch_start := 0`, but append no entry and send no message. At every other replica, *follow*
-    ///    replica 0.
+    /// 2. Unlike in Raft, the first epoch needs no election, because every replica begins with a vote for replica 0. Replica 0 runs
+    ///    *become leader* with `epoch_start := 0`, but appends no entry and sends no message. Every other replica runs *follow*, with
+    ///    replica 0 as its leader.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn start_first(&mut self) {
@@ -35,19 +35,20 @@ impl Turn<'_> {
     /// replica that was the leader resumes its epoch instead, because the other replicas may not have detected its crash.
     ///
     /// # Rule 1.2: On start, after a crash
-    /// 1. Start as a follower with an empty `leader`. Reset the applied state to the snapshot (`exposed := snapshot`), and set
-    ///    `commit_position` to the position of that snapshot. Arm `Suspect`.
+    /// 1. Start as a follower that knows of no leader. Reset the applied state to the snapshot (`exposed := snapshot`), and set
+    ///    `commit_position` to the position of that snapshot. Start the election timeout (`Suspect`).
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`, `election appointed`:
-    ///   with any of these, a restart (1.2) first sets `incarnation := incarnation + 1` and syncs it. The leader can then discard
-    ///   acknowledgements from before the restart.
-    /// - `election never`, `election anyone`, `election best-reachable`: after a restart (rule 1.2), a replica that was the leader
-    ///   of its epoch becomes leader of that epoch again (2.7), with `epoch_start := last_position`.
-    /// - `truncation high-watermark`: every save sets `checkpoint := commit_position`, and a restart (1.2) removes all entries
-    ///   after `checkpoint`.
+    /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`, `election appointed`: with
+    ///   any of these settings, a replica that restarts (rule 1.2) first increments its restart count (`incarnation`) and syncs it.
+    ///   Acknowledgements carry that count, so the leader can discard acknowledgements from before the restart.
+    /// - `election never`, `election anyone`, `election best-reachable`: after a restart (rule 1.2), a replica that was the leader of
+    ///   its epoch becomes leader of that epoch again (rule 2.7). It treats the end of its log as the start of its epoch:
+    ///   `epoch_start := last_position`.
+    /// - `truncation high-watermark`: every save also records the commit index (`checkpoint := commit_position`). A restart (rule 1.2)
+    ///   removes all log entries after that index.
     pub(crate) fn start_again(&mut self) {
         if self.policy.may_forget() || self.policy.controller().is_some() {
             self.replica.durable.incarnation += 1;

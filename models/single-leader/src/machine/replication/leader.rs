@@ -20,31 +20,33 @@ impl Leading<'_> {
     /// once that deletion is committed. So no later read finds the key again, even at a leader whose clock is behind.
     ///
     /// # Rule 5.5: Resolve TTLs, at a leader, before each request
-    /// 1. Avoid false conflicts between transactions. The store keeps no tombstones, so any deletion seems to have changed every
-    ///    absent key. A condition (key, position) in the operation's `unchanged` requires that the key has not changed since that
-    ///    position. Take each condition whose key is absent from `tip`, and whose position is before the latest deletion (`deleted`
-    ///    of `tip`). Check that the log still has all entries after that position, and that none of them updates the key or is a
-    ///    `Clear` that removed it. If so, replace the position by `last_position`. In a `Certify`, apply the same check to each key
-    ///    in `compared`, with the operation's `snapshot` as the position, and remove the keys that pass.
-    /// 2. Find the keys that the operation *concerns*. A `Read`, `Add`, `CompareAndSet`, `Take` or `Timed` update concerns its key.
-    ///    A key's expiry time is stored under a companion key, its *TTL register*. A `Transact` concerns every key that it names,
-    ///    and every key whose TTL register it names. The next two steps work on a copy of `tip`, as if their changes were the next
-    ///    entry of the log.
-    /// 3. Delete each concerned key that has expired, together with its TTL register. That register contains the expiry time in one
-    ///    of two forms: a time on the cluster's shared clock (rule 5.7), or 5 × 10¹⁸ plus a time on the leader's own clock. Also
-    ///    delete each TTL register that the operation names and that is no longer valid. Then execute the operation. A `Transact`
-    ///    that reads the reserved key `\0expires;` gets the current cluster time.
-    /// 4. If `Add` or `CompareAndSet` has written a key that has a TTL, write the TTL register again, so that it stays valid. If
-    ///    the operation has written a key with a TTL of N ticks from now, write its TTL register twice: first the text `+N`, and
-    ///    then the cluster time plus N.
-    /// 5. Replace the operation by a `Certify`, which logs its computed result, in any of three cases. These are: a key or TTL
-    ///    register was deleted before the operation ran (step 3), a TTL was written (step 4), or the operation is a `Timed` update.
-    ///    Handle the `Certify` as an update (rule 3.1), even if the request was a read. The `Certify` has the position of `tip` as
-    ///    its `snapshot`, no conditions, and the outcome of executing the operation. It writes the keys and TTL registers that
-    ///    changed, in ascending order of keys, with each key before its TTL register.
-    /// 6. A `Certify` or `Transact` may write a TTL register twice, first with the text `+N` and then with an expiry time. Replace
-    ///    each such pair by one write of this leader's cluster time plus N. If there was such a pair, or a write to the reserved
-    ///    key `\0expires;`, end the operation with a write of the cluster time to `\0expires;`.
+    /// 1. Avoid false conflicts between transactions. The store keeps no tombstones, so any deletion seems to have changed every absent
+    ///    key. A transaction lists conditions (key, position) in `unchanged`, each of which requires that the key has not changed since
+    ///    that position. Look at the state with the whole log applied (`tip`). Take each condition whose key is absent there, and whose
+    ///    position is before the latest deletion (`deleted`). Check that the log still has all entries after that position, and that
+    ///    none of them updates the key or is a `Clear` that removed it. If so, the key is really unchanged, so replace the position by
+    ///    the end of the log (`last_position`). In a `Certify`, apply the same check to each key in `compared`, with the operation's
+    ///    `snapshot` as the position, and remove the keys that pass.
+    /// 2. Find the keys that must be checked for expiry, which are those that the operation *concerns*. A `Read`, `Add`,
+    ///    `CompareAndSet`, `Take` or `Timed` update concerns its key. A key's expiry time is stored under a companion key, its *TTL
+    ///    register*. A `Transact` concerns every key that it names, and every key whose TTL register it names. The next two steps work
+    ///    on a copy of the leader's latest state (`tip`), as if their changes were the next entry of the log.
+    /// 3. Delete each key from step 2 that has expired, together with its TTL register (the companion key that stores its expiry time).
+    ///    The expiry time has one of two forms: a time on the cluster's shared clock (rule 5.7), or 5 × 10¹⁸ plus a time on the
+    ///    leader's own clock. Also delete each TTL register that the operation names and that is no longer valid. Then execute the
+    ///    operation. A `Transact` that reads the reserved key `\0expires;` gets the current cluster time.
+    /// 4. If `Add` or `CompareAndSet` has written a key that has a TTL, rewrite the key's TTL register (the companion key with its
+    ///    expiry time), because a TTL is valid only if the same entry wrote both. If the operation has set a TTL of N milliseconds from
+    ///    now, write the TTL register twice: first the text `+N`, and then the time on the cluster's shared clock plus N.
+    /// 5. Log the computed result instead of the operation, so that followers need no clock to apply it. The result is logged as a
+    ///    `Certify` operation. Do this in three cases: step 3 deleted a key or a stored expiry time (TTL register), step 4 wrote a TTL,
+    ///    or the request sets a TTL (`Timed`). Handle the `Certify` as an update (rule 3.1), even if the request was a read. The
+    ///    `Certify` has the position of `tip` as its `snapshot`, no conditions, and the outcome of executing the operation. It writes
+    ///    the keys and TTL registers that changed, in ascending order of keys, with each key before its TTL register.
+    /// 6. A transaction (`Certify` or `Transact`) expresses a relative TTL as two writes to the key that stores the expiry time: first
+    ///    the text `+N`, and then an expiry time. Replace each such pair by one write of the cluster time (the shared clock, as this
+    ///    leader reads it) plus N. If there was such a pair, or a write to the reserved key `\0expires;`, end the operation with a
+    ///    write of the cluster time to `\0expires;`.
     pub(crate) fn on_request(&mut self, client: ClientId, mut request: Request) {
         let Durable { snapshot, log, .. } = &self.replica.durable;
         self.leader.tip.discount_deletions(snapshot, log, &mut request.operation);
@@ -55,7 +57,7 @@ impl Leading<'_> {
                 return self.reply(client, request.id, executed.outcome, token);
             }
             let deletion = Operation::Certify(Box::new(executed));
-            // If the leader cannot append the deletion now, the read goes ahead and still finds the key.
+            // If the leader cannot log the deletion of the expired key now, the read goes ahead and still finds the key.
             if !is_read || self.refusal(&deletion, &request.terms).is_none() {
                 request.operation = deletion;
             }
@@ -79,13 +81,14 @@ impl Leading<'_> {
     /// Handles a client's update: appends it, replicates it, and replies once it is committed.
     ///
     /// # Rule 3.1: On request to update
-    /// 1. If this replica is not the leader, refuse the request with `NotLeader`, which carries `leader`.
+    /// 1. If this replica is not the leader, refuse the request with `NotLeader`, and name the last leader that it knows of (`leader`).
     /// 2. Look up the client in the client table, which records each client's latest request. Use the table in `tip`, the state
     ///    with the whole log applied. If the table has a later request of that client, drop this request.
-    /// 3. If the table has this same request, the client is retrying. If the request's entry is committed, reply with the recorded
-    ///    outcome and token. Otherwise add the request to `pending`, unless it is there already. In both cases, stop.
-    /// 4. Refuse an `Edit` with `Unsupported`, because this protocol has no sets or texts. Add any other update to `pending`, and
-    ///    *append* it as an `Update` command.
+    /// 3. If this request is already recorded as the client's latest, the client is retrying. If the request's entry is committed,
+    ///    reply with the recorded outcome, and with the entry's position as the session token. Otherwise add the request to the updates
+    ///    that await their commit (`pending`), unless it is there already. In both cases, stop.
+    /// 4. Refuse an `Edit` (a change to a set or text) with `Unsupported`, because this protocol has no such data types. Add any other
+    ///    update to those that await their commit (`pending`), and *append* it to the log as an `Update` command.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
@@ -109,8 +112,8 @@ impl Leading<'_> {
         self.replicate();
     }
 
-    /// Handles a retry of a request that is already in the log. The reply comes from the client table, at once if the entry is
-    /// committed, and otherwise when it commits. Part of rule 3.1.
+    /// Handles a retry of a request that is already in the log. The leader replies with the recorded outcome, as soon as the request's
+    /// entry is committed. Part of rule 3.1.
     fn on_duplicate(&mut self, client: ClientId, request: RequestId, last: Answered) {
         if last.request > request {
             // ignored: the client has sent a later request, so it no longer waits for this one.
@@ -169,18 +172,20 @@ impl Leading<'_> {
     /// Appends an entry of the current epoch to the leader's log, and saves it. Returns the entry's position.
     ///
     /// # Rule 3.2: *Append* a command
-    /// 1. Add an entry with the command and the current `epoch` to the log, and apply it to `tip`.
-    /// 2. Persist lazily, so that followers can store the entry while the leader's disk syncs it. If this step syncs the disk for
-    ///    another reason, set `synced` to the entry's position.
-    /// 3. *Commit*, and then *replicate* to every other member.
+    /// 1. Add an entry with the command and the current `epoch` to the log, and apply it to `tip`, the leader's key-value state that
+    ///    includes uncommitted entries.
+    /// 2. Persist lazily (write without waiting for the sync), so that followers can store the entry in parallel. If handling this
+    ///    input syncs the disk anyway, record that the entry is on disk: set `synced` to its position.
+    /// 3. Advance the commit index if possible (*commit*), and then send the entry to every other member (*replicate*).
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `persistence before-ack`: the leader syncs a new entry before it sends anything (rule 3.2). When it commits (rule 3.7), it
-    ///   therefore counts itself with `last_position` instead of `synced`.
-    /// - `persistence while-sending`: when the leader commits (rule 3.7), it counts itself with `last_position` instead of
-    ///   `synced`. To make that safe, it persists whenever `commit_position` grows.
+    /// - `persistence before-ack`: the leader syncs a new entry before it sends anything (rule 3.2). So its whole log is on disk, and
+    ///   counts as one copy towards the commit quorum (rule 3.7 uses `last_position` instead of `synced`).
+    /// - `persistence while-sending`: the leader counts its own copy of an entry towards the commit quorum even before that copy is
+    ///   synced (rule 3.7 uses `last_position` instead of `synced`). To make that safe, it syncs its disk whenever the commit index
+    ///   grows, before it replies.
     pub(crate) fn append(&mut self, command: Command) -> LogPosition {
         let entry = LogEntry { epoch: self.replica.durable.epoch, command };
         let before = self.replica.members;
@@ -197,8 +202,9 @@ impl Leading<'_> {
         position
     }
 
-    /// Sets `synced` to the end of the log, if this step syncs the disk before it sends anything. A cluster with one member needs
-    /// this. Its replica votes, wins and appends in a single synced step, and the disk sends no acknowledgement afterwards.
+    /// Records that the whole log is on disk, if handling the current input syncs the disk before anything is sent. A cluster with one
+    /// member needs this. Its replica votes, wins and appends with a single sync, and gets no separate notification of that sync
+    /// afterwards.
     pub(crate) fn await_own_disk(&mut self) {
         let waits =
             matches!(self.effects.persist, Some(Persist { sync: SyncPolicy::BeforeRelease, .. }));
@@ -235,16 +241,16 @@ impl Leading<'_> {
     /// Sends `follower` its next entries, as many as fit in one message. If there are none, the message is a heartbeat.
     ///
     /// # Rule 3.3: *Replicate* to a follower
-    /// 1. Send the follower an `Append`. Its `previous` is the log id at position `next − 1`, its `entries` are up to `batch`
-    ///    entries from `next` on, and its `commit` is `commit_position`. If there are no such entries, send the message anyway, as
-    ///    a heartbeat.
-    /// 2. Add the number of entries sent to `next`. Unlike in basic Raft, the leader does not wait for the answer, so that several
-    ///    messages can be in flight.
+    /// 1. Send the follower an `Append`. It carries up to `batch` entries from the follower's position `next` on (Raft's `nextIndex`).
+    ///    Its `previous` is the epoch and position of the entry before them, and its `commit` is the leader's commit index. If there
+    ///    are no entries to send, send the message anyway, as a heartbeat.
+    /// 2. Advance the follower's `next` (the position of the next entry to send) past the entries just sent. Unlike in basic Raft, the
+    ///    leader does not wait for the answer, so that several messages can be in flight.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `batch N`: one `Append` carries at most N entries (3.3).
+    /// - `batch N`: one `Append` carries at most N entries (rule 3.3).
     pub(crate) fn send_entries(&mut self, follower: ReplicaId) {
         let commit = self.shared_position();
         let log = &self.replica.durable.log;
@@ -252,7 +258,8 @@ impl Leading<'_> {
         let progress = self.leader.followers.entry(follower).or_insert(unknown);
         let mut position = progress.next.previous();
         if self.policy.without_data().contains(follower) {
-            // A member without data needs only the leader's last log id, which an empty `Append` carries.
+            // Witnesses and arbiters never store entries. They need only the epoch and position of the leader's last entry, so send
+            // them an empty `Append`.
             position = log.last_position();
             progress.held = position;
         }
@@ -273,11 +280,12 @@ impl Leading<'_> {
     /// Handles a follower's acknowledgement that its log matches the leader's up to `position`.
     ///
     /// # Rule 3.6: On message `Appended`, at a leader
-    /// 1. If the sender is this replica, the message comes from its own disk. Drop it unless `m.epoch = epoch` and
-    ///    `m.position > synced`. Set `synced := m.position`.
-    /// 2. If the sender is a follower, set its `matched := max(matched, min(m.position, last_position))`, and then its
-    ///    `next := max(next, matched + 1)`. If `matched` has grown and `next ≤ last_position`, *replicate* to that follower.
-    /// 3. *Commit*.
+    /// 1. If the sender is this replica, the message is its own disk's report of a completed sync. Drop it unless it is from the
+    ///    current epoch and covers new entries (`m.position > synced`). Record the synced position: `synced := m.position`.
+    /// 2. If the sender is a follower, update its match index, `matched := max(matched, min(m.position, last_position))`, and then its
+    ///    next index, `next := max(next, matched + 1)`. If `matched` has grown and entries remain to be sent (`next ≤ last_position`),
+    ///    *replicate* to that follower.
+    /// 3. Advance the commit index if the acknowledgement allows it (*commit*).
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_appended(&mut self, from: ReplicaId, position: LogPosition, incarnation: u64) {
@@ -298,7 +306,7 @@ impl Leading<'_> {
     /// Handles the report of this replica's own disk that it has synced the log up to `position`. Part of rule 3.6.
     pub(crate) fn on_synced(&mut self, epoch: Epoch, position: LogPosition) {
         if epoch != self.replica.durable.epoch || position <= self.leader.synced {
-            // ignored: the report is from another epoch, or covers no new entries.
+            // ignored: the disk's report is from another epoch, or covers no new entries.
             return;
         }
         self.leader.synced = position;
@@ -306,7 +314,7 @@ impl Leading<'_> {
         self.advance_and_notify();
     }
 
-    /// Advances the commit index after an acknowledgement. With `notice at-once`, it also sends the new commit index to the
+    /// Advances the commit index after an acknowledgement. With the setting `notice at-once`, it also sends the new commit index to the
     /// followers.
     ///
     /// # Other settings
@@ -324,21 +332,25 @@ impl Leading<'_> {
     /// that were waiting for them.
     ///
     /// # Rule 3.7: *Commit*
-    /// 1. Let p be the highest position that a majority has stored. Count each follower with its `matched`, and the leader with
-    ///    `synced`.
-    /// 2. If `p ≥ epoch_start`, set `commit_position := max(commit_position, p)`. As in Raft, this condition commits entries of
-    ///    earlier epochs only together with an entry of the leader's own epoch.
-    /// 3. Apply the log to `exposed`, up to `commit_position`. Followers learn the new commit index from the next `Append`.
-    /// 4. Remove the committed updates from `pending`. Reply to each with the outcome and token from the client table of `tip`.
-    ///    Send no reply if that table already has a later request of the same client.
+    /// 1. Let p be the highest position that a majority has stored. A follower has stored the log up to the position that it has
+    ///    acknowledged (`matched`). The leader has stored it up to the position that its own disk has synced (`synced`).
+    /// 2. If the position p that a majority has stored is in this leader's epoch (`p ≥ epoch_start`), advance the commit index:
+    ///    `commit_position := max(commit_position, p)`. As in Raft, this condition commits entries of earlier epochs only together with
+    ///    an entry of the leader's own epoch.
+    /// 3. Apply the committed entries to the key-value state that reads see (`exposed`). Followers learn the new commit index from the
+    ///    next `Append`.
+    /// 4. Reply to the clients whose updates are now committed, and remove those updates from `pending`. Each reply has the update's
+    ///    outcome, and its log position as the session token. Take both from the table of each client's latest request in `tip`. Send
+    ///    no reply if that table already has a later request of the same client.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `visibility appended`: leaders and followers apply every entry to `exposed` as soon as it is in their log, so reads see
-    ///   uncommitted entries.
-    /// - `visibility committed`: the leader applies entries to `exposed` only up to the position that a majority has stored,
-    ///   whatever `ack` is. It also sends that position as the `commit` of its messages.
+    /// - `visibility appended`: leaders and followers apply every entry to their key-value state as soon as it is in their log, so
+    ///   reads see uncommitted entries.
+    /// - `visibility committed`: reads see only entries that a majority has stored, even if the setting `ack` acknowledges writes
+    ///   sooner. The leader applies its log only up to that position, and sends that position to followers as the commit index
+    ///   (`commit`).
     pub(crate) fn advance_commit_index(&mut self) {
         let (known, reached) = (self.replica.commit_position, self.acknowledged_position());
         let own_epoch = reached >= self.leader.epoch_start;
@@ -392,20 +404,21 @@ impl Leading<'_> {
     /// timeouts.
     ///
     /// # Rule 3.9: On timer `Heartbeat`, at a leader
-    /// 1. Set `next := matched + 1` for each follower, so that entries whose message was lost are sent again.
-    /// 2. *Replicate* to every other member, and arm `Heartbeat`.
+    /// 1. For each follower, go back to the first entry that it has not acknowledged (`next := matched + 1`), so that entries whose
+    ///    message was lost are sent again.
+    /// 2. *Replicate* to every other member, and restart the timer `Heartbeat`.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
-    /// - `election appointed`: on each heartbeat (3.9), the leader also sends `Propose` to the controller. The message repeats the
-    ///   unanswered proposal, or carries the current `in_sync` if there is none.
+    /// - `election appointed`: on each heartbeat (rule 3.9), the leader also sends `Propose` to the controller. The message repeats the
+    ///   in-sync set that the leader has proposed. If no proposal is open, it carries the current in-sync set.
     pub(crate) fn on_heartbeat(&mut self) {
         for progress in self.leader.followers.values_mut() {
             progress.next = progress.matched.max(progress.held).next();
         }
         if self.policy.election != Election::PreVote {
-            // With pre-vote, the `CheckQuorum` timer clears this set instead.
+            // Reset the set of followers that have answered recently. With pre-vote, the `CheckQuorum` timer does that instead.
             self.leader.heard = ReplicaSet::EMPTY;
         }
         let proposal = self.leader.proposal(self.policy);
@@ -421,10 +434,12 @@ impl Leading<'_> {
     /// Handles a follower's rejection of entries that did not continue its log.
     ///
     /// # Rule 3.8: On message `NotAppended`, at a leader
-    /// 1. If `m.resume` is empty, send the follower a [snapshot](#snapshots).
-    /// 2. If `m.resume < matched`, either the answer is stale or the follower has lost data. Send no entries, and only *remind* the
-    ///    follower of what it has acknowledged, as [the section on lost disks](#lost-disks) describes.
-    /// 3. Otherwise set `next := min(m.resume, last_position) + 1`, and *replicate* to the follower.
+    /// 1. If the rejection names no position to resume from (`m.resume` is empty), send the follower a [snapshot](#snapshots).
+    /// 2. If the follower asks for entries that it has already acknowledged (`m.resume < matched`), either the answer is stale or the
+    ///    follower has lost data. Send no entries, and only *remind* the follower of what it has acknowledged, as
+    ///    [the section on lost disks](#lost-disks) describes.
+    /// 3. In all other cases, resend from the position that the follower asks for: set `next := min(m.resume, last_position) + 1`, and
+    ///    *replicate* to the follower.
     ///
     /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_not_appended(
@@ -438,7 +453,8 @@ impl Leading<'_> {
         let Some(progress) = self.heard_from(from, incarnation) else { return };
         match resume {
             None => self.send_snapshot(from),
-            // ignored: the rejection is stale, or the follower has lost data and the reminder above will start its recovery.
+            // ignored: the rejection is stale, or the follower has lost data and will start a recovery when it learns what it had
+            // acknowledged.
             Some(position) if position < progress.matched => {}
             Some(position) => {
                 progress.next = position.min(last).next();
@@ -447,22 +463,23 @@ impl Leading<'_> {
         }
     }
 
-    /// Returns the progress of a follower that has answered, or `None` if the answer has to be dropped. An answer from an earlier
-    /// incarnation is dropped, because the follower may since have lost the entries that it acknowledged (Kafka, KIP-903).
+    /// Returns the progress of a follower that has answered, or `None` if the answer has to be dropped. An answer with an outdated
+    /// `incarnation` (a counter of the follower's possible data losses) is dropped, because the entries that it acknowledges may be
+    /// gone (Kafka, KIP-903).
     ///
     /// # Rule 3.10: Before the rule of `Appended` or `NotAppended`, at a leader
-    /// 1. If the sender is another replica, record that it has answered, by adding it to `heard`. Then drop the message if the
-    ///    leader has no `Progress` for that replica.
+    /// 1. If the sender is another replica, record that it has answered, by adding it to `heard`. Then drop the message if the leader
+    ///    does not replicate to that replica, and so has no `Progress` for it.
     ///
     /// This is one of the core rules, which the specification lists first.
     ///
     /// # Rule 6.8: Track a follower's incarnation, at a leader
     /// 1. A follower's *incarnation* is a counter that grows whenever the follower may have lost entries. Drop an `Appended`,
     ///    `AppendedInDoubt` or `NotAppended` if `m.incarnation` is less than the `incarnation` in the sender's `Progress`.
-    /// 2. If `m.incarnation` is greater, the follower may have lost entries. In its `Progress`, set `incarnation := m.incarnation`,
-    ///    `matched := 0` and `held := 0`.
-    /// 3. On `Heartbeat` (3.9), set `next := max(matched, held) + 1`, so that a recovering follower is not sent the same entries
-    ///    again.
+    /// 2. If the message has a higher incarnation than the leader has recorded, the follower may have lost entries. Discard what it has
+    ///    reported so far: in its `Progress`, set `incarnation := m.incarnation`, `matched := 0` and `held := 0`.
+    /// 3. A recovering follower acknowledges nothing, but reports how much it has copied (`held`). So that it is not sent those entries
+    ///    again, each `Heartbeat` (rule 3.9) resends from `next := max(matched, held) + 1`.
     pub(crate) fn heard_from(
         &mut self,
         follower: ReplicaId,
@@ -479,20 +496,21 @@ impl Leading<'_> {
     /// Handles the timeout of updates whose acknowledgements have not arrived in time.
     ///
     /// # Rule 7.3: On timer `AckTimeout`, at a leader
-    /// 1. The leader arms this timer when it adds an update to an empty `pending`. If `pending` is not empty when the timer fires,
-    ///    do what the setting `ack-timeout` specifies.
+    /// 1. The leader arms this timer when an update begins to wait for acknowledgements and no other update is waiting (`pending` was
+    ///    empty). If updates are still waiting when the timer fires, do what the setting `ack-timeout` specifies.
     ///
     /// # Other settings
-    /// - `ack-timeout degrade`: when acknowledgements time out (rule 7.3), the leader sets `degraded` and falls back to
-    ///   asynchronous replication. It then commits entries as soon as they are in its own log (rule 3.7). The leader clears
-    ///   `degraded` once the whole log has the acknowledgements that `ack` requires.
-    /// - `ack-timeout indeterminate`: when acknowledgements time out (rule 7.3), the leader replies `Indeterminate` to every update
-    ///   in `pending`, and clears `pending`.
-    /// - `ack-timeout expose`: like `indeterminate`, but the leader also applies its whole log to `exposed`, so reads see those
-    ///   updates. A leader that resumes its epoch after a crash applies its whole log too.
+    /// - `ack-timeout degrade`: when acknowledgements time out (rule 7.3), the leader sets `degraded` and falls back to asynchronous
+    ///   replication. It then commits entries as soon as they are in its own log (rule 3.7). The leader clears `degraded` once the
+    ///   whole log has the acknowledgements that the setting `ack` requires.
+    /// - `ack-timeout indeterminate`: when acknowledgements time out (rule 7.3), the leader replies `Indeterminate` (outcome unknown)
+    ///   to every waiting update, and clears the list of those updates (`pending`).
+    /// - `ack-timeout expose`: when acknowledgements time out, the leader replies `Indeterminate`, as with `ack-timeout indeterminate`.
+    ///   It also applies its whole log to its key-value state, so reads see the unacknowledged updates. A leader that resumes its epoch
+    ///   after a crash applies its whole log too.
     pub(crate) fn on_ack_timeout(&mut self) {
         if self.leader.pending.is_empty() {
-            // ignored: the acknowledgements have arrived in the meantime.
+            // ignored: the timeout is stale, because the acknowledgements have arrived in the meantime.
             return;
         }
         match self.policy.ack_timeout {
@@ -530,8 +548,8 @@ impl Progress {
         Self { matched, held, next: last.next(), incarnation: 0, round: 0, asked_at }
     }
 
-    /// Records the follower's incarnation. If it is a new one, the follower may have lost entries, so its earlier acknowledgements
-    /// are discarded.
+    /// Records the follower's incarnation, a counter that grows whenever it may have lost entries. If the counter has grown, the
+    /// follower's earlier acknowledgements are discarded.
     pub(crate) const fn restarted(&mut self, incarnation: u64) {
         if incarnation > self.incarnation {
             self.incarnation = incarnation;

@@ -42,13 +42,13 @@ impl Leading<'_> {
     /// The last position that the leader may acknowledge to clients. After a fallback to asynchronous replication, only its own log
     /// counts.
     ///
-    /// A leader steps down for good once its own removal is committed. If no majority had that entry, the others would still need the
-    /// leader's vote, which it refuses because their logs are shorter.
+    /// A leader steps down for good once its own removal is committed. So a majority of the remaining members must have that entry
+    /// first. Otherwise they would still need the old leader's vote, and it would refuse them because their logs are shorter.
     ///
     /// # Other settings
-    /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`: if leaders are elected by a majority, a leader whose own removal is in
-    ///   its log commits (rule 3.7) only what a majority of the remaining members has stored too. Otherwise those members might be
-    ///   unable to elect its successor.
+    /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`: if leaders are elected by a majority, a leader whose own removal is in its
+    ///   log commits an entry (rule 3.7) only once a majority of the remaining members has also stored it. Otherwise those members
+    ///   might be unable to elect its successor.
     pub(crate) fn acknowledged_position(&self) -> LogPosition {
         let held = if self.leader.degraded { self.held_here() } else { self.held_by_rule() };
         let is_leaving =
@@ -59,12 +59,14 @@ impl Leading<'_> {
     /// The last position that has the acknowledgements that the `ack` setting requires.
     ///
     /// # Other settings
-    /// - `ack async`: the leader commits (rule 3.7) up to its own `last_position`, whether or not it has synced that entry.
+    /// - `ack async`: the leader commits (rule 3.7) each entry as soon as it is in its own log, without waiting for followers or for
+    ///   its disk.
     /// - `ack k=N`: the leader commits (rule 3.7) up to the highest position that it and at least N followers have stored.
-    /// - `ack all`: the leader commits (rule 3.7) up to the highest position that every replica in `in_sync` has stored. Initially,
-    ///   `in_sync` holds all members.
-    /// - `ack in-sync=N`: like `ack all`, with a minimum size of the set. While the controller's registry lists fewer than N
-    ///   replicas as in sync, nothing is committed, and the leader refuses updates with `Unavailable` (rule 3.1).
+    /// - `ack all`: the leader commits (rule 3.7) up to the highest position that every replica in the in-sync set has stored.
+    ///   Initially, that set holds all members.
+    /// - `ack in-sync=N`: every replica in the in-sync set must store an entry, as with `ack all`, and the set must have at least N
+    ///   replicas. While the controller lists fewer than N replicas as in sync, nothing is committed, and the leader refuses updates
+    ///   with `Unavailable` (rule 3.1).
     pub(crate) fn held_by_rule(&self) -> LogPosition {
         match self.policy.ack {
             AckRule::Asynchronous => self.replica.durable.log.last_position(),

@@ -1,9 +1,9 @@
 //! Lets a node (the server process that runs a replica) adapt the replica's messages and log compaction. Unlike the state machine,
 //! a node knows the sizes of messages and which ones are still in flight.
 //!
-//! A node may shorten or split a message. The result is always a message that the leader could have sent itself, with other values
-//! of `next` and `batch`; the property `messages-copy-the-log` checks that. A node may also change the *pace* of compaction, which
-//! only decides when the log is compacted (rule 5.1); `every-pace-compacts-alike` checks that.
+//! A node may shorten or split a message. The result is always a message that the leader could have sent itself, with another starting
+//! position and batch size. The property `messages-copy-the-log` checks that. A node may also compact the log earlier or later (rule
+//! 5.1). The property `every-pace-compacts-alike` checks that this changes only the timing.
 
 use crate::{Message, SingleLeader};
 use holdfast_contract::vocabulary::{LogMark, LogPosition};
@@ -54,7 +54,7 @@ impl Message {
     }
 }
 
-/// Variants of a configuration that a node uses for single steps, to change the pace of replication and compaction.
+/// Variants of the configuration that a node substitutes while it handles one input, to speed up or delay replication and compaction.
 impl SingleLeader {
     /// Returns this configuration with large batches of entries, for a follower that lags.
     #[must_use]
@@ -73,14 +73,14 @@ impl SingleLeader {
         }
     }
 
-    /// Returns a configuration with which a step chooses the next snapshot (`compacts_to`) as soon as there is any entry to
+    /// Returns a configuration with which the replica chooses its next snapshot (`compacts_to`) as soon as there is any entry to
     /// compact.
     #[must_use]
     pub fn marking(self) -> Self {
         Self { compact_after: self.compact_after.map(|_| 1), ..self }
     }
 
-    /// Returns a configuration with which a step compacts the log at once, up to the snapshot already chosen (`compacts_to`).
+    /// Returns a configuration with which the replica compacts the log at once, up to the snapshot already chosen (`compacts_to`).
     #[must_use]
     pub fn compacting(self) -> Self {
         Self { compact_after: self.compact_after.map(|_| u64::MAX), compact_keeping: 0, ..self }

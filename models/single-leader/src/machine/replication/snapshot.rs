@@ -37,18 +37,22 @@ impl Turn<'_> {
     /// installing the old snapshot would remove them.
     ///
     /// # Rule 5.2: On message `Snapshot`
-    /// 1. A leader sends this message instead of `Append` if position `next − 1` is before the base of its log, which is the last
-    ///    entry that its snapshot covers. The message carries its `snapshot`, its whole log and its `commit_position`. The leader
-    ///    then sets `next := last_position + 1`. The remaining steps are the receiver's.
-    /// 2. *Follow* the sender. The log in the message has `m.snapshot.applied` as its base. Let L be the last log id of that log,
-    ///    and p the position of L.
-    /// 3. Install the snapshot in either of two cases. In the first, L is at or after this replica's base, and its log does not
-    ///    contain L. In the second, L is before the base and conflicts with the compacted entries (rule 5.6). To install it, set
-    ///    `snapshot` and `exposed` to `m.snapshot`, replace the log by the message's log, and clear `compacts_to`. Then clamp
-    ///    `commit_position` to the range from the new base to p, and persist.
-    /// 4. If L is before the base, the comparison with the compacted entries may be undecided (rule 5.6). If it is, and the epoch
-    ///    of the base is not `m.epoch`, answer `NotAppended` with the position of the base as `resume`, and stop.
-    /// 5. Update `commit_position`, apply the log and answer, as for an `Append` that ends at p (rule 3.4).
+    /// 1. A leader sends this message instead of `Append` if the follower needs compacted entries. That is the case if position
+    ///    `next − 1` is before the last entry that the leader's snapshot covers (the base of its log). The message carries its
+    ///    `snapshot`, its whole log and its `commit_position`. The leader then sets `next := last_position + 1`. The remaining steps
+    ///    are the receiver's.
+    /// 2. *Follow* the sender. The entries in the message follow the last entry of its snapshot (`m.snapshot.applied`). For the next
+    ///    steps, let L be the log id (epoch and position) at which the message ends, and let p be the position of L.
+    /// 3. Install the snapshot if this replica lacks L, the last entry of the message. If L is at or after this replica's last
+    ///    compacted entry (its base), that means that its log does not contain L. If L is before the base, it means that L conflicts
+    ///    with the compacted entries (rule 5.6). To install the snapshot, set `snapshot` and `exposed` to `m.snapshot`, replace the log
+    ///    by the message's log, and clear `compacts_to`. Then clamp `commit_position` to the range from the new base to the position of
+    ///    L, and persist.
+    /// 4. If the message ends before this replica's last compacted entry (its base), rule 5.6 may be unable to decide whether the logs
+    ///    match. In that case, unless the base is from the sender's epoch, ask for the entries after the base: answer `NotAppended`
+    ///    with the base's position as `resume`, and stop.
+    /// 5. Update the commit index, apply the log and acknowledge, as for an `Append` that ends at the same position as this message
+    ///    (rule 3.4).
     pub(crate) fn on_snapshot(
         &mut self,
         from: ReplicaId,
@@ -68,8 +72,8 @@ impl Turn<'_> {
         let base = self.replica.durable.log.base();
         match self.replica.durable.log.agrees_with(log.last_mark()) {
             Some(false) => self.replace_log(snapshot, log),
-            // The message ends among the entries compacted here. Holdfast's leaders send their whole log, so they never cause this
-            // case.
+            // The message ends before this replica's last compacted entry, so the logs cannot be compared. Holdfast's leaders never
+            // cause this case, because they send their whole log.
             None if base.epoch != epoch => return self.reject_entries(from, Some(base.position)),
             Some(true) | None => {}
         }
@@ -80,7 +84,7 @@ impl Turn<'_> {
     }
 
     /// Replaces this replica's log and store by the leader's. A snapshot holds only committed entries, so the commit index rises at
-    /// least to the new base.
+    /// least to the snapshot's last entry.
     pub(crate) fn replace_log(&mut self, snapshot: StateMachine, log: Log) {
         let base = log.base().position;
         let replica = &mut *self.replica;
@@ -100,11 +104,12 @@ impl<L> Turn<'_, L> {
     /// applied. Only committed entries are compacted, because the others may still have to be truncated.
     ///
     /// # Rule 5.1: Compact the log, each time it has been applied to `exposed`, and also on `Heartbeat` if the leader is the only member
-    /// 1. `compacts_to` is the state that will become the next snapshot. If it is empty, and the applied state (`exposed`) is at
-    ///    least `compact-after` entries beyond the base of the log, set `compacts_to := exposed`.
-    /// 2. If `exposed` is at least `compact-keeping` entries beyond `compacts_to`, set `snapshot := compacts_to`, clear
-    ///    `compacts_to`, drop the entries that the new snapshot covers, and persist. A leader persists lazily here, because the
-    ///    dropped entries stay on its disk until the snapshot is synced.
+    /// 1. `compacts_to` is the state that will become the next snapshot. If it is empty, and the applied state (`exposed`) is at least
+    ///    `compact-after` (a setting) entries beyond the current snapshot, set `compacts_to := exposed`.
+    /// 2. Compact once the applied state is at least `compact-keeping` (a setting) entries beyond the state chosen as the next snapshot
+    ///    (`compacts_to`). Set `snapshot := compacts_to`, clear `compacts_to`, drop the entries that the new snapshot covers, and
+    ///    persist. A leader does not wait for this sync (it persists lazily), because the dropped entries stay on its disk until the
+    ///    snapshot is synced.
     ///
     /// # Other settings
     /// - `compact-after N`, `compact-keeping N`: a replica chooses its next snapshot once it has applied `compact-after` entries
