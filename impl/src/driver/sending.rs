@@ -59,11 +59,21 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.keep_alive(now);
         self.send_pieces(now);
         self.answer_piece(now);
+        self.tell_updates();
         self.wire.tell_synced(self.store.told_synced());
         self.wire.flush(now, transmit);
         if !replies.is_empty() {
             self.answer_all(replies);
         }
+    }
+
+    /// Gives the wire the numbers of updates on the disk. Under a policy without recovery, detecting a loss would only restart the
+    /// node again and again.
+    fn tell_updates(&mut self) {
+        let Some(durable) = self.store.durable().filter(|_| P::NAMES_UPDATES) else { return };
+        let can_recover = self.protocol.doubting(durable, true, 0).is_some();
+        self.wire
+            .tell_updates(|author| P::applied_updates(durable, author).filter(|_| can_recover));
     }
 
     fn answer_all(&mut self, replies: Vec<(ClientId, Reply)>) {

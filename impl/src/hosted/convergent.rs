@@ -63,6 +63,10 @@ impl Hosted for Convergent {
         SavedWrite::all_in(durable, me, recent, baseline)
     }
 
+    fn applied_updates(durable: &Durable, author: ReplicaId) -> Option<u64> {
+        durable.doubt.is_none().then(|| durable.delivered.counter(author))
+    }
+
     fn new_baseline(
         durable: &Durable,
         me: ReplicaId,

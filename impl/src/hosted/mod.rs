@@ -173,6 +173,12 @@ pub trait Hosted:
         Vec::new()
     }
 
+    /// The number of updates of replica `author` that the state has applied. Returns `None` during a recovery, and if the protocol
+    /// does not [number its updates](Self::NAMES_UPDATES).
+    fn applied_updates(_durable: &Self::Durable, _author: ReplicaId) -> Option<u64> {
+        None
+    }
+
     /// The baseline that replica `me` has to store before it serves clients from a disk that may be an old copy. Returns `None` if
     /// the `stored` one is still valid, or if the protocol needs none.
     fn new_baseline(

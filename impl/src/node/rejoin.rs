@@ -38,7 +38,7 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
              other replicas, and repeats the updates that it has acknowledged meanwhile. It serves no client until it has finished"
         );
         let recent = first_request(store.lineage().last_count().unwrap_or_default());
-        let writes = P::unreplicated(durable, me, recent, store.baseline()?.as_ref());
+        let writes = P::unreplicated(durable, me, recent, store.baseline().as_ref());
         store.save_writes(writes, SavedWrite::identity)?;
         store.count_from(starts_before())?;
         store.replace(&blank)?;
@@ -83,7 +83,7 @@ pub(super) fn keep_baseline<P: Hosted, D: Disk>(
     if is_confirmed {
         return store.remove_baseline();
     }
-    let baseline = P::new_baseline(durable, me, store.baseline()?.as_ref());
+    let baseline = P::new_baseline(durable, me, store.baseline().as_ref());
     baseline.map_or(Ok(()), |baseline| store.save_baseline(&baseline))
 }
 

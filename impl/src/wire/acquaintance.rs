@@ -30,6 +30,19 @@ pub(super) struct Acquaintance {
     inquiry: Option<Inquiry>,
     /// The start of the peer whose inquiry the next flush answers, and the count of one that outdates it.
     inquirer: Option<(Salt, Option<u64>)>,
+    pub(super) updates: Updates,
+}
+
+/// Counts of updates, in a protocol whose replicas number their own updates. A peer loses [`Acquaintance::heard`] when it restarts,
+/// but it still has the updates that it has applied. If it has more of them than their author, the author's disk is an old copy.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Updates {
+    /// The number of the peer's updates that this replica has applied.
+    pub(super) of_peer: u64,
+    /// The number of this replica's own updates on its disk, unless that is not to be compared.
+    pub(super) own: Option<u64>,
+    /// The number of this replica's updates that the peer has applied.
+    pub(super) own_at_peer: u64,
 }
 
 /// The peer's answer to a greeting. One that starts itself knows nothing.
@@ -143,6 +156,9 @@ impl Acquaintance {
         let later = later.filter(|count| *count >= me.count);
         let lacking = heard.filter(|heard| inquiry.lineage.lacks(*heard));
         let lacking = lacking.or(later.map(|count| Start { count, salt: 0, synced: 0 }));
+        // The boot that made those updates is unknown, so assume that the replica has run on the old copy since.
+        let is_behind = self.updates.own.is_some_and(|own| own < self.updates.own_at_peer);
+        let lacking = lacking.or(is_behind.then_some(Start { count: 0, salt: 0, synced: 0 }));
         inquiry.lacking = inquiry.lacking.or(lacking);
         self.stop_inquiring();
     }

@@ -56,6 +56,8 @@ pub(super) enum Frame<'a> {
         #[serde(serialize_with = "as_bytes")]
         bytes: &'a [u8],
     },
+    /// Part of the answer to an inquiry, before `Known`: the number of the receiver's updates that the sender has applied.
+    Applied(u64),
 }
 
 /// The salt of a start, little-endian.
@@ -87,8 +89,8 @@ pub(super) const NEVER_HEARD: u32 = u32::MAX;
 /// A flag next to the version, in every datagram of a replica whose inquiry has not been answered yet. Earlier releases ignore it.
 pub(super) const INQUIRING: u32 = u32::MAX - 1;
 
-/// The greatest length of the content of `Known`.
-pub(super) const KNOWN_LENGTH: usize = 50;
+/// The greatest length of the content of `Known`, together with the frame `Applied` before it.
+pub(super) const KNOWN_LENGTH: usize = 61;
 
 /// The greatest length of a frame without its content, together with the frames that begin every datagram.
 pub(super) const FRAME_OVERHEAD: usize = 48;

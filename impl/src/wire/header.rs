@@ -25,6 +25,9 @@ pub(crate) const WITH_DIFFERENCES: u8 = 4;
 /// The version from which on a page of a leaderless replica's store is first offered by its digest.
 pub(crate) const WITH_PAGES: u8 = 5;
 
+/// The version from which on the answer to an inquiry says how many of the inquirer's updates were applied.
+pub(super) const WITH_APPLIED: u8 = 5;
+
 /// The oldest supported version, for rolling upgrades. Later ones only add to its layout.
 pub const VERSION_OLDEST: u8 = 0;
 

@@ -11,8 +11,8 @@ use super::frame::{
     RECEIVED_AT_MOST, Salt, UNDERSTOOD,
 };
 use super::header::{
-    Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST, WITH_BINDING,
-    WITH_BUNDLES, WITH_SYNCS,
+    Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST, WITH_APPLIED,
+    WITH_BINDING, WITH_BUNDLES, WITH_SYNCS,
 };
 use super::keys::Key;
 use super::transfer::Leaving;
@@ -239,6 +239,7 @@ impl Link {
                         acquaintance.answer_inquiry(header.boot, None);
                     }
                 }
+                Frame::Applied(count) => acquaintance.updates.own_at_peer = count,
                 Frame::HeardSynced(records) => acquaintance.answered().synced = records,
                 Frame::Synced(records) => acquaintance.note_synced(header.boot, records),
                 Frame::Message(bytes) if is_open => delivered.push((header.from, bytes.to_vec())),
@@ -284,7 +285,20 @@ impl Link {
             }
         }
         if let Some(known) = self.acquaintance.take_known() {
-            self.pack(&known, KNOWN_LENGTH, template, &mut datagram, &mut transmit);
+            let applied = self.acquaintance.updates.of_peer;
+            if applied > 0 && template.version >= WITH_APPLIED {
+                // With room for the next frame: an answer arrives whole or not at all.
+                self.pack(
+                    &Frame::Applied(applied),
+                    KNOWN_LENGTH,
+                    template,
+                    &mut datagram,
+                    &mut transmit,
+                );
+                known.write(&mut datagram);
+            } else {
+                self.pack(&known, KNOWN_LENGTH, template, &mut datagram, &mut transmit);
+            }
         }
         if let Some(note) = self.acquaintance.take_note(newest, now) {
             let is_answer = matches!(note, Frame::Received { transfer: OUTLIVED, .. });

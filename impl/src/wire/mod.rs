@@ -245,6 +245,16 @@ impl Wire {
         self.links.iter().flatten().filter_map(|link| link.acquaintance.answer)
     }
 
+    /// Sets the number of updates that this replica has of each replica, itself included. Inquiries compare these numbers.
+    pub(crate) fn tell_updates(&mut self, count: impl Fn(ReplicaId) -> Option<u64>) {
+        let own = count(self.identity.me);
+        for (link, id) in self.links.iter_mut().zip(0..) {
+            let Some(Link { acquaintance, .. }) = link else { continue };
+            acquaintance.updates.own = own;
+            acquaintance.updates.of_peer = count(ReplicaId(id)).unwrap_or_default();
+        }
+    }
+
     /// States from now on that this replica's disk has synced so many records.
     pub(crate) const fn tell_synced(&mut self, records: u64) {
         self.synced = records;

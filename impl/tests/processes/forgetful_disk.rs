@@ -127,6 +127,33 @@ fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers(
     }
 }
 
+/// Otherwise the peer would take the copy's next update for a duplicate of the lost one.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_convergent_replica_detects_an_old_copy_although_its_only_reachable_peer_has_restarted() {
+    let mut processes = Processes::of("multi-leader/convergent", "restarted-peer", 3, "");
+    processes.is_traced = false;
+    processes.start_all();
+    let (folder, copy) = (processes.data(1), processes.data(1).with_extension("copy"));
+    write(&processes, 1, 0..1);
+    processes.signal(1, "STOP");
+    copy_files(&folder, &copy);
+    processes.signal(1, "CONT");
+    write(&processes, 1, 1..2);
+    assert_all_have(&processes, 0..2);
+    processes.kill(1);
+    processes.kill(0);
+    processes.start(0);
+    processes.wait("the peer is back", |of| of.readiness(0).1 == "ok\n");
+    processes.signal(2, "STOP");
+    copy_files(&copy, &folder);
+    processes.start(1);
+    processes.wait("it recovers", |of| of.state(1).is_some_and(|it| it["in_doubt"] == true));
+    processes.signal(2, "CONT");
+    write(&processes, 1, 2..4);
+    assert_all_have(&processes, 0..4);
+}
+
 /// Only the file `baseline` shows that the addition on the copy was 5, because its event has the total of 105.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]

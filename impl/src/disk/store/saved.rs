@@ -45,8 +45,11 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.remove_file(SAVED)
     }
 
-    pub(crate) fn baseline<B: DeserializeOwned>(&self) -> Result<Option<B>, DiskError> {
-        self.read_file(BASELINE)
+    /// The baseline, unless its file is missing or damaged. A damaged one matters only if the disk is also an old copy, so it does not
+    /// stop the node.
+    pub(crate) fn baseline<B: DeserializeOwned>(&self) -> Option<B> {
+        let warn = |error: &DiskError| tracing::warn!(%error, "the file `baseline` is ignored");
+        self.read_file(BASELINE).inspect_err(warn).ok().flatten()
     }
 
     pub(crate) fn save_baseline(&self, baseline: &impl Serialize) -> Result<(), DiskError> {
