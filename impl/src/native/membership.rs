@@ -6,9 +6,9 @@
 use std::time::{Duration, Instant};
 
 use holdfast_models::multi_leader::certification::Certification;
-use holdfast_models::single_leader::Election;
+use holdfast_models::single_leader::{Election, FIRST_LEADER};
 use holdfast_models::vocabulary::{
-    Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Terms,
+    Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Terms,
 };
 
 use super::Client;
@@ -75,21 +75,11 @@ impl Procedure {
     ///
     /// # Errors
     /// With the reason in words.
-    pub fn check(
-        self,
-        cluster: &Cluster,
-        operator: &mut dyn Operator,
-        deadline: Instant,
-    ) -> Result<(), String> {
+    pub fn check(self, cluster: &Cluster) -> Result<(), String> {
         let Self::Replace { lost, .. } = self else { return Ok(()) };
-        let unlisted =
-            Some(ReplicaId(ReplicaSet::CAPACITY - 1)).filter(|id| cluster.member(*id).is_none());
         let reason = if cluster.member(lost).is_none() {
             "the cluster file does not list it"
-        } else if let Some(unlisted) = unlisted
-            && has_fixed_leader(&cluster.family)
-            && leader(operator, unlisted, deadline)? == lost
-        {
+        } else if has_fixed_leader(&cluster.family) && lost == FIRST_LEADER {
             "it is the leader, and with `election = \"never\"` no other replica can take over"
         } else {
             return Ok(());
@@ -159,26 +149,6 @@ fn has_fixed_leader(family: &Family) -> bool {
         | Family::HomeRegion(_)
         | Family::Locking(_) => false,
     }
-}
-
-/// Finds the leader by asking to add an `unlisted` replica. The leader refuses that as impossible, and followers redirect it.
-fn leader(
-    operator: &mut dyn Operator,
-    unlisted: ReplicaId,
-    deadline: Instant,
-) -> Result<ReplicaId, String> {
-    let (change, terms) = (Operation::AddReplica(unlisted), Terms::knowing(Context::default()));
-    for whom in (0..operator.replicas()).map(ReplicaId).cycle() {
-        if operator.now() >= deadline {
-            break;
-        }
-        match operator.ask(whom, (&change, &terms), PATIENCE).map(|reply| reply.outcome) {
-            Some(Outcome::Refused(Refusal::ChangeImpossible)) => return Ok(whom),
-            Some(_) => operator.pause(PAUSE),
-            None => {}
-        }
-    }
-    Err("no leader answered before the deadline, so nothing was changed".to_owned())
 }
 
 /// Decides whether to put off a change that the leader keeps refusing because too few replicas answer.

@@ -53,9 +53,8 @@ impl Desk {
             self.found = self.members;
         }
         let (found, deadline) = (live(self.found, world), instant(world.now + patience));
-        let file = cluster(&world.plan);
+        let checked = procedure.check(&cluster(&world.plan));
         let mut run = Run::new(world, self.joins_meanwhile);
-        let checked = procedure.check(&file, &mut run, deadline);
         let mut note = |step: &Operation| {
             if let Operation::AddReplica(new) = *step {
                 self.members = self.members.with(new);

@@ -30,11 +30,9 @@ impl Replace {
             return Err(Problem::Usage(problem.to_owned()));
         }
         let (lost, new) = (ReplicaId(self.lost), ReplicaId(self.new));
-        let (procedure, deadline) = (Procedure::Replace { lost, new }, Instant::now() + patience);
-        if let Some(cluster) = file {
-            procedure.check(cluster, client, deadline).map_err(Problem::No)?;
-        }
-        execute(procedure, client, deadline.saturating_duration_since(Instant::now()))
+        let procedure = Procedure::Replace { lost, new };
+        file.map_or(Ok(()), |cluster| procedure.check(cluster)).map_err(Problem::No)?;
+        execute(procedure, client, patience)
     }
 }
 
