@@ -90,7 +90,7 @@ fn liveness<P: Subject>(
     let core = core(world, desk, random);
     let mut fates = Vec::new();
     let deafness =
-        if world.plan.policy.replaces_a_deaf_leader() { "cannot receive" } else { "is down" };
+        if world.plan.policy.tolerates_a_deaf_replica() { "cannot receive" } else { "is down" };
     for id in ReplicaSet::first(world.plan.policy.replicas()).iter() {
         let fate = if core.contains(id) {
             "is healed"

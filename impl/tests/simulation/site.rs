@@ -219,8 +219,8 @@ impl<P: Subject> Site<P> {
     /// The node after its greeting.
     fn host(&mut self, started: Started<P, FaultyDisk>, own: Moment) -> Result<Node<P>, Stopped> {
         let (Started { store, wire, boot }, me, cluster) = (started, self.me, &*self.cluster);
-        // A policy that never syncs also never removes the evidence of an earlier loss. After a second loss, a peer that
-        // answers late may know a boot of the disk in between, and the replica then recovers once more.
+        // A replica may recover once more than needed. After a second loss, a peer that answers late may know a boot of the disk in
+        // between. Some of the policies that are not live never sync, and so keep the evidence of the first loss.
         let may_doubt_again = self.losses > u32::from(self.policy.is_live());
         let is_whole = !self.has_forgotten && !self.may_refuse && !may_doubt_again;
         if let Some(evidence) = store.evidence().filter(|_| is_whole) {

@@ -58,8 +58,8 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
         true
     }
 
-    /// Whether the cluster makes progress although its leader, if it has one, can send but not receive.
-    fn replaces_a_deaf_leader(&self) -> bool {
+    /// Whether the cluster makes progress although a replica can send but not receive.
+    fn tolerates_a_deaf_replica(&self) -> bool {
         true
     }
 
@@ -220,8 +220,8 @@ impl Subject for SingleLeader {
         !(stalls || is_misappointed || reuses_positions)
     }
 
-    fn replaces_a_deaf_leader(&self) -> bool {
-        self.election == Election::PreVote
+    fn tolerates_a_deaf_replica(&self) -> bool {
+        self.election != Election::Majority
     }
 
     fn keeps_data(&self, replica: ReplicaId) -> bool {
@@ -406,8 +406,8 @@ impl Subject for Certification {
         self.log.is_live()
     }
 
-    fn replaces_a_deaf_leader(&self) -> bool {
-        self.log.replaces_a_deaf_leader()
+    fn tolerates_a_deaf_replica(&self) -> bool {
+        self.log.tolerates_a_deaf_replica()
     }
 
     fn trusting(self) -> Option<Self> {
