@@ -94,11 +94,12 @@ function unpack(t, ...)
 end
 
 -- The settings of the collector would outlast the run, and uncollected garbage would show how much memory earlier runs have used.
-local collect = collectgarbage
+local collect, has_collected = collectgarbage, false
 function collectgarbage(option)
   if option ~= nil and option ~= "collect" and option ~= "count" and option ~= "step" then return 0 end
-  collect()
-  return option == "step" or collect(option)
+  if not has_collected then collect() end
+  has_collected = true
+  return collect(option)
 end
 
 function math.randomseed(seed) host("seed", tonumber(seed)) end
@@ -170,7 +171,7 @@ local copying = {
 local function refuse() error("Attempt to modify a readonly table", 2) end
 
 return function(script, its_host, keys, arguments)
-  host = its_host
+  host, has_collected = its_host, false
   local used = setmetatable({ KEYS = keys, ARGV = arguments }, copying)
   used._G = setmetatable({}, { __index = used, __newindex = refuse, __metatable = false })
   setfenv(script, used._G)
