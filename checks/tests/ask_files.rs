@@ -424,6 +424,7 @@ fn a_flag_may_replace_a_setting_and_the_answer_begins_with_that() {
 fn a_report_proves_only_what_it_shows() {
     let pg = "--release 15 'fsync = on' 'synchronous_commit = on'";
     let table = |rows| format!(" application_name | state | sync_state\n---+---+---\n{rows}");
+    let any_standby = format!("{PAIR} --synchronous-standby-names *");
     let mariadb = "--release 10.11 --replication on --master-use-gtid no --failover any-standby --reads primary \
                    --old-source-rejoins rewound";
     let topic = "Topic: t\tPartitionCount: 2\tReplicationFactor: 3\tConfigs: min.insync.replicas=2\n\
@@ -434,6 +435,9 @@ fn a_report_proves_only_what_it_shows() {
         ("pg", table("(0 rows)"), pg, "open"),
         ("pg", table(" sync | streaming | async\n(1 row)"), PAIR, "no"),
         ("pg", table(" a | streaming | sync\n(1 row)"), PAIR, "open"),
+        ("pg", table(" a | streaming | sync\n(1 row)"), &any_standby, "yes"),
+        ("pg", table(" pg_receivewal | streaming | sync\n(1 row)"), &any_standby, "open"),
+        ("pg", " replay_lsn | sync_state\n---+---\n | sync\n".to_owned(), &any_standby, "open"),
         ("mariadb", "Slaves_connected\t0\nSlave_running\tON".to_owned(), mariadb, "open"),
         ("kafka", topic.to_owned(), kafka, "no"),
         ("kafka", topic.replace("min.insync.replicas=2", "flush.messages=1"), kafka, "open"),
@@ -444,6 +448,13 @@ fn a_report_proves_only_what_it_shows() {
             with_files(product, &[("report.txt", report.as_bytes())], &flags);
         assert_eq!(word, expected, "{report}: {text}");
     }
+}
+
+#[test]
+fn a_file_in_the_place_of_a_setting_is_refused() {
+    let files: [(_, &[u8]); 2] = [("a.conf", b"fsync = on"), ("b.conf", b"fsync = off")];
+    let Answer { word, text, .. } = with_files("pg", &files, "b.conf");
+    assert!(word == "refused" && text.contains("--config"), "{word}: {text}");
 }
 
 #[test]

@@ -2,9 +2,9 @@
 //! Whether `check ask` answers that a guarantee holds or is violated depends on these facts.
 //!
 //! An answer never depends on a guess about a fact that the user has not stated. The answer "the guarantee holds" needs all facts to be
-//! stated. The answer "it is violated" is given only if the violation occurs even with the safest value of each unstated fact, for both
-//! a single server and a cluster. A test deletes lines and flags from sample configurations, and requires that this never produces a
-//! new "holds".
+//! stated. The answer "it is violated" is given only if the violation occurs even with the safest value of each unstated fact. If the
+//! number of servers is unstated, the violation has to occur with a single server and with a cluster. A test deletes lines and flags
+//! from sample configurations, and requires that no deletion turns another answer into "the guarantee holds".
 
 use super::setting::{Setting, TEXT, count, fact};
 use super::{Chosen, Product, Translation};

@@ -64,26 +64,26 @@ fn replica_set(text: &str) -> Option<Vec<Item>> {
     Some(items)
 }
 
-/// The `sync_state` of each row with its line, from a table or from the expanded output of psql.
-fn sync_states<'a>(rows: &[Row<'a>]) -> Option<(usize, Vec<(&'a str, usize)>)> {
-    let at = rows.iter().position(|(cells, _)| cells.contains(&"sync_state"))?;
+/// The line of the heading `name`, and that column's value in each row with its line. Reads a table, or the expanded output of psql.
+fn column<'a>(rows: &[Row<'a>], name: &str) -> Option<(usize, Vec<(&'a str, usize)>)> {
+    let at = rows.iter().position(|(cells, _)| cells.contains(&name))?;
     let (heading, line) = &rows[at];
-    let states = if rows.iter().any(|(cells, _)| cells[0].starts_with("-[ RECORD")) {
-        let own = rows.iter().filter(|(cells, _)| cells[0] == "sync_state");
+    let values = if rows.iter().any(|(cells, _)| cells[0].starts_with("-[ RECORD")) {
+        let own = rows.iter().filter(|(cells, _)| cells[0] == name);
         own.map(|(cells, line)| (cells.get(1).copied().unwrap_or_default(), *line)).collect()
     } else {
-        let column = heading.iter().position(|cell| *cell == "sync_state")?;
+        let column = heading.iter().position(|cell| *cell == name)?;
         let is_frame = |cell: &str| cell.starts_with(['-', '+', '(']) || cell.ends_with(['#', '>']);
         let below = rows[at + 1..].iter().filter(|(cells, _)| {
             cells.len() == heading.len() && !is_frame(cells[0]) && cells[..] != [""]
         });
         below.map(|(cells, line)| (cells[column], *line)).collect()
     };
-    Some((*line, states))
+    Some((*line, values))
 }
 
 fn standbys(rows: &[Row<'_>]) -> Option<Vec<Item>> {
-    let (line, states) = sync_states(rows)?;
+    let (line, states) = column(rows, "sync_state")?;
     let implied = |quote: &str, fact, claim| {
         Item::Implied(Implication::new(line, "sync_state", quote, fact, claim))
     };
@@ -95,6 +95,12 @@ fn standbys(rows: &[Row<'_>]) -> Option<Vec<Item>> {
         let least = implied(&format!("{all} rows"), "standbys", Claim::AtLeast(all));
         return Some(on.into_iter().chain([least]).collect());
     }
+    if let Some(line) = archiver(rows) {
+        return Some(vec![Item::Unread(
+            line,
+            "a receiver of WAL that is not a standby".to_owned(),
+        )]);
+    }
     let mut items = vec![replication(line, true), Item::Fact(line, "standbys", all.to_string())];
     if states.iter().any(|(state, _)| is_named(state)) {
         let others = states.iter().filter(|(state, _)| *state == "async");
@@ -104,6 +110,16 @@ fn standbys(rows: &[Row<'_>]) -> Option<Vec<Item>> {
         items.push(Item::pair(line, "synchronous_standby_names", ""));
     }
     Some(items)
+}
+
+/// The line of a client that streams WAL without replaying it. It may acknowledge a synchronous commit, but it cannot be promoted.
+fn archiver(rows: &[Row<'_>]) -> Option<usize> {
+    const TOOLS: [&str; 4] =
+        ["pg_receivewal", "pg_recvlogical", "pg_basebackup", "barman_receive_wal"];
+    let values = |name| column(rows, name).into_iter().flat_map(|(_, values)| values);
+    let named = values("application_name").filter(|(name, _)| TOOLS.contains(name));
+    let idle = values("replay_lsn").filter(|(position, _)| position.is_empty());
+    named.chain(idle).map(|(_, line)| line).min()
 }
 
 /// The other rows are counters.

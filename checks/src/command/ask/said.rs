@@ -181,6 +181,11 @@ impl Said {
             })?;
             for statement in &mut all {
                 match statement {
+                    Statement::NotUnderstood(..) if Path::new(line).is_file() => {
+                        let advice =
+                            format!("{line} is a file, not a setting: pass it with --config");
+                        return Err(Failure::Usage(advice));
+                    }
                     Statement::NotUnderstood(_, name) => {
                         refuse_a_slip(product, name)?;
                         self.unknown_names.push(name.clone());
