@@ -14,6 +14,7 @@ mod start;
 mod acknowledgement;
 mod admission;
 mod catch_up;
+mod cluster_time;
 mod coalesce;
 mod dataless;
 mod doubt;
