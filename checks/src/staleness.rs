@@ -80,7 +80,8 @@ pub fn markdown(counts: &Staleness) -> String {
     let Staleness { reads, since, counted } = counts;
     let number = thousands(*reads as usize);
     let mut text = format!(
-        "Each request reaches as many homes as it needs, any of them. Worked out / counted in {number} reads:\n\n"
+        "In the first case, each request reaches exactly as many replicas as its quorum needs, chosen at random. \
+         The columns show how often {number} reads miss the latest updates:\n\n"
     );
     let missed = counted.iter().map(|of| (of, of.missed_as_expected(), &of.missed));
     let most = counted.iter().map(|of| of.missed.len()).max().unwrap_or_default();
@@ -90,8 +91,8 @@ pub fn markdown(counts: &Staleness) -> String {
     });
     text += &table(heads, missed, *reads);
     text += &format!(
-        "\nAll homes are asked, and a message takes one unit of time on average. Of updates that were acknowledged so \
-         long ago, worked out / counted in {number} reads:\n\n"
+        "\nIn the second case, each request goes to all replicas of the key, and a message takes one unit of time on average. \
+         The columns show how often {number} reads miss an update that was acknowledged that many units earlier:\n\n"
     );
     let stale = counted.iter().map(|of| (of, of.stale_as_expected(since), &of.stale));
     text += &table(since.iter().map(|since| format!("missed after {since}")), stale, *reads);

@@ -50,7 +50,7 @@ fn the_answer_comes_first_then_what_to_change_and_then_the_story() {
 fn a_single_replica_loses_writes_by_restarting() {
     let asked = check(&["ask", "kafka", "--replication-factor", "1"]);
     let text = asked.out.replace('\n', " ");
-    let cause = "can lose acknowledged messages: every replica that had them loses them.";
+    let cause = "can lose acknowledged messages: every replica loses its copy of them.";
     assert!(text.contains(cause), "{text}");
 }
 

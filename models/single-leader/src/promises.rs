@@ -17,7 +17,7 @@ const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no 
 pub const PROMISES: &[Promise<SingleLeader>] = &[
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
-        "where logs match, no committed entry can be lost, and, if a member is lost, new replicas join as learners",
+        "where the conditions for `logs-match` are met, no committed entry can be lost, and, if a member is lost, new replicas join as learners",
         SingleLeader::promises_progress,
     ),
     Promise::new(
@@ -61,7 +61,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[COMMITS_HAVE_A_QUORUM, FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE, DISKS_HOLD_WHAT_WAS_SAID],
-        "where logs match, replicas sync before they acknowledge or vote, and no disk loses synced data",
+        "where the conditions for `logs-match` are met, replicas sync before they acknowledge or vote, and no disk loses synced data",
         |policy, under| policy.keeps_logs(under) && policy.syncs(under),
     ),
     Promise::new(
@@ -82,7 +82,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[READS_HAVE_A_QUORUM],
-        "where logs match, and a membership change takes effect as soon as it is in the log",
+        "where the conditions for `logs-match` are met, and a membership change takes effect as soon as it is in the log",
         |policy, under| {
             policy.keeps_logs(under) && policy.changing != Changing::JointlyOnceCommitted
         },

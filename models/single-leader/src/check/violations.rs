@@ -93,7 +93,7 @@ fn lost(view: &View<'_, SingleLeader>) -> Option<Violation> {
         let what = format!("Lost: {update} was acknowledged, and {without}");
         Some(Violation { what, why: Some(why.to_owned()) })
     };
-    let nowhere = ("no replica has it any more", "every replica that had them loses them");
+    let nowhere = ("no replica has it any more", "every replica loses its copy of them");
     authorities(view)
         .find_map(|leader| told(&|id| holds(leader, id), missing(leader)))
         .or_else(|| told(&|id| is_anywhere(view, id), nowhere))

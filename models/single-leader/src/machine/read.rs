@@ -31,7 +31,7 @@ impl Turn<'_> {
         asked_at: Timestamp,
     ) {
         if !self.follow(from, epoch) {
-            // ignored: it does not, and will hear from the new leader.
+            // ignored: the sender has been deposed, and will hear from the new leader.
             return;
         }
         if self.keeps_back(Safeguard::NoConfirmationInDoubt) {
@@ -220,8 +220,8 @@ impl Leading<'_> {
         asked_at.is_some_and(|asked_at| self.now < asked_at.plus(duration))
     }
 
-    /// The greatest value, such as the number or the time of a leadership check, that a majority has confirmed. `own` is the leader's
-    /// value, and `value` reads a follower's value from its progress.
+    /// The greatest value that a majority has reached, for example the latest round of `Confirm` messages that a majority has
+    /// answered. The leader counts with `own`, and each follower with the result of `value` for its progress.
     fn confirmed<T: Copy + Default + Ord>(&self, own: T, value: impl Fn(&Progress) -> T) -> T {
         let value = |id| {
             let follower = || self.leader.followers.get(&id).map(&value).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Defines the statements that the theorem `in-sync-set` adds to the shared statements about logs.
+//! Defines the invariants that the theorem `in-sync-set` needs in addition to those that all theorems about logs share.
 
 use holdfast_prove::prelude::*;
 

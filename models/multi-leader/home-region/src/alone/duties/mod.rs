@@ -1,6 +1,5 @@
-//! Postconditions (`duties` in the code) for the single-replica check. That check runs one region in isolation. The
-//! postconditions cover what the specification requires of each step but the proof in `proof/` leaves out: values and replies,
-//! the recipients of messages, and recovery.
+//! Postconditions (`duties` in the code) for the single-replica check, which runs one replica in isolation. They check the parts of
+//! each step that the proof leaves out: values, replies, the recipients of messages, and recovery.
 
 mod copying;
 mod serving;
