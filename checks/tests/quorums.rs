@@ -139,7 +139,7 @@ fn impossible_quorums_are_refused() {
             "a key has 3 homes (replicas that store it), so no read would be answered",
         ),
         (["--n", "3", "--replicas", "2"], "there are 2 replicas"),
-        (["--n", "3", "--fallback", "keeps-hints"], "of 4 replicas one is"),
+        (["--n", "3", "--fallback", "keeps-hints"], "needs at least 4 replicas"),
         (["--versions", "siblings", "--agreement", "everything"], "have no siblings"),
     ] {
         let refused = check(&[&["ask", "leaderless"], &flags[..]].concat());
