@@ -93,6 +93,13 @@ fn no_acknowledged_update_is_lost_if_an_older_copy_is_written_over_the_files() {
     assert_no_loss_with_a_forgetful_disk(three("written-over", ""), copy, put_back);
 }
 
+/// Copies the folder of a running replica. The node is paused meanwhile, so the copy is like a snapshot of its machine's disk.
+fn copy_while_paused(processes: &Processes, replica: usize, copy: &Path) {
+    processes.signal(replica, "STOP");
+    copy_files(&processes.data(replica), copy);
+    processes.signal(replica, "CONT");
+}
+
 /// The others are paused for longer than a start waits for them.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
@@ -111,9 +118,7 @@ fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers(
             of.wait("all have it", |of| has(of, key));
         };
         write(&processes, "copied");
-        processes.signal(1, "STOP");
-        copy_files(&folder, &copy);
-        processes.signal(1, "CONT");
+        copy_while_paused(&processes, 1, &copy);
         write(&processes, "forgotten");
         [0, 2].into_iter().for_each(|other| processes.signal(other, "STOP"));
         processes.kill(1);
@@ -127,7 +132,7 @@ fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers(
     }
 }
 
-/// Otherwise the peer would take the copy's next update for a duplicate of the lost one.
+/// An undetected copy would give its next update the id of the lost one, and the peer would drop that update as a duplicate.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_convergent_replica_detects_an_old_copy_although_its_only_reachable_peer_has_restarted() {
@@ -136,9 +141,7 @@ fn a_convergent_replica_detects_an_old_copy_although_its_only_reachable_peer_has
     processes.start_all();
     let (folder, copy) = (processes.data(1), processes.data(1).with_extension("copy"));
     write(&processes, 1, 0..1);
-    processes.signal(1, "STOP");
-    copy_files(&folder, &copy);
-    processes.signal(1, "CONT");
+    copy_while_paused(&processes, 1, &copy);
     write(&processes, 1, 1..2);
     assert_all_have(&processes, 0..2);
     processes.kill(1);
@@ -154,7 +157,8 @@ fn a_convergent_replica_detects_an_old_copy_although_its_only_reachable_peer_has
     assert_all_have(&processes, 0..4);
 }
 
-/// Only the file `baseline` shows that the addition on the copy was 5, because its event has the total of 105.
+/// The event of the addition on the copy holds only the new total, 105. To repeat the addition of 5, the node needs the earlier
+/// total from the file `baseline`.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn an_addition_on_an_old_copy_is_kept_although_the_node_restarts_before_it_detects_the_loss() {
@@ -171,9 +175,7 @@ fn an_addition_on_an_old_copy_is_kept_although_the_node_restarts_before_it_detec
     processes.wait("its event is dropped", |of| of.state(1).is_some_and(|it| it["untold"] == 0));
     // The next synced write also puts that on disk.
     assert_eq!(processes.ask_again(1, &["SET", "other", "1"]), "+OK");
-    processes.signal(1, "STOP");
-    copy_files(&folder, &copy);
-    processes.signal(1, "CONT");
+    copy_while_paused(&processes, 1, &copy);
     assert_eq!(processes.ask_again(1, &["INCRBY", "n", "20"]), ":120");
     all_count(&processes, "120");
     [0, 2].into_iter().for_each(|other| processes.signal(other, "STOP"));
