@@ -71,7 +71,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         };
         match offer {
             Offer::Offered(digest) => self.on_page_offered(from, digest, rest, now),
-            // Each repetition of the offer is answered, but one copy of the page in flight is enough.
+            // The receiver sends `Wanted` for each repetition of the offer, but one copy of the page in flight is enough.
             Offer::Wanted if self.wire.is_bulk_under_way(from) => {}
             Offer::Wanted => {
                 if let Some(message) = self.offers.remove(&from) {

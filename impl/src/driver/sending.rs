@@ -67,8 +67,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         }
     }
 
-    /// Gives the wire the numbers of updates on the disk. Under a policy without recovery, detecting a loss would only restart the
-    /// node again and again.
+    /// Tells the network layer how many updates of each replica are on the disk, so that it can detect an old copy. If the policy has
+    /// no recovery, the numbers are left out, because each detection would restart the node without repairing anything.
     fn tell_updates(&mut self) {
         let Some(durable) = self.store.durable().filter(|_| P::NAMES_UPDATES) else { return };
         let can_recover = self.protocol.doubting(durable, true, 0).is_some();

@@ -70,8 +70,8 @@ pub enum Procedure {
 }
 
 impl Procedure {
-    /// Refuses a replacement whose second step can never succeed, so that its first step does not change the members either. Call it
-    /// before [`Self::execute`] if the cluster file is at hand.
+    /// Refuses a replacement if the cluster file shows that the old replica cannot be removed. Call it before [`Self::execute`],
+    /// which would add the new replica first and fail only afterwards.
     ///
     /// # Errors
     /// With the reason in words.

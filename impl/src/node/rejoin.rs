@@ -72,8 +72,8 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     store.sync()
 }
 
-/// Keeps a baseline of the replica's counters on disk for as long as the replica boots without an answer from every peer. Any of
-/// those peers may still report that the disk is an old copy, and the additions made since then have to be repeated.
+/// Stores a baseline of the replica's counters, unless every peer has confirmed that the disk is up to date. A peer that answers
+/// later may report that the disk is an old copy. The node then needs the baseline to repeat the additions that it has acknowledged.
 pub(super) fn keep_baseline<P: Hosted, D: Disk>(
     me: ReplicaId,
     store: &Store<D, P::Durable>,

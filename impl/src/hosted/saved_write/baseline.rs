@@ -11,7 +11,8 @@ use holdfast_models::multi_leader::convergent::{Durable, Event, Sum};
 use holdfast_models::vocabulary::{Key, ReplicaId};
 use serde::{Deserialize, Serialize};
 
-/// A replica's share of each counter at a boot at which some peer had not yet confirmed that the disk is up to date.
+/// A replica's share of each counter when it booted. It is stored until every peer has confirmed, during a boot, that the disk is
+/// up to date.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Baseline {
     /// The number of updates that the replica had made.
