@@ -1,7 +1,9 @@
 //! Detects obsolete messages, which their receiver will never act on. The model checker need not distinguish states that differ
 //! only in such messages, so it has fewer states to explore.
 
-use crate::{Deletion, Leaderless, Message, Pending, Register, Replica, Safeguard, Stage, Tag};
+use crate::{
+    Deletion, Leaderless, Message, Pending, Register, Replica, Safeguard, Stage, Tag, TieBreak,
+};
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
 /// Whether `receiver` will ignore `message` in every possible future. See [`holdfast_contract::protocol::Protocol::is_obsolete`].
@@ -53,9 +55,7 @@ pub(crate) fn is_obsolete(
             | Stage::Gathering { .. }
             | Stage::Settling { .. } => false,
         }),
-        Message::Gathered { tag, after, .. } => {
-            is_past(policy, *tag, receiver, |stage| has_gathered(stage, from, after))
-        }
+        Message::Gathered { tag, .. } => is_past(policy, *tag, receiver, has_gathered),
         Message::Settled { tag, last } => {
             is_past(policy, *tag, receiver, |stage| has_settled(stage, from, last))
         }
@@ -109,13 +109,13 @@ fn has_promised(stage: &Stage, from: ReplicaId, ballot: Version) -> bool {
     }
 }
 
-/// Whether the data that `from` has sent for the key range that starts after `after` has already been counted, or is no longer
-/// needed.
-fn has_gathered(stage: &Stage, from: ReplicaId, after: &Option<Key>) -> bool {
+/// Whether a membership change needs no more data. While it still gathers, even a repeated answer can complete its quorum, because a
+/// concurrent request may settle the change, and the new members then count instead of the old ones.
+const fn has_gathered(stage: &Stage) -> bool {
     match stage {
-        Stage::Gathering { after: own, pieces } => own == after && pieces.contains_key(&from),
         Stage::Settling { piece, .. } => piece.last.is_none(),
         Stage::Asking { .. }
+        | Stage::Gathering { .. }
         | Stage::Storing { .. }
         | Stage::Preparing { .. }
         | Stage::Accepting { .. } => false,
@@ -139,5 +139,8 @@ fn is_known(policy: &Leaderless, key: &Key, register: &Register, receiver: &Repl
     let keeps =
         policy.deletion == Deletion::Tombstone && policy.has(Safeguard::OlderContentsIgnored);
     let held = receiver.durable.registers.get(key);
-    keeps && held.is_some_and(|held| policy.merge(held, register) == *held)
+    // If the later arrival wins a tie, a rival can replace the version, and the version can then replace that rival.
+    keeps
+        && policy.ties != TieBreak::Arrival
+        && held.is_some_and(|held| policy.merge(held, register) == *held)
 }

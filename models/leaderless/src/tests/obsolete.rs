@@ -2,7 +2,7 @@
 //! obsolete.
 
 use super::bench::{Bench, quorums, read, register, tag, version, write, x};
-use crate::{Deletion, Leaderless, Message, Register};
+use crate::{Deletion, Leaderless, Message, Register, TieBreak};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 
@@ -71,4 +71,7 @@ fn a_repair_is_obsolete_to_a_home_that_holds_as_much() {
     let mut bench = Bench::start(forgetful, 0);
     bench.receive(1, repair(2));
     assert!(!is_obsolete(&bench, 1, &repair(1)), "it may be erased and come back");
+    let mut bench = Bench::start(Leaderless { ties: TieBreak::Arrival, ..quorums(1, 1, 2) }, 0);
+    bench.receive(1, repair(2));
+    assert!(!is_obsolete(&bench, 1, &repair(2)), "it may win a tie against a later rival");
 }
