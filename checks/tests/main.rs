@@ -37,6 +37,7 @@ mod safeguards;
 mod saved;
 #[cfg(feature = "scale-out")]
 mod scale_out;
+mod sentences;
 mod shortest;
 mod simulate;
 mod staleness;

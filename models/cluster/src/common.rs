@@ -80,14 +80,14 @@ impl<P: Protocol> Property<P> {
         pub const EXPIRED_KEYS_STAY_GONE =
             invariant("expired-keys-stay-gone", |view| expired_keys_stay_gone(view.history()));
 
-        /// A key whose deadline was extended is found until then.
+        /// A key whose deadline was extended beyond the end of the run is found by every later read.
         pub const EXTENDED_KEYS_STAY =
             invariant("extended-keys-stay", |view| extended_keys_stay(view.history()));
 
-        /// No read finds a key expired before as many ticks have passed as its TTL has, whatever the clocks show.
+        /// No read finds a key expired before the run has lasted as many ticks as its TTL, whatever the clocks show.
         pub const KEYS_LAST_THEIR_TTL = invariant("keys-last-their-ttl", |view| {
-            let has_expired = records(view).any(|record| is_expired(view.history(), record));
-            !has_expired || shortest_ttl(view.history()) <= Some(view.ticks_passed().into())
+            let mut expired = records(view).filter(|record| is_expired(view.history(), record));
+            expired.all(|read| shortest_ttl(view.history(), read) <= Some(view.ticks_passed().into()))
         });
 
         /// Every client has been answered.

@@ -120,11 +120,26 @@ pub fn asked_at_most<P: Protocol>(view: &View<'_, P>, key: &Key) -> i128 {
     records(view).map(|record| addition(&record.operation, key).max(0)).sum()
 }
 
+/// The smallest possible sum of the additions at `key` that includes all acknowledged ones.
+#[doc(hidden)]
+pub fn acknowledged_at_least<P: Protocol>(view: &View<'_, P>, key: &Key) -> i128 {
+    let open = records(view).filter(|record| !record.is_acknowledged());
+    acknowledged_total(view, key) + open.map(|it| addition(&it.operation, key).min(0)).sum::<i128>()
+}
+
 /// Whether clients only count up at `key`.
 pub fn only_counts<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
+    is_counter(view, key) && records(view).all(|record| addition(&record.operation, key) >= 0)
+}
+
+/// Whether clients change `key` only by additions, which may be negative.
+#[doc(hidden)]
+pub fn is_counter<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
     records(view).all(|record| match &record.operation {
-        Operation::Add { key: other, amount } => other != key || *amount >= 0,
-        Operation::Read { .. } | Operation::AddReplica(_) | Operation::RemoveReplica(_) => true,
+        Operation::Add { .. }
+        | Operation::Read { .. }
+        | Operation::AddReplica(_)
+        | Operation::RemoveReplica(_) => true,
         Operation::Clear | Operation::Certify(_) | Operation::Custom(_) => false,
         Operation::Transact { writes, .. } => writes.iter().all(|(other, _)| other != key),
         Operation::Write { key: other, .. }
@@ -162,20 +177,35 @@ fn found(record: &Record) -> Option<bool> {
     }
 }
 
+/// Whether `record` may read or change the key that `read` reads.
+fn is_about(record: &Record, read: &Record) -> bool {
+    let key = read.operation.key();
+    match Timed::of(&record.operation) {
+        Some(timed) => Some(&timed.key) == key,
+        None => {
+            matches!(record.operation, Operation::Clear | Operation::Custom(_))
+                || record.operation.keys().any(|it| Some(it) == key)
+        }
+    }
+}
+
 /// Whether `gone` found no value at a key that all updates before and during it had written.
 #[must_use]
 pub fn is_expired(history: &History, gone: &Record) -> bool {
     let mut updates = history.operations().filter(|(_, record)| record.operation.is_update());
-    found(gone) == Some(false) && updates.all(|(_, update)| update.precedes(gone))
+    found(gone) == Some(false)
+        && updates.all(|(_, update)| update.precedes(gone) || !is_about(update, gone))
 }
 
 /// Whether no read finds a value after another one had found the key expired.
 #[must_use]
 pub fn expired_keys_stay_gone(history: &History) -> bool {
     let records = || history.operations().map(|(_, record)| record);
-    records()
-        .filter(|gone| is_expired(history, gone))
-        .all(|gone| records().all(|later| !gone.precedes(later) || found(later) != Some(true)))
+    records().filter(|gone| is_expired(history, gone)).all(|gone| {
+        records().all(|later| {
+            !gone.precedes(later) || found(later) != Some(true) || !is_about(later, gone)
+        })
+    })
 }
 
 /// Whether every read finds the value after its deadline was extended beyond all ticks of a model.
@@ -188,17 +218,19 @@ pub fn extended_keys_stay(history: &History) -> bool {
         is_long && record.outcome() == Some(&Outcome::Swapped(true))
     };
     records().filter(is_extended).all(|extended| {
-        records().all(|read| !extended.precedes(read) || found(read) != Some(false))
+        records().all(|read| {
+            !extended.precedes(read) || found(read) != Some(false) || !is_about(extended, read)
+        })
     })
 }
 
-/// The shortest TTL that a client has asked for, in ticks. It is 0 if a request for one was not acknowledged.
-pub(crate) fn shortest_ttl(history: &History) -> Option<u64> {
+/// The shortest TTL that a client has asked for at the key of `read`, in ticks. It is 0 if a request for one was not acknowledged.
+pub(crate) fn shortest_ttl(history: &History, read: &Record) -> Option<u64> {
     let ttl = |(_, record): (_, &Record)| match Timed::of(&record.operation)?.until {
         Until::After(ticks) if record.outcome() == Some(&Outcome::Swapped(true)) => Some(ticks),
         Until::After(_) | Until::Never | Until::Kept | Until::At(_) => Some(0),
     };
-    history.operations().filter_map(ttl).min()
+    history.operations().filter(|(_, it)| is_about(it, read)).filter_map(ttl).min()
 }
 
 /// What a single store makes of `operation` on a register with `value`: the next value, and the outcome.

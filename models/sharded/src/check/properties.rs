@@ -3,7 +3,8 @@
 use crate::machine::part::Part;
 use crate::{Coordinated, Durable, Replica, Sharded};
 use holdfast_cluster::{View, common_properties, judging, properties};
-use holdfast_contract::vocabulary::{Key, Value};
+use holdfast_contract::consistency::OperationId;
+use holdfast_contract::vocabulary::{Author, Key, Value};
 
 common_properties! { for Sharded; EVERY_REQUEST_IS_ANSWERED }
 
@@ -12,22 +13,23 @@ properties! { for Sharded;
     /// Every shard applies a transaction at the same time.
     pub const ONE_TIME_A_TRANSACTION = invariant("one-time-a-transaction", |view| {
         let decided = || remembered(view).flat_map(|durable| durable.coordinated.iter());
-        let mut applied = remembered(view)
-            .flat_map(|durable| durable.versions.iter())
-            .flat_map(|(_, versions)| versions.keys());
-        applied.all(|applied| {
-            decided().any(|(_, update)| {
-                matches!(update, Coordinated::Committed { at, .. } if at == applied)
+        let mut keys = remembered(view).flat_map(|durable| durable.versions.iter());
+        keys.all(|(key, versions)| {
+            versions.iter().all(|(applied, value)| {
+                decided().any(|(author, update)| {
+                    matches!(update, Coordinated::Committed { at, .. } if at == applied)
+                        && writes(view, *author).contains(&(key.clone(), value.clone()))
+                })
             })
         })
     });
 
     /// Every write of an acknowledged transaction is applied, or its shard is prepared to apply it.
     pub const NO_PART_IS_LOST = invariant("no-part-is-lost", |view| {
-        view.history().acknowledged_updates().all(|(_, record)| {
-            let whole = Part::of(&record.operation).unwrap_or_default();
-            whole.writes.iter().all(|(key, value)| {
-                remembered(view).any(|durable| holds(durable, key, value.as_ref()))
+        view.history().acknowledged_updates().all(|(id, _)| {
+            let author = Author { client: id.client(), request: id.request() };
+            writes(view, author).iter().all(|write| {
+                remembered(view).any(|durable| holds(durable, author, write))
             })
         })
     });
@@ -42,12 +44,22 @@ fn remembered<'a>(view: &View<'a, Sharded>) -> impl Iterator<Item = &'a Durable>
     view.ids().filter_map(of).collect::<Vec<_>>().into_iter()
 }
 
-/// Whether a write is applied or prepared.
-fn holds(durable: &Durable, key: &Key, value: Option<&Value>) -> bool {
-    let versions = durable.versions.get(key).into_iter().flat_map(|versions| versions.values());
-    let prepared = durable.prepared.iter().flat_map(|(_, prepared)| &prepared.part.writes);
-    let prepared = prepared.filter(|(written, _)| written == key).map(|(_, value)| value);
-    versions.chain(prepared).any(|held| held.as_ref() == value)
+/// The writes that a client has asked for in one request.
+fn writes(view: &View<'_, Sharded>, author: Author) -> Vec<(Key, Option<Value>)> {
+    let asked = view.history().get(OperationId::of(author.client, author.request));
+    asked.and_then(|record| Part::of(&record.operation)).unwrap_or_default().writes
+}
+
+/// Whether a write of `author` is applied or prepared. An equal write of another client does not count.
+fn holds(durable: &Durable, author: Author, write: &(Key, Option<Value>)) -> bool {
+    let (key, value) = write;
+    let is_decided = durable.decided.get(&author.client) >= Some(&author.request);
+    let mut versions = durable.versions.get(key).into_iter().flat_map(|it| it.values());
+    is_decided && versions.any(|held| held == value)
+        || durable
+            .prepared
+            .iter()
+            .any(|(id, it)| id.author == author && it.part.writes.contains(write))
 }
 
 /// Whether no running shard has a prepared transaction.

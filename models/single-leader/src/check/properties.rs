@@ -46,7 +46,7 @@ properties! { for SingleLeader;
         authorities(view).all(|leader| no_dirty_read(view.history(), |id| holds(leader, id)))
     });
 
-    /// Each epoch has at most one leader.
+    /// Each epoch has at most one leader at a time.
     pub const ONE_LEADER_PER_EPOCH = invariant("one-leader-per-epoch", |view| {
         view.every_two_running(|one, other| {
             both(one, other, |one, other| {
@@ -93,7 +93,7 @@ properties! { for SingleLeader;
         view.every_running(is_well_formed)
     });
 
-    /// A message from another replica resets the timeout for suspecting it.
+    /// A heartbeat and its answer each reset the timeout for suspecting their sender.
     pub const SILENCE_IS_COUNTED_ANEW = invariant(
         "silence-is-counted-anew",
         |view| view.every_running(|view, id, participant| {
@@ -101,7 +101,7 @@ properties! { for SingleLeader;
         })
     );
 
-    /// A voter's log has nothing that the elected leader's log lacks.
+    /// A replica votes only for a candidate whose log is at least as up to date as its own.
     pub const VOTERS_COMPARE_LOGS = invariant("voters-compare-logs", |view| {
         view.every_running(|view, id, participant| {
             replica(participant).is_none() || is_elected_by_equals(view, id)

@@ -77,6 +77,21 @@ pub(crate) fn decisions(durable: &Durable) -> Vec<Decision<'_>> {
     decided.collect()
 }
 
+/// Whether two replicas have decided alike about each transaction that both have applied and still have in their logs.
+pub(crate) fn decide_alike(one: &Replica, other: &Replica) -> bool {
+    let Some(copies) = one.copy().zip(other.copy()) else { return true };
+    let [these, those] = <[_; 2]>::from(copies).map(|copy| {
+        let mut applied = decisions(&copy.durable);
+        applied.retain(|it| it.position <= copy.exposed.applied.position);
+        applied
+    });
+    these.iter().all(|this| {
+        those
+            .iter()
+            .all(|that| this.author != that.author || this.takes_effect == that.takes_effect)
+    })
+}
+
 /// Whether a transaction commits although another one wrote `key` after the snapshot `since` and before it.
 pub(crate) fn misses(
     decisions: &[Decision<'_>],

@@ -1,9 +1,11 @@
 //! The invariants and liveness properties that the model checker checks for transactions. The properties of the log itself are in
 //! [`holdfast_single_leader::properties`].
 
-use super::predicates::{decisions, is_in_hand, is_kept, leads_to, memories, misses, stores};
+use super::predicates::{
+    decide_alike, decisions, is_in_hand, is_kept, leads_to, memories, misses, stores,
+};
 use crate::Certification;
-use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, keys, only_counts};
+use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, is_counter, keys};
 use holdfast_cluster::{Property, common_properties, expect_that, properties};
 use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation};
@@ -22,7 +24,7 @@ properties! { for Certification;
 
     /// No two replicas decide differently about the same transaction.
     pub const DECISIONS_AGREE = invariant("decisions-agree", |view| {
-        view.history().operations().all(|(id, _)| {
+        view.every_two_running(decide_alike) && view.history().operations().all(|(id, _)| {
             let decided = || {
                 let last = stores(view).filter_map(|store| store.answered(id.client()));
                 last.filter(|last| last.request == id.request())
@@ -31,7 +33,7 @@ properties! { for Certification;
         })
     });
 
-    /// Of two concurrent transactions that write the same key, at most one commits.
+    /// Of two concurrent transactions in a log that write the same key, at most one commits.
     pub const FIRST_COMMITTER_WINS = invariant("first-committer-wins", |view| {
         memories(view).all(|durable| {
             let decisions = decisions(durable);
@@ -42,7 +44,7 @@ properties! { for Certification;
         })
     });
 
-    /// A transaction commits only if the keys that it requires unchanged are unchanged.
+    /// A transaction commits only if no transaction in the log has changed a key that it requires unchanged.
     pub const WATCHED_REGISTERS_ARE_UNCHANGED = invariant(
         "watched-registers-are-unchanged",
         |view| {
@@ -82,7 +84,7 @@ properties! { for Certification;
         "counters-show-no-more-than-asked",
         |view| {
             stores(view).all(|store| {
-                keys(view).filter(|key| only_counts(view, key)).all(|key| {
+                keys(view).filter(|key| is_counter(view, key)).all(|key| {
                     counted(store.read(key)) <= asked_at_most(view, key)
                 })
             })
@@ -93,7 +95,7 @@ properties! { for Certification;
     pub const QUIET_MEANS_COUNTED = invariant("quiet-means-counted", |view| {
         let is_counted = || {
             stores(view).all(|store| {
-                keys(view).filter(|key| only_counts(view, key)).all(|key| {
+                keys(view).filter(|key| is_counter(view, key)).all(|key| {
                     counted(store.read(key)) == acknowledged_total(view, key)
                 })
             })
@@ -101,17 +103,17 @@ properties! { for Certification;
         !view.clients_are_done() || is_counted() || !view.is_quiescent()
     });
 
-    /// No two committed transactions each read a key that the other writes, and miss that write.
+    /// Where snapshot isolation holds, no two committed transactions each read a key that the other writes, and miss that write.
     pub const NO_WRITE_SKEW = invariant("no-write-skew", |view| {
         Anomaly::of(view.history()) != Some(Anomaly::WriteSkew)
     });
 
-    /// No read-only transaction sees a state that no serial order of the writing transactions explains.
+    /// Where snapshot isolation holds, no read-only transaction sees a state that no serial order of the writing transactions explains.
     pub const NO_READ_ONLY_ANOMALY = invariant("no-read-only-anomaly", |view| {
         Anomaly::of(view.history()) != Some(Anomaly::ReadOnlyAnomaly)
     });
 
-    /// All readers see transactions in the same order.
+    /// Where parallel snapshot isolation holds, all readers see transactions in the same order.
     pub const NO_LONG_FORK = invariant("no-long-fork", |view| {
         Anomaly::of(view.history()) != Some(Anomaly::LongFork)
     });

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use super::predicates::{Moment, all_cells, cells, events};
 use crate::machine::event::{Change, Stamp};
 use crate::{Cell, Element, Propagation, Replica, Text};
+use holdfast_cluster::judging::durable_of;
 use holdfast_contract::consistency::{OperationId, Record};
 use holdfast_contract::vocabulary::{Dot, Edit, Key, Operation, Outcome, Place, Value};
 
@@ -22,14 +23,30 @@ fn shown_in(cell: &Cell) -> impl Iterator<Item = Dot> {
 
 /// Whether every addition that disappeared between `before` and `after` was removed by an update that had
 /// seen it.
-pub(crate) fn removes_knowingly(before: &Replica, after: &Replica) -> bool {
+pub(crate) fn removes_knowingly(view: &Moment<'_>, before: &Replica, after: &Replica) -> bool {
     let (was_shown, is_shown) = (additions(before), additions(after));
     was_shown.difference(&is_shown).all(|gone| {
+        if !tells_events(view) {
+            // States do not name their updates. The replica has taken the removal itself, or learns of it from one that had the addition.
+            return after.durable.taken > before.durable.taken || is_removed_somewhere(view, *gone);
+        }
         let mut applied =
             events(after).filter(|event| !before.durable.delivered.contains(event.dot));
         applied.any(|event| match &event.change {
-            Change::Exclude { additions, .. } => additions.contains(gone),
+            Change::Exclude { additions, .. } => {
+                additions.contains(gone) && event.past.contains(*gone)
+            }
             _ => false,
+        })
+    })
+}
+
+/// Whether some replica has applied `addition` and no longer shows it. One whose disk is gone may have.
+fn is_removed_somewhere(view: &Moment<'_>, addition: Dot) -> bool {
+    view.ids().any(|id| {
+        durable_of(view, id).is_none_or(|durable| {
+            let mut shown = durable.cells.iter().flat_map(|(_, cell)| cell.set.additions());
+            durable.delivered.contains(addition) && shown.all(|it| it != addition)
         })
     })
 }
@@ -39,7 +56,7 @@ fn additions(replica: &Replica) -> BTreeSet<Dot> {
 }
 
 /// Whether replicas exchange updates, so that it is known which ones they have applied.
-pub(crate) fn tells_events(view: &Moment<'_>) -> bool {
+fn tells_events(view: &Moment<'_>) -> bool {
     view.protocol().propagation == Propagation::Events
 }
 

@@ -27,6 +27,15 @@ pub(crate) fn events(replica: &Replica) -> impl Iterator<Item = &Event> {
     replica.durable.events.iter().map(|(_, event)| event)
 }
 
+/// The updates that `replica` has applied, and that any running replica still stores.
+pub(crate) fn applied_events<'a>(
+    view: &'a Moment<'_>,
+    replica: &'a Replica,
+) -> impl Iterator<Item = &'a Event> {
+    let stored = view.running().flat_map(|(_, other)| events(other));
+    stored.filter(|event| replica.durable.delivered.contains(event.dot))
+}
+
 /// The content of each key at a replica.
 pub(crate) fn cells(replica: &Replica) -> impl Iterator<Item = &Cell> {
     replica.durable.cells.iter().map(|(_, cell)| cell)

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use super::elements::{
     erases_what_it_saw, follow_one_order, included_last, includes, inserts_as_asked, kinds,
-    removes_knowingly, runs_backwards, runs_forwards, shown, surprises, tells_events, texts,
+    removes_knowingly, runs_backwards, runs_forwards, shown, surprises, texts,
 };
 use super::predicates::{
-    all_cells, applied_writes, are_concurrent, delivered, events, given_out, gives_way_knowingly,
-    gives_way_shown, is_merge, shows_two_exceptions, swapped, total_of, writes_over,
+    all_cells, applied_events, applied_writes, are_concurrent, delivered, events, given_out,
+    gives_way_knowingly, gives_way_shown, is_merge, shows_two_exceptions, swapped, total_of,
+    writes_over,
 };
 use crate::{Convergent, Replica, SetRule};
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys};
@@ -64,7 +65,7 @@ properties! { for Convergent;
         all_cells(view).all(|cell| kinds(cell) <= 1)
     });
 
-    /// Of several clients that replace the same value, at most one succeeds, unless the value returns.
+    /// Of several clients that replace the same value, at most one succeeds.
     pub const ONE_COMPARISON_SUCCEEDS = invariant("one-comparison-succeeds", |view| {
         let mut replaced = BTreeSet::new();
         swapped(view).all(|comparison| replaced.insert(comparison))
@@ -83,7 +84,7 @@ properties! { for Convergent;
     /// A write replaces the versions that it had seen, at every replica that applies it.
     pub const LATER_WRITES_WIN = invariant("later-writes-win", |view| {
         view.running().all(|(_, replica)| {
-            events(replica).all(|later| {
+            applied_events(view, replica).all(|later| {
                 let versions =
                     replica.durable.cells.get(&later.key).map(|cell| cell.register.versions());
                 versions.unwrap_or_default().iter().all(|kept| !writes_over(later, kept.dot))
@@ -94,7 +95,7 @@ properties! { for Convergent;
     /// A replica applies an update only after everything that its author's replica had seen.
     pub const CAUSES_COME_FIRST = invariant("causes-come-first", |view| {
         view.running().all(|(_, replica)| {
-            events(replica).all(|event| event.past.is_subset(&replica.durable.delivered))
+            applied_events(view, replica).all(|event| event.past.is_subset(&replica.durable.delivered))
         })
     });
 
@@ -215,10 +216,9 @@ properties! { for Convergent;
     pub const NO_ADDITION_IS_REMOVED_UNSEEN = transition(
         "no-addition-is-removed-unseen",
         |before, after| {
-            !tells_events(before)
-                || before.running().all(|(id, was)| {
-                    after.replica(id).is_none_or(|now| removes_knowingly(was, now))
-                })
+            before.running().all(|(id, was)| {
+                after.replica(id).is_none_or(|now| removes_knowingly(before, was, now))
+            })
         }
     );
 

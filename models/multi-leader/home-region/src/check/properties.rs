@@ -5,7 +5,7 @@ use super::predicates::{
 };
 use crate::HomeRegion;
 use holdfast_cluster::judging::{
-    acknowledged_total, asked_at_most, counted, durable_of, keys, only_counts,
+    acknowledged_at_least, asked_at_most, counted, durable_of, is_counter, keys,
 };
 use holdfast_cluster::{Property, common_properties, expect_that, properties};
 
@@ -54,9 +54,9 @@ properties! { for HomeRegion;
     pub const HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED = invariant(
         "homes-count-what-was-acknowledged",
         |view| {
-            keys(view).filter(|key| only_counts(view, key)).all(|key| {
+            keys(view).filter(|key| is_counter(view, key)).all(|key| {
                 latest_home(view, key)
-                    .is_none_or(|home| counted(home.value()) >= acknowledged_total(view, key))
+                    .is_none_or(|home| counted(home.value()) >= acknowledged_at_least(view, key))
             })
         }
     );
@@ -66,7 +66,7 @@ properties! { for HomeRegion;
         "counters-show-no-more-than-asked",
         |view| {
             view.running().all(|(_, replica)| {
-                keys(view).filter(|key| only_counts(view, key)).all(|key| {
+                keys(view).filter(|key| is_counter(view, key)).all(|key| {
                     counted(record(view, replica, key).value()) <= asked_at_most(view, key)
                 })
             })
@@ -105,7 +105,7 @@ properties! { for HomeRegion;
         })
     });
 
-    /// A region does not suspect another one that it has just heard.
+    /// A region does not suspect another one whose entry it has just applied.
     pub const WHOEVER_IS_HEARD_IS_NOT_SUSPECTED = transition(
         "whoever-is-heard-is-not-suspected",
         |before, after| {

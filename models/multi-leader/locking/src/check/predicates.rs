@@ -4,7 +4,8 @@ use crate::machine::state::{Durable, Transaction};
 use crate::{Locking, Replica};
 use holdfast_cluster::View;
 use holdfast_cluster::judging::{Converging, Remembering, counted, pairs};
-use holdfast_contract::vocabulary::Key;
+use holdfast_contract::consistency::{History, OperationId, Record};
+use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, Value};
 
 pub(crate) type Moment<'a> = View<'a, Locking>;
 
@@ -66,4 +67,42 @@ pub(crate) fn number(durable: &Durable, key: &Key) -> i128 {
 pub(crate) fn promised(durable: &Durable, key: &Key) -> Option<i128> {
     let prepared = durable.prepared.get(key)?;
     Some(counted(prepared.change.value.as_ref()))
+}
+
+/// Whether a replica is prepared for an acknowledged update, or has applied it. In the second case, the key has the value of that update,
+/// or of another one that may have come later.
+pub(crate) fn has_update(
+    history: &History,
+    durable: &Durable,
+    (id, update): (OperationId, &Record),
+) -> bool {
+    let Some(key) = update.operation.key().filter(|_| !update.changed_nothing()) else {
+        return true;
+    };
+    let author = Author { client: id.client(), request: id.request() };
+    let prepared = durable.prepared.get(key).map(|it| &it.change);
+    if prepared.is_some_and(|it| it.author == author && may_leave(update, it.value.as_ref())) {
+        return true;
+    }
+    let value = durable.cells.get(key).and_then(|cell| cell.value.as_ref());
+    durable.answered.get(&author.client).is_some_and(|last| last.request >= author.request)
+        && history.operations().any(|(_, other)| {
+            let is_earlier = other.is_acknowledged() && other.precedes(update);
+            other.operation.key() == Some(key) && !is_earlier && may_leave(other, value)
+        })
+}
+
+/// Whether `update` may have left `value` at its key, as far as its client knows.
+fn may_leave(update: &Record, value: Option<&Value>) -> bool {
+    match (&update.operation, update.outcome()) {
+        _ if update.changed_nothing() => false,
+        (
+            Operation::Write { value: written, .. }
+            | Operation::CompareAndSet { value: written, .. },
+            _,
+        ) => value == Some(written),
+        (Operation::Delete { .. } | Operation::Take { .. }, _) => value.is_none(),
+        (Operation::Add { .. }, Some(Outcome::Counted(sum))) => counted(value) == i128::from(*sum),
+        (operation, _) => operation.is_update() && value.is_some(),
+    }
 }
