@@ -3,7 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use holdfast_ask::Decision;
 use holdfast_check::catalog::{Configuration, families, family};
+use holdfast_check::command::Limits;
 use holdfast_check::explore::{Sought, Supervisor};
 
 use crate::support::binary::check;
@@ -88,6 +90,25 @@ fn nothing_is_proved_where_a_lost_replica_takes_a_write_with_it() {
         assert!(violated(&configuration).contains("no-acknowledged-update-is-lost"), "{words}");
         assert!(configuration.proved().is_empty(), "{words}");
     }
+}
+
+#[test]
+fn no_theorem_is_cited_once_a_short_search_contradicts_one() {
+    const KEPT: &str = "no-acknowledged-update-is-lost";
+    let (families, resources) = (families(), Limits::default().resources([].into_iter(), false));
+    let family = family(&families, "single-leader").expect("it is built");
+    // The proof of one configuration is claimed for another.
+    let checked = |words: &str| {
+        let claimed = Decision::about(family, &configured(COVERED[0]), &[KEPT, "logs-match"]);
+        claimed
+            .and_then(|it| it.cross_checked(family, &configured(words), &resources))
+            .expect(words)
+    };
+    let right = checked(COVERED[0]);
+    assert!(right.holds(KEPT) && right.theorem(KEPT).is_some() && right.contradicted().is_none());
+    let wrong = checked("single-leader permanent-crashes=2");
+    assert!(wrong.violated_in(KEPT).is_some() && wrong.theorem("logs-match").is_none());
+    assert_eq!(wrong.contradicted(), right.theorem(KEPT));
 }
 
 #[test]

@@ -93,6 +93,7 @@ pub struct Ticket {
     is_paused: AtomicBool,
     cause: OnceLock<Cause>,
     states: AtomicUsize,
+    most_states: AtomicUsize,
     replica_states: OnceLock<Vec<(String, usize)>>,
     storage: Arc<Storage>,
     /// The memory limit of the process, in bytes.
@@ -168,7 +169,17 @@ impl Ticket {
             }
             thread::sleep(HEARTBEAT);
         }
-        self.states.fetch_add(count, Ordering::Relaxed);
+        if self.states.fetch_add(count, Ordering::Relaxed)
+            >= self.most_states.load(Ordering::Relaxed)
+        {
+            self.stop(Cause::Time);
+        }
+    }
+
+    /// Ends the search after about so many states, as if its time were over. On one thread, it ends at the same state on every machine.
+    #[doc(hidden)]
+    pub fn limit_states(&self, most: usize) {
+        self.most_states.store(most, Ordering::Relaxed);
     }
 
     /// The number of explored states.
@@ -289,6 +300,7 @@ impl Supervisor {
             is_paused: AtomicBool::new(false),
             cause: OnceLock::new(),
             states: AtomicUsize::new(0),
+            most_states: AtomicUsize::new(usize::MAX),
             replica_states: OnceLock::new(),
             storage: Arc::clone(&self.storage),
             memory: self.watched.memory,

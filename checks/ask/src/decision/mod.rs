@@ -13,6 +13,7 @@
 //! way for quorums to intersect. If more than one replica may crash, all five are explored.
 
 mod alike;
+mod cross_check;
 mod race;
 mod rounds;
 mod search;
@@ -46,6 +47,8 @@ pub struct Decision {
     violated: BTreeSet<&'static str>,
     /// What needs no exploring.
     proved: Vec<Proved>,
+    /// The theorem that is not cited, because a search contradicts it.
+    contradicted: Option<&'static str>,
     /// The promise without which the others are worth a first look only.
     first: Option<&'static str>,
 }
@@ -153,6 +156,7 @@ impl Decision {
             worlds,
             violated: BTreeSet::new(),
             proved: Vec::new(),
+            contradicted: None,
             first: None,
         }
     }

@@ -126,7 +126,7 @@ impl Decision {
         }
     }
 
-    fn note(&mut self, index: usize, exploration: Exploration) {
+    pub(super) fn note(&mut self, index: usize, exploration: Exploration) {
         let world = &self.worlds[index];
         let claims = world.statements.iter().map(|statement| (*statement, None));
         let judgement = Judgement::new(exploration, claims);

@@ -301,11 +301,12 @@ impl Ask {
             decision = decision.first(kept);
         }
         let resources = self.limits.of_a_question();
+        decision = decision.cross_checked(family, configuration, &resources)?;
         let begun = Instant::now();
         decision.run(self.limits.time.unwrap_or(USUAL_TIME), &resources);
         let is_kept = asked.iter().all(|name| decision.holds(name));
         let is_own_choice = words.product.is_none() && !self.options.only_small;
-        // Nothing is explored of what is proved.
+        // A proved property has no explored scenarios.
         let is_explored = decision.found().next().is_some();
         let idle = if is_kept && is_own_choice && is_explored && !interrupt::is_raised() {
             idle::told(family, configuration, &decision, resources.memory)
@@ -318,6 +319,7 @@ impl Ask {
         let is_narrow = self.options.only_small && asked.iter().any(|name| decision.holds(name));
         let limits = [is_narrow.then_some(ONLY_SMALL), is_limited.then_some(IN_STEPS)];
         let limits = limits.into_iter().flatten().map(str::to_owned);
+        let limits = decision.contradicted().map(contradiction).into_iter().chain(limits);
         let notes = &Vec::from_iter(limits.chain(notes.iter().cloned()));
         let report = print::Report {
             decision: &decision,
@@ -373,6 +375,14 @@ impl Ask {
         }
         Ok(asked)
     }
+}
+
+/// The note for an answer that contradicts `theorem`.
+fn contradiction(theorem: &str) -> String {
+    format!(
+        "The protocol claims that the theorem {theorem} covers this configuration, but the search contradicts that. Either the \
+         handlers or the conditions in `Protocols::theorem` are wrong."
+    )
 }
 
 /// The family called `name`. A subject such as "failover" is none, but has scenarios.
