@@ -36,6 +36,7 @@ mod fallback;
 mod files;
 mod filter;
 pub mod generated;
+mod larger;
 pub mod mutation;
 mod partition;
 pub mod report;

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{
-    Act, Body, Choice, Cost, Film, Frame, Kind, Symmetry, acts, costs, preparation,
+    Act, Body, Choice, Cost, FaultBudget, Film, Frame, Kind, Symmetry, acts, costs, preparation,
 };
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
@@ -211,6 +211,19 @@ impl Explorable for AnyCluster {
 
     fn smaller(&self) -> Option<Shrunk> {
         smaller(&self.0).map(with_its_bounds)
+    }
+
+    fn with_faults(&self, faults: FaultBudget) -> Option<Arc<dyn Explorable>> {
+        let mut cluster = self.clone();
+        cluster.0.environment.faults = faults;
+        Some(cluster.shared())
+    }
+
+    fn coming_to_rest(&self) -> Option<Arc<dyn Explorable>> {
+        let rests = Property::recoverable("can-rest", "The cluster can come to rest.", |view| {
+            view.is_quiescent()
+        });
+        Some(Self(Cluster { properties: vec![rests], ..self.0.clone() }).shared())
     }
 
     fn replayed(&self, smaller: &Shrunk, path: &[usize], property: Option<usize>) -> Option<Trace> {

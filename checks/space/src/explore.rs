@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::traffic::Traffic;
-use holdfast_cluster::{Act, Choice, Client, Cost, Environment, Film, Frame};
+use holdfast_cluster::{Act, Choice, Client, Cost, Environment, FaultBudget, Film, Frame};
 use holdfast_contract::consistency::History;
 #[doc(hidden)]
 pub use holdfast_search::Merging;
@@ -191,6 +191,19 @@ pub trait Explorable: Send + Sync {
     /// The same cluster with one fault or one request less. Its runs are also runs of this one. `None` if it cannot be smaller.
     #[doc(hidden)]
     fn smaller(&self) -> Option<Shrunk> {
+        None
+    }
+
+    /// The same cluster with another fault budget.
+    #[doc(hidden)]
+    fn with_faults(&self, faults: FaultBudget) -> Option<Arc<dyn Explorable>> {
+        let _ = faults;
+        None
+    }
+
+    /// The same cluster with one property: a quiescent state always stays reachable.
+    #[doc(hidden)]
+    fn coming_to_rest(&self) -> Option<Arc<dyn Explorable>> {
         None
     }
 

@@ -25,6 +25,7 @@ mod table;
 pub(crate) mod theorems;
 mod tone;
 mod trace;
+pub(crate) mod vanished;
 pub(crate) mod vectors;
 
 use std::io::{self, Write};

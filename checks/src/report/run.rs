@@ -7,10 +7,13 @@ use super::fallback::Fallback;
 use super::gaps::Gap;
 use super::locate::Locate;
 use super::theorems::Attempt;
+use super::vanished::Vanished;
 use super::vectors::BehaviourDiff;
 use super::{Outcome, Surveyed, status};
 use crate::partition::Partition;
 use crate::verdict::Status;
+
+const HARM: &str = "a guarantee or a proof is broken, or a handler panics";
 
 /// The results of a run.
 #[derive(Debug, Default)]
@@ -23,6 +26,8 @@ pub(crate) struct Results<'a> {
     pub(crate) relaxed: Vec<Outcome<'a>>,
     /// What was covered of the scenarios that are too large to finish.
     pub(crate) fallbacks: Vec<Fallback<'a>>,
+    /// The known counterexamples that have disappeared, with what larger bounds show.
+    pub(crate) vanished: Vec<Vanished>,
     pub(crate) theorems: Vec<Attempt>,
     pub(crate) gaps: Vec<Gap>,
     /// The entries of `NEVER_DELIVERED` of the families in the run, each after the name of its family.
@@ -88,10 +93,31 @@ impl<'a> Results<'a> {
         .collect()
     }
 
+    /// Whether any stage has found a panic, a broken guarantee or a broken proof.
+    pub(crate) fn has_harm(&self) -> bool {
+        self.gravities(&self.differences()).iter().any(|it| it.is_harm())
+    }
+
+    /// Why `--accept` must write nothing at all, if it must. Naming a scenario declares that its own violations are intended.
+    pub(crate) fn why_nothing_is_acceptable(&self, named: &[String]) -> Option<&'static str> {
+        let is_named = |scenario: &str| named.iter().any(|it| it == scenario);
+        let mut differences = self.differences();
+        differences.retain(|it| it.gravity == Gravity::Panic || !is_named(it.entry.name));
+        if self.gravities(&differences).iter().any(|it| it.is_harm()) {
+            Some(HARM)
+        } else if self.vanished.iter().any(|it| it.is_only_hidden() && is_named(it.scenario)) {
+            Some("the scenario only hides the counterexample that has disappeared")
+        } else if self.has_stopped && !named.is_empty() && !self.has_harm() {
+            Some("the run was interrupted")
+        } else {
+            None
+        }
+    }
+
     /// Why `--accept` must leave the test vectors as they are, if it must.
     pub(crate) fn why_behaviour_is_unacceptable(&self) -> Option<&'static str> {
-        if self.gravities(&self.differences()).iter().any(|it| it.is_harm()) {
-            Some("a guarantee or a proof is broken, or a handler panics")
+        if self.has_harm() {
+            Some(HARM)
         } else if self.differences().iter().any(|it| it.gravity.is_violation()) {
             Some("a hand-written check still disagrees with the code")
         } else if self.scenarios.is_empty() || !self.is_complete() {
@@ -115,6 +141,7 @@ impl<'a> Results<'a> {
         });
         open.chain(self.changed_behaviour())
             .chain(self.unexercised(locator))
+            .chain(self.vanished.iter().map(Vanished::to_string))
             .chain(self.surveys.iter().filter_map(Surveyed::lost))
             .collect()
     }
@@ -167,5 +194,43 @@ impl<'a> Results<'a> {
             headline += " Some searches ended early.";
         }
         Some(headline)
+    }
+}
+
+#[cfg(all(test, feature = "single-leader"))]
+mod tests {
+    use holdfast_cluster::Verdict;
+
+    use super::*;
+    use crate::catalog::{families, find};
+    use crate::explore::{Sought, Supervisor};
+    use crate::report::vanished::Beyond;
+
+    #[test]
+    fn a_broken_guarantee_prevents_accepting_unless_its_scenario_is_named() {
+        let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
+        entry
+            .claims
+            .iter_mut()
+            .filter(|it| it.0.kind.is_safety())
+            .for_each(|it| it.1 = Verdict::Holds);
+        let ticket = Supervisor::new(u64::MAX).watch(std::time::Duration::MAX);
+        let judgement = entry.judgement(entry.cluster.explore(&Sought::Everything, 1, &ticket));
+        let results = Results::of(&[Outcome { entry: &entry, judgement }]);
+        assert_eq!(results.why_nothing_is_acceptable(&[]), Some(HARM));
+        assert_eq!(results.why_nothing_is_acceptable(&["another".to_owned()]), Some(HARM));
+        assert_eq!(results.why_nothing_is_acceptable(&[entry.name.to_owned()]), None);
+    }
+
+    #[test]
+    fn a_counterexample_that_returns_with_larger_bounds_is_not_accepted_as_gone() {
+        let refusal = |beyond| {
+            let vanished = vec![Vanished { scenario: "stale", property: "safe", beyond }];
+            Results { vanished, ..Results::default() }
+                .why_nothing_is_acceptable(&["stale".to_owned()])
+        };
+        assert!(refusal(Beyond::Violated(".with_repeats(1)".to_owned())).is_some());
+        assert!(refusal(Beyond::NeverQuiescent).is_some());
+        assert!(refusal(Beyond::NotFound { tried: 2, finished: 2 }).is_none());
     }
 }

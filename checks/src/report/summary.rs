@@ -179,9 +179,10 @@ fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> V
         }
         Gravity::Gone => {
             sentences.extend(results.surveys.iter().filter_map(Surveyed::lost));
-            if !sentences.is_empty() {
+            if !sentences.is_empty() && !results.has_harm() {
                 sentences.push(format!("If that is intended: {} --accept", program()));
             }
+            sentences.extend(results.vanished.iter().map(ToString::to_string));
         }
     }
     sentences
@@ -363,6 +364,9 @@ fn next(
             | Gravity::Behaviour
             | Gravity::Unexercised => {
                 (format!("{check} explain {address}"), "show this trace as a diagram")
+            }
+            Gravity::Gone if results.why_nothing_is_acceptable(&[name.to_owned()]).is_some() => {
+                (format!("{check} run {name}"), "explore it again after you have edited it")
             }
             Gravity::Gone => {
                 (format!("{check} --accept {name}"), "accept the change if you intended it")

@@ -33,6 +33,13 @@ macro_rules! fault_budget {
                 limited.max_by_key(|(count, _)| *count).map(|(_, one)| one)
             }
 
+            /// For each kind of fault: the method of [`Environment`] that allows it, its number here, and the budget with `more` of it.
+            #[doc(hidden)]
+            #[must_use]
+            pub const fn each_raised(self, more: u8) -> [(&'static str, u8, Self); 13] {
+                [$((stringify!($with), self.$fault, Self { $fault: self.$fault.saturating_add(more), ..self })),+]
+            }
+
             fn with(self, other: Self, each: impl Fn(u8, u8) -> u8) -> Self {
                 Self { $($fault: each(self.$fault, other.$fault)),+ }
             }

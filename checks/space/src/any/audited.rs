@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
-use holdfast_cluster::{Act, Choice, Cost, Film, Frame, Kind, Narrate};
+use holdfast_cluster::{Act, Choice, Cost, FaultBudget, Film, Frame, Kind, Narrate};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
 use holdfast_search::found::Sought;
@@ -118,6 +118,14 @@ impl Explorable for Audited {
 
     fn shrunk(&self, path: &[usize]) -> Option<Shrunk> {
         self.0.shrunk(path)
+    }
+
+    fn with_faults(&self, faults: FaultBudget) -> Option<Arc<dyn Explorable>> {
+        self.0.with_faults(faults)
+    }
+
+    fn coming_to_rest(&self) -> Option<Arc<dyn Explorable>> {
+        self.0.coming_to_rest()
     }
 
     fn columns(&self) -> usize {

@@ -1,0 +1,127 @@
+//! Looks for a known counterexample that has disappeared, with slightly larger bounds.
+//!
+//! A change often only moves a counterexample beyond the bounds of its scenario. For example, a stale read needs one more retransmission
+//! once a coordinator asks fewer replicas at first. Recording "holds" would then claim a guarantee that the protocol does not have.
+//!
+//! A property of quiescent states also loses its counterexample if the replicas now exchange messages forever. No bound brings that back.
+
+use holdfast_cluster::{FaultBudget, Subject, Verdict};
+
+use crate::explore::{End, Sought, Supervisor};
+use crate::report::Outcome;
+use crate::report::vanished::{Beyond, Vanished};
+use crate::resources::Limits;
+use crate::schedule::on_threads;
+use crate::verdict::{Finding, Judged};
+
+/// The size of each search. It is counted in states, so that every machine gets the same result.
+const MOST_STATES: usize = 500_000;
+
+/// The known counterexamples that `outcomes` no longer have, each with what larger bounds show.
+pub(crate) fn seek(outcomes: &[Outcome<'_>], limits: &Limits) -> Vec<Vanished> {
+    let changed: Vec<_> =
+        outcomes.iter().filter(|it| it.judgement.judged.iter().any(has_vanished)).collect();
+    let resources = limits.resources(changed.iter().map(|it| it.entry.tier), false);
+    let supervisor = Supervisor::new(resources.memory);
+    on_threads(&changed, resources.threads, |it| seek_in(it, limits, &supervisor)).concat()
+}
+
+fn has_vanished(judged: &Judged) -> bool {
+    matches!(judged.claimed, Some(Verdict::Violated { .. }))
+        && judged.finding == Finding::Decided(Verdict::Holds)
+}
+
+fn seek_in(
+    Outcome { entry, judgement }: &Outcome<'_>,
+    limits: &Limits,
+    supervisor: &Supervisor,
+) -> Vec<Vanished> {
+    let (own, judged) = (entry.environment.faults, &judgement.judged);
+    let vanished = |at: usize, beyond| Vanished {
+        scenario: entry.name,
+        property: judged[at].statement.name,
+        beyond,
+    };
+    let mut open: Vec<_> = (0..judged.len()).filter(|at| has_vanished(&judged[*at])).collect();
+    let (mut found, mut finished, budgets) = (Vec::new(), 0, larger(own));
+    for faults in &budgets {
+        let Some(cluster) = entry.cluster.with_faults(*faults).filter(|_| !open.is_empty()) else {
+            break;
+        };
+        let ticket = supervisor.watch(limits.time(entry.tier));
+        ticket.limit_states(MOST_STATES);
+        let sought = Sought::Nearest(open.clone());
+        let explored = cluster.explore_with((&sought, limits.reductions()), 1, &ticket, None);
+        finished += usize::from(matches!(explored.end, End::Exhausted));
+        let returned = open.extract_if(.., |at| explored.traces[*at].is_some());
+        found.extend(returned.map(|at| vanished(at, Beyond::Violated(calls(own, *faults)))));
+    }
+    let is_about_rest = |at: &usize| entry.subjects[*at] == Subject::Rest;
+    if open.iter().any(is_about_rest)
+        && let Some(cluster) = entry.cluster.coming_to_rest()
+    {
+        let ticket = supervisor.watch(limits.time(entry.tier));
+        if cluster.explore(&Sought::Everything, 1, &ticket).traces[0].is_some() {
+            let vacuous = open.extract_if(.., |at| is_about_rest(at));
+            found.extend(vacuous.map(|at| vanished(at, Beyond::NeverQuiescent)));
+        }
+    }
+    let tried = budgets.len();
+    found.extend(open.into_iter().map(|at| vanished(at, Beyond::NotFound { tried, finished })));
+    found
+}
+
+/// The budgets to try: one more fault of one kind, one more of each kind, and then the same with two more.
+///
+/// A new kind of fault would ask a different question. Retransmissions are the exception, because every real cluster has them.
+fn larger(own: FaultBudget) -> Vec<FaultBudget> {
+    let mut all = Vec::new();
+    for more in [1, 2] {
+        let kinds = own.each_raised(more).into_iter();
+        let raised =
+            kinds.filter(|(_, count, it)| *it != own && (*count > 0 || it.repeats > own.repeats));
+        let mut raised: Vec<_> = raised.map(|(_, _, it)| it).collect();
+        raised.sort_by_key(|it| it.repeats == own.repeats);
+        all.extend(&raised);
+        all.extend(raised.into_iter().reduce(FaultBudget::or));
+    }
+    all.dedup();
+    all
+}
+
+/// The calls that turn an environment with the budget `own` into one with `larger`.
+fn calls(own: FaultBudget, larger: FaultBudget) -> String {
+    let kinds = larger.each_raised(0).into_iter().zip(own.each());
+    let changed = kinds.filter(|((_, is, _), was)| is != was);
+    Vec::from_iter(changed.map(|((method, is, _), _)| format!(".{method}({is})"))).concat()
+}
+
+#[cfg(all(test, feature = "single-leader"))]
+mod tests {
+    use super::*;
+    use crate::catalog::{families, find};
+
+    /// What larger bounds show if a scenario keeps its claims, but its budget is cut.
+    fn after_cutting(name: &str, cut: fn(&mut FaultBudget)) -> Vec<Vanished> {
+        let mut entry = find(&families(), name).expect("a scenario").clone();
+        cut(&mut entry.environment.faults);
+        entry.cluster = entry.cluster.with_faults(entry.environment.faults).expect("a cluster");
+        let limits = Limits::default();
+        seek(&crate::scenarios::explore(vec![&entry], &limits, false), &limits)
+    }
+
+    #[test]
+    fn a_counterexample_just_beyond_the_bounds_is_found_with_the_bound_that_it_needs() {
+        let found = after_cutting("two-votes-in-an-epoch", |faults| faults.suspicions = 1);
+        assert!(
+            found.iter().any(|it| it.to_string().contains("`.with_suspicions(2)`")),
+            "{found:?}"
+        );
+    }
+
+    #[test]
+    fn no_new_kind_of_fault_is_tried() {
+        let found = after_cutting("asynchronous-failover", |faults| *faults = FaultBudget::NONE);
+        assert!(!found.is_empty() && !found.iter().any(Vanished::is_only_hidden), "{found:?}");
+    }
+}
