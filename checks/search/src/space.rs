@@ -85,6 +85,13 @@ pub trait Space: Sync {
     /// The part with number `id` in a column, renamed by `by`.
     fn renamed(&self, column: usize, id: u32, by: usize) -> Image;
 
+    /// Whether some renaming changes a step of this node of replica `me`. The search asks only after it has computed the node's steps.
+    #[doc(hidden)]
+    fn is_asymmetric(&self, me: usize, node: u32) -> bool {
+        let _ = (me, node);
+        false
+    }
+
     /// The size of the model's own tables in bytes.
     fn bytes(&self) -> usize;
 }

@@ -120,6 +120,7 @@ impl Explorable for AnyCluster {
             let mut found = Exploration::of(&parts, found, ticket);
             found.coverage.extend(is_merged.then_some((Kind::MERGED, found.states)));
             traffic.inspect(|traffic| record(&parts, traffic));
+            parts.audit_dropped(&mut found, ticket);
             found
         })
     }

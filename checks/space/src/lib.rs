@@ -4,7 +4,7 @@
 //! [`explore`] is the interface of this package. The search itself is in [`holdfast_search`], which is independent of any protocol.
 //! This package gives the search the steps and the results of properties, which the cluster model computes once for each part of a
 //! state. It works on the type-erased protocol (`any`), so it is compiled once. `parts` defines the parts, `step` computes their steps,
-//! `judge` evaluates properties, and `way` turns numbers into traces.
+//! `judge` evaluates properties, and `way` turns numbers into traces. `obsolete` and `symmetric` test what two reductions assume.
 //!
 //! A state has one *node* for each replica with its inbox, and a *front* with everything else. The steps of a node may depend only on
 //! the node, on whether machines can still crash, and on the partition. The steps of the front may depend only on the front.
@@ -21,6 +21,7 @@ mod inboxes;
 mod judge;
 mod kinds;
 mod model;
+mod obsolete;
 mod parts;
 mod renamed;
 mod renaming;
@@ -28,6 +29,7 @@ mod shrunk;
 mod space;
 mod stateright;
 mod step;
+mod symmetric;
 mod terrain;
 pub mod trace;
 mod traffic;

@@ -63,6 +63,24 @@ pub(crate) struct Parts {
     pub(crate) answers: Answers,
     pub(crate) questions: Interner<usize>,
     pub(crate) renamed: Renamed,
+    pub(crate) local_steps: LocalSteps,
+}
+
+/// What the memoised steps have done to single replicas.
+#[derive(Default)]
+pub(crate) struct LocalSteps {
+    /// A replica, with its place before and after a step.
+    pub(crate) moves: Interner<(usize, u32, u32)>,
+    /// The places in explored states. Memoised steps also lead to others, if they need a fault that is used up.
+    pub(crate) reached: Interner<u32>,
+    /// A dropped message, with the place of its receiver at that time.
+    pub(crate) drops: Interner<(Shared<Envelope>, u32)>,
+}
+
+impl LocalSteps {
+    pub(crate) fn bytes(&self) -> usize {
+        self.moves.bytes() + self.reached.bytes() + self.drops.bytes()
+    }
 }
 
 /// The part of a state that belongs to no replica.
@@ -165,6 +183,7 @@ impl Parts {
             answers: Answers::new(),
             questions: Interner::new(),
             renamed: Renamed::new(),
+            local_steps: LocalSteps::default(),
         }
     }
 

@@ -1,5 +1,6 @@
 //! Caches replica states and messages with their ids renamed, so that symmetry reduction computes each renaming only once.
 
+use std::ops::Range;
 use std::sync::OnceLock;
 
 use holdfast_cluster::Shared;
@@ -16,6 +17,10 @@ pub(crate) struct Renamed {
     pub(crate) inboxes: Answers,
     pub(crate) envelopes: Interner<Shared<Envelope>>,
     pub(crate) renamed_envelopes: Answers,
+    /// Whether every renaming preserves a reaction, by replica state, action and possible machine crashes.
+    pub(crate) symmetric_steps: Answers,
+    /// The nodes with a reaction that some renaming changes, by replica and number.
+    pub(crate) asymmetric_nodes: Answers,
 }
 
 impl Renamed {
@@ -26,6 +31,8 @@ impl Renamed {
             inboxes: Answers::new(),
             envelopes: Interner::new(),
             renamed_envelopes: Answers::new(),
+            symmetric_steps: Answers::new(),
+            asymmetric_nodes: Answers::new(),
         }
     }
 
@@ -34,6 +41,17 @@ impl Renamed {
             + self.inboxes.bytes()
             + self.envelopes.bytes()
             + self.renamed_envelopes.bytes()
+            + self.symmetric_steps.bytes()
+    }
+
+    /// The numbers of the renamings that the search uses, except the identity.
+    pub(crate) fn others(&self) -> Range<usize> {
+        1..self.by.get().map_or(1, |(_, all)| all.len())
+    }
+
+    /// The replica that renaming `by` turns `me` into.
+    pub(crate) fn replica(&self, me: usize, by: usize) -> usize {
+        self.renamer().1[by].replicas[me].0.into()
     }
 
     pub(crate) fn renamer(&self) -> &(Renamer<Erased>, Vec<Renaming>) {

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hash};
 
-use holdfast_cluster::{Address, Shared, renamed_envelope, renamed_place};
+use holdfast_cluster::{Shared, renamed_envelope, renamed_place};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::renaming::Renaming;
 use holdfast_search::Answers;
 use holdfast_search::space::{Image, Renamings};
 use rustc_hash::FxBuildHasher;
 
+use crate::model::Envelope;
 use crate::parts::Parts;
 
 impl Parts {
@@ -57,11 +58,11 @@ impl Parts {
         let node = self.tables.node(place, id);
         let (at, inbox) = (self.renamed_place(node.place, by), self.renamed_inbox(node.inbox, by));
         let digest = digest(&(self.places.get(at), self.inboxes.get(inbox), node.out_of_danger));
-        let me = usize::from(renaming.replicas[place].0);
+        let me = self.renamed.replica(place, by);
         Image { id: self.node(me, at, inbox, node.out_of_danger), digest }
     }
 
-    fn renamed_place(&self, place: u32, by: usize) -> u32 {
+    pub(crate) fn renamed_place(&self, place: u32, by: usize) -> u32 {
         once(&self.renamed.places, place, by, || {
             let (renamer, renamings) = self.renamed.renamer();
             self.places
@@ -70,24 +71,19 @@ impl Parts {
     }
 
     fn renamed_inbox(&self, inbox: u32, by: usize) -> u32 {
-        let envelopes = &self.renamed.envelopes;
         once(&self.renamed.inboxes, inbox, by, || {
-            let renamed = self.cluster.renamed_network(self.inboxes.get(inbox), |envelope| {
-                let id = envelopes.intern(envelope.clone());
-                envelopes.get(self.renamed_envelope(id, by)).clone()
-            });
-            self.inboxes.intern(renamed)
+            let rename = |sent: &Shared<Envelope>| self.renamed_message(sent, by);
+            self.inboxes.intern(self.cluster.renamed_network(self.inboxes.get(inbox), rename))
         })
     }
 
-    fn renamed_envelope(&self, envelope: u32, by: usize) -> u32 {
+    pub(crate) fn renamed_message(&self, sent: &Shared<Envelope>, by: usize) -> Shared<Envelope> {
         let envelopes = &self.renamed.envelopes;
-        once(&self.renamed.renamed_envelopes, envelope, by, || {
+        let id = once(&self.renamed.renamed_envelopes, envelopes.intern(sent.clone()), by, || {
             let (renamer, renamings) = self.renamed.renamer();
-            let renamed = renamed_envelope(envelopes.get(envelope), renamer, &renamings[by]);
-            debug_assert!(matches!(renamed.to, Address::Replica(_)), "fronts keep the others");
-            envelopes.intern(Shared::new(renamed))
-        })
+            envelopes.intern(Shared::new(renamed_envelope(sent, renamer, &renamings[by])))
+        });
+        envelopes.get(id).clone()
     }
 }
 

@@ -138,6 +138,10 @@ impl Space for Parts {
         self.image(column, id, by)
     }
 
+    fn is_asymmetric(&self, me: usize, node: u32) -> bool {
+        self.renamed.asymmetric_nodes.get([me as u32, node, 0]).is_some()
+    }
+
     /// The size of the tables in bytes, without the data that parts refer to.
     fn bytes(&self) -> usize {
         let known = [
@@ -155,5 +159,6 @@ impl Space for Parts {
             + self.fronts.bytes()
             + self.histories.bytes()
             + self.renamed.bytes()
+            + self.local_steps.bytes()
     }
 }

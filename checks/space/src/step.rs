@@ -22,6 +22,7 @@ const NO_REACTION: Noted = [u32::MAX; 2];
 impl Parts {
     /// The steps of a node of replica `me`, in order.
     pub(crate) fn work_out_steps(&self, me: usize, node: &Node) -> Vec<Step> {
+        self.note_reached(node.place);
         let mut state = self.node_alone(me, node);
         let mut actions = possible(&self.cluster, &state);
         actions.retain(|action| replica_of(action) == Some(me));
@@ -66,11 +67,8 @@ impl Parts {
         action: &Action,
         id: u32,
     ) -> Option<(Noted, u32, u32)> {
-        let key = [node.place, id, u32::from(node.out_of_danger)];
-        let noted = self.reaction_of.get_or(key, || {
-            let reaction = self.react(me, node, action, id);
-            reaction.map_or(NO_REACTION, |reaction| self.noted(node, action, reaction))
-        });
+        self.test_symmetry(me, node, id);
+        let noted = self.memoised(me, node, id);
         if noted == NO_REACTION {
             return None;
         }
@@ -88,6 +86,23 @@ impl Parts {
             self.settle(me, place, taken, node.out_of_danger)
         };
         Some((noted, inbox, broken))
+    }
+
+    /// The reaction of a node of replica `me` to the action with number `id`. `None` if nothing changes.
+    pub(crate) fn reaction(&self, me: usize, node: &Node, id: u32) -> Option<&Reaction> {
+        let noted = self.memoised(me, node, id);
+        (noted != NO_REACTION).then(|| self.tables.reaction(noted[0]))
+    }
+
+    fn memoised(&self, me: usize, node: &Node, id: u32) -> Noted {
+        self.reaction_of.get_or([node.place, id, u32::from(node.out_of_danger)], || {
+            let action = self.actions.get(id);
+            let Some(reaction) = self.react(me, node, action, id) else { return NO_REACTION };
+            if !self.takes_inbox_down(action) {
+                self.note_move(me, node.place, reaction.place);
+            }
+            self.noted(node, action, reaction)
+        })
     }
 
     /// Adds the `reaction` of `node` to the tables. An ignored message does not count as handled.
@@ -160,7 +175,7 @@ impl Parts {
         let settled = self.settled.get_or([place, inbox, 0], || {
             let left = self.inboxes.get(inbox).clone();
             let mut state = self.alone(me, place, left, out_of_danger);
-            let broken = self.cluster.settle(&mut state);
+            let broken = self.settle_alone(&mut state, place);
             [self.inboxes.intern(state.network), broken]
         });
         settled.into()
@@ -172,7 +187,7 @@ impl Parts {
         let [kept, broken] = self.kept.get_or([node.place, parcel, 0], || {
             let mut state = self.alone(me, node.place, Network::empty(), node.out_of_danger);
             self.cluster.send(&mut state, self.parcels.get(parcel).iter().cloned());
-            let broken = self.cluster.settle(&mut state);
+            let broken = self.settle_alone(&mut state, node.place);
             let is_unchanged = state.places[me] == **self.places.get(node.place);
             assert!(is_unchanged, "a machine does not see what is on its way");
             [self.inboxes.intern(state.network), broken]
@@ -196,7 +211,9 @@ impl Parts {
         let mut state = self.node_alone(me, self.tables.node(me, node));
         change(&mut state);
         let broken = self.cluster.settle(&mut state);
-        (self.node_of(me, &state), broken)
+        let after = self.node_of(me, &state);
+        self.note_move(me, self.tables.node(me, node).place, self.tables.node(me, after).place);
+        (after, broken)
     }
 
     /// The steps of a front by itself, in order.

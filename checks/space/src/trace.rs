@@ -57,7 +57,10 @@ pub(crate) fn retraced(cluster: &Cluster, path: &[usize], property: usize) -> Op
     let what = &cluster.properties[property];
     let then = match what.judge {
         Judge::Guarantee(_) | Judge::Invariant(_) | Judge::Transition(_) | Judge::Witness(_) => {
-            (is_good(last) == what.is_witness()).then_some(Then::Found)
+            // No state shows a message that was dropped earlier.
+            let misses_a_message = what.name == Property::OBSOLETE_MESSAGES_ARE_IGNORED.name
+                && wrongly_obsolete(cluster, &steps).is_some();
+            (misses_a_message || is_good(last) == what.is_witness()).then_some(Then::Found)
         }
         Judge::Recoverable(_) => (!is_good(last)).then_some(Then::NoWay),
         Judge::Eventually(_) => match steps.iter().position(|(state, _)| state == last) {

@@ -1,5 +1,6 @@
 //! Tests of the search against searches with whole states.
 
+mod declarations;
 mod graph;
 mod liveness;
 mod merging;

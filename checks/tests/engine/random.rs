@@ -214,7 +214,18 @@ fn by_stateright(cluster: &Cluster<Table>) -> Explored {
     Explored { generated: explored.generated - 1, ..explored }
 }
 
+/// A search without the finding that a dropped message matters later. No single state shows that, so other searches do not find it.
+pub(crate) fn of_states_only(mut found: Exploration) -> Exploration {
+    for trace in &mut found.traces {
+        trace.take_if(|it| {
+            it.violation.as_ref().is_some_and(|it| it.what.contains("in a later state"))
+        });
+    }
+    found
+}
+
 pub(crate) fn explored(explored: &Exploration) -> Explored {
+    let explored = of_states_only(explored.clone());
     let panicked = match &explored.end {
         End::Exhausted => None,
         End::Panicked { trace: Some(trace), .. } => Some(trace.steps()),

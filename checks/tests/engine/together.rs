@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use proptest::prelude::*;
 
-use super::random::clusters;
+use super::random::{clusters, of_states_only};
 use crate::support::sample::part;
 use holdfast_check::catalog::{Entry, entries, families, find};
 use holdfast_check::explore::{End, Explorable, Exploration, Sought, Supervisor};
@@ -19,7 +19,7 @@ fn alone(cluster: &dyn Explorable, time: Duration) -> Option<Exploration> {
     let supervisor = Supervisor::new(MEMORY);
     let ticket = supervisor.watch(time);
     let exploration = cluster.explore(&Sought::Everything, 1, &ticket);
-    (!ticket.is_stopped()).then_some(exploration)
+    (!ticket.is_stopped()).then(|| of_states_only(exploration))
 }
 
 /// Checks that all results are the same, except time and memory.

@@ -1,5 +1,6 @@
 //! Diagnoses a violation: how serious it is, which step went wrong, and which condition of the property was false.
 
+use super::dropped::Dropping;
 use super::erased::Erased;
 use super::notes::{self, Notes};
 use super::rows::{or_nothing, rows};
@@ -96,10 +97,11 @@ impl Cluster<Erased> {
             return self.of_panic(path, end);
         };
         let cluster = self.judging(property);
-        let Notes { objection, rejection, steps, acted_on, .. } = retake_last_step(&cluster, path);
         if is_foundation(&property) {
-            return Diagnosis { step: acted_on, ..Diagnosis::default() };
+            let step = notes::collected(|| _ = Dropping::of(self).missed(path)).acted_on;
+            return Diagnosis { step, ..Diagnosis::default() };
         }
+        let Notes { objection, rejection, steps, .. } = retake_last_step(&cluster, path);
         if property.is_refinement() {
             let advice = rejection.iter().flat_map(|it| it.lines().skip(1)).map(str::to_owned);
             let step = steps.into_iter().next();

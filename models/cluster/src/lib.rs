@@ -27,6 +27,8 @@ mod describe;
 pub mod diagnosis;
 mod diagram;
 mod directive;
+#[doc(hidden)]
+pub mod dropped;
 mod enabled;
 mod environment;
 #[doc(hidden)]

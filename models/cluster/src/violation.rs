@@ -1,13 +1,15 @@
 //! Describes a violation in words. The text says what happened in the trace, instead of quoting the rule that was violated.
 
 use super::cause::Stuck;
+use super::dropped::Dropping;
 use super::notes::{self, Notes};
 use super::rows::{columns, heard, or_nothing, rows};
+use super::state::ACTED_ON_OBSOLETE;
 use super::titles::with_titles;
 use super::trace::moment;
 use super::{
-    Action, Address, Body, Cluster, Judge, Moment, Narrate, Past, Property, Row, State, View,
-    Violation, preparation,
+    Action, Address, Cluster, Judge, Moment, Narrate, Past, Property, Row, State, View, Violation,
+    preparation,
 };
 use holdfast_contract::consistency::{History, OperationId, Record};
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Value};
@@ -47,7 +49,10 @@ pub fn violation<P: Narrate>(
         Judge::Invariant(_) | Judge::Transition(_) => {
             let is_built_in = property.name == Property::<P>::OBSOLETE_MESSAGES_ARE_IGNORED.name;
             let obsolete = is_built_in.then(|| wrongly_obsolete(cluster, path)).flatten();
-            obsolete.map(acted_on).or_else(|| P::violation_after(property.name, &past))
+            let is_late = state.broken & ACTED_ON_OBSOLETE == 0;
+            obsolete
+                .map(|it| acted_on(&it, is_late))
+                .or_else(|| P::violation_after(property.name, &past))
         }
     };
     let by_rule = || {
@@ -84,43 +89,34 @@ pub(super) fn retake_last_step<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>
     })
 }
 
-/// The delivery of the message that the last step of `path` has dropped as obsolete, although its receiver acts on it.
+/// The delivery of a message that `path` has dropped as obsolete, although its receiver acts on it at the end.
 pub fn wrongly_obsolete<P: Narrate>(
     cluster: &Cluster<P>,
     path: &[(State<P>, Option<Action<P>>)],
 ) -> Option<Moment> {
-    let [.., (before, Some(action)), _] = path else { return None };
-    let mut keeping = Cluster { properties: Vec::new(), ..cluster.clone() };
-    keeping.environment.forgets = false;
-    let state = keeping.next_state(before, action)?;
-    state.network.iter().find_map(|envelope| {
-        let (Address::Replica(from), Address::Replica(to), Body::Message(message)) =
-            (envelope.from, envelope.to, &envelope.body)
-        else {
-            return None;
-        };
-        let place = state.place(to);
-        let is_obsolete =
-            cluster.protocol.is_obsolete(message, from, &place.process.as_ref()?.replica);
-        let delivery = Action::Deliver(envelope.clone());
-        let after = (is_obsolete && cluster.acts_on(place, to, from, message))
-            .then(|| keeping.next_state(&state, &delivery))??;
-        let mut told = moment(cluster, &state, &delivery, &after);
-        // A protocol tells a refusal by the replica's state alone, so it may say that the message is ignored.
-        let refusal = super::trace::refusal(cluster, &state, &delivery, &after);
-        let refusal = refusal.map(|text| with_titles(cluster, &text));
-        told.changes.retain(|change| Some(change) != refusal.as_ref());
-        let sent = super::trace::sent_after(&path[..path.len() - 1], envelope);
-        told.arrow.as_mut()?.sent_after = preparation(cluster.clients).len() + sent;
-        Some(told)
-    })
+    let dropping = Dropping::of(cluster);
+    let (envelope, dropped_after) = dropping.missed(path)?;
+    let mut state = path.last()?.0.clone();
+    state.network.send(cluster.environment.network, vec![envelope.clone()]);
+    let delivery = Action::Deliver(envelope.clone());
+    // The receiver may only repeat what is in flight already.
+    let after = dropping.keeping.next_state(&state, &delivery).unwrap_or_else(|| state.clone());
+    let mut told = moment(cluster, &state, &delivery, &after);
+    // A protocol tells a refusal by the replica's state alone, so it may say that the message is ignored.
+    let refusal = super::trace::refusal(cluster, &state, &delivery, &after);
+    let refusal = refusal.map(|text| with_titles(cluster, &text));
+    told.changes.retain(|change| Some(change) != refusal.as_ref());
+    let sent = super::trace::sent_after(&path[..dropped_after], &envelope);
+    told.arrow.as_mut()?.sent_after = preparation(cluster.clients).len() + sent;
+    Some(told)
 }
 
-fn acted_on(delivery: Moment) -> Violation {
+fn acted_on(delivery: &Moment, is_late: bool) -> Violation {
+    let when = if is_late { " in a later state" } else { "" };
     let message = delivery.arrow.as_ref().map_or("", |arrow| &arrow.label);
     let acts = Some(delivery.details().collect::<Vec<_>>().join("; ")).filter(|it| !it.is_empty());
     let what = format!(
-        "Not obsolete: `is_obsolete` says that the receiver ignores \"{message}\" for ever, but it acts on it: {}. The \
+        "Not obsolete: `is_obsolete` says that the receiver ignores \"{message}\" for ever, but it acts on it{when}: {}. The \
          search drops such messages, so make `is_obsolete` false for this one",
         acts.as_deref().unwrap_or("its state or timers change")
     );

@@ -304,15 +304,19 @@ impl Worker<'_> {
         let mut has_failed = states.iter().any(|state| state.has_panicked);
         let mut judged = Vec::with_capacity(due.len());
         for ((core, row), state) in due.iter().zip(rows.chunks_exact(columns)).zip(states) {
+            // A core gains steps with its messages, so they are tested at each expansion.
+            if let Some((representatives, doubt)) =
+                self.stripper.representatives.as_mut().zip(self.doubt.as_mut())
+                && (!fixpoint.marks[*core as usize].is_judged || doubt.has_asymmetric_step(row))
+            {
+                has_failed |= doubt.find(*core as usize, row, representatives).is_some();
+            }
             judged.push((!fixpoint.marks[*core as usize].is_judged).then(|| {
                 let state = Expanded { is_quiescent: false, ..state };
                 let findings = judges.judge_cached(row, state, open, open, &mut self.judged);
                 has_failed |= findings.misjudged.is_some();
-                let symmetry = self.stripper.representatives.as_mut().zip(self.doubt.as_mut());
-                let weight = symmetry.map_or(1, |(representatives, doubt)| {
-                    has_failed |= doubt.find(*core as usize, row, representatives).is_some();
-                    representatives.size(fixpoint.cores.row(*core))
-                });
+                let symmetry = self.stripper.representatives.as_mut();
+                let weight = symmetry.map_or(1, |it| it.size(fixpoint.cores.row(*core)));
                 (findings.found, weight)
             }));
         }

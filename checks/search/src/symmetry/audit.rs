@@ -1,11 +1,14 @@
-//! Verifies on a sample of states that the replicas or clients which a model declares interchangeable really are interchangeable.
+//! Verifies that the replicas or clients which a model declares interchangeable really are interchangeable.
 //!
 //! Renaming the replicas or clients in a state and then taking its steps must give the same successors as taking the steps and then
 //! renaming. The properties must also have the same results in both states. If this is true for every explored state and every
 //! renaming, symmetry reduction changes no verdict and no length of a trace.
 //!
-//! It would not be enough to try only the generators of the group of renamings, because the generators relate an explored state to only
-//! some of its equivalent states. A wrong symmetry is detected either here, or by a comparison with a search that uses no reduction.
+//! The model tests every step of a replica under every renaming, once. A step that fails this test may be impossible in the scenario, for
+//! example because its fault is used up. So each state with such a step is compared here with all its renamed copies.
+//!
+//! Properties and clients are compared on a sample of states. A property reads all replicas, so evaluating it under every renaming would
+//! undo the reduction.
 
 use std::collections::BTreeSet;
 
@@ -14,15 +17,16 @@ use super::renamed::Symmetry;
 use crate::step::judge::Judges;
 use crate::step::lessons::Successors;
 use crate::step::parts::Parts;
+use crate::store::cache::entry;
 
 /// The beginning of every error about a symmetry.
 pub const WRONG: &str = "the declared symmetry is none";
 
-/// All states up to this one are checked.
+/// All states up to this one are in the sample.
 const FIRST: usize = 1 << 9;
-/// Of the later ones, one in so many is checked.
+/// Of the later ones, one in so many is in the sample.
 const SAMPLE: usize = 1 << 7;
-/// The greatest number of renamings that are checked for one state. Each state gets different ones.
+/// The greatest number of renamings that are checked for a state of the sample. Each state gets different ones.
 const MOST: usize = 24;
 
 /// The checker of one thread.
@@ -31,6 +35,8 @@ pub(crate) struct Doubt<'a> {
     judges: &'a Judges<'a>,
     symmetry: &'a Symmetry<'a>,
     successors: Successors<'a>,
+    /// For each replica and node, whether a renaming changes one of its steps.
+    asymmetric: Vec<Vec<Option<bool>>>,
 }
 
 /// The properties of a state that a renaming must preserve.
@@ -48,23 +54,42 @@ impl<'a> Doubt<'a> {
         judges: &'a Judges<'a>,
         symmetry: &'a Symmetry<'a>,
     ) -> Self {
-        Self { parts, judges, symmetry, successors: Successors::new(parts, judges) }
+        Self {
+            parts,
+            judges,
+            symmetry,
+            successors: Successors::new(parts, judges),
+            asymmetric: vec![Vec::new(); parts.replicas()],
+        }
     }
 
-    /// The difference between state `index` and one of its renamed copies, if the state is in the sample and there is
-    /// one.
+    /// Whether a renaming changes a step of some replica in the expanded state `row`.
+    pub(crate) fn has_asymmetric_step(&mut self, row: &[u32]) -> bool {
+        let parts = self.parts;
+        self.asymmetric.iter_mut().zip(row).enumerate().any(|(me, (known, node))| {
+            *entry(known, *node as usize, None).get_or_insert_with(|| {
+                parts.steps(me, *node);
+                parts.space.is_asymmetric(me, *node)
+            })
+        })
+    }
+
+    /// The difference between state `index` and one of its renamed copies, if the state has an asymmetric step or is in the
+    /// sample.
     pub(crate) fn find(
         &mut self,
         index: usize,
         row: &[u32],
         representatives: &mut Representatives<'_>,
     ) -> Option<String> {
-        if index >= FIRST && !index.is_multiple_of(SAMPLE) {
+        let is_suspect = self.has_asymmetric_step(row);
+        if !is_suspect && index >= FIRST && !index.is_multiple_of(SAMPLE) {
             return None;
         }
         let here = self.ask(row);
         let others = self.symmetry.len() - 1;
-        for by in (0..others.min(MOST)).map(|next| 1 + (index * MOST + next) % others) {
+        let tried = if is_suspect { others } else { others.min(MOST) };
+        for by in (0..tried).map(|next| 1 + (index * MOST + next) % others) {
             let mut renamed = row.to_vec();
             representatives.renamed(&mut renamed, by);
             let there = self.ask(&renamed);
