@@ -169,17 +169,16 @@ impl Ticket {
             }
             thread::sleep(HEARTBEAT);
         }
-        if self.states.fetch_add(count, Ordering::Relaxed)
-            >= self.most_states.load(Ordering::Relaxed)
-        {
+        let states = self.states.fetch_add(count, Ordering::Relaxed) + count;
+        if states > self.most_states.load(Ordering::Relaxed) {
             self.stop(Cause::Time);
         }
     }
 
-    /// Ends the search after about so many states, as if its time were over. On one thread, it ends at the same state on every machine.
+    /// Ends the search as out of time once it has explored more than `states`. On one thread, it always ends at the same state.
     #[doc(hidden)]
-    pub fn limit_states(&self, most: usize) {
-        self.most_states.store(most, Ordering::Relaxed);
+    pub fn limit_states(&self, states: usize) {
+        self.most_states.store(states, Ordering::Relaxed);
     }
 
     /// The number of explored states.
