@@ -1,5 +1,7 @@
 //! The parts of mutation testing that `check` itself uses. All other parts are in the folder `checks/mutation`, whose README lists them.
 
+#[doc(hidden)]
+pub mod bounded;
 pub mod edits;
 pub mod recorded;
 pub(crate) mod written;

@@ -129,17 +129,13 @@ pub fn build(copy: &Path, target: &Path, arguments: &[&str]) -> Result<Option<Fa
 ///
 /// # Errors
 /// If the program cannot be started, or reports something else.
+#[deprecated = "its result depends on the speed of the machine: run the command `faults` instead"]
 pub fn explore(program: &Path, folder: &Path, time: &str) -> Result<Fate, String> {
-    explore_by(Command::new(program), folder, time)
-}
-
-/// The same for a program that `command` starts.
-pub(crate) fn explore_by(mut command: Command, folder: &Path, time: &str) -> Result<Fate, String> {
-    let explored = command
+    let explored = Command::new(program)
         .args(["run", "--fail-fast", "--format", "json", "--time", time])
         .current_dir(folder)
         .output()
-        .map_err(about(command.get_program().as_ref()))?;
+        .map_err(about(program))?;
     judge(&explored)
 }
 
@@ -183,9 +179,8 @@ fn judge(explored: &Output) -> Result<Fate, String> {
         (scenario, format!("panicked: {}", scenario["panicked"]["message"]))
     } else if let Some(scenario) = of_status("not-as-expected") {
         (scenario, difference(scenario).unwrap_or_default())
-    } else if let Some(scenario) = of_status("truncated") {
-        // A search that ends early never passes.
-        (scenario, "its search does not end within the limits".to_owned())
+    } else if of_status("truncated").is_some() {
+        return Ok(Fate::Survived("a search does not end within the limits".to_owned()));
     } else {
         return Ok(Fate::Survived("every scenario came out as claimed".to_owned()));
     };

@@ -128,6 +128,7 @@ impl Sources {
                 places.insert(place);
                 next += 1;
             }
+            places.extend(switched.counters);
             edits = switched.edits;
         }
         let functions = Functions::of(&text, &syntax);

@@ -67,7 +67,8 @@ struct CommandLine {
     /// The root folder of the Holdfast sources.
     #[arg(long, value_name = "FOLDER", default_value = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."))]
     root: PathBuf,
-    /// The time limit for exploring one scenario with one mutant.
+    /// The time after which a worker that hangs is ended, with a warning. Such a worker has detected nothing. To make a run shorter,
+    /// lower --steps.
     #[arg(long, value_name = "TIME", default_value = "2m", value_parser = duration)]
     time: Duration,
     /// The total number of steps that the scenarios for one mutant may take, in each stage of the search. A million steps take a
@@ -140,9 +141,10 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     }
     let (sources, program) = copy::build(&root, &seeding, &scope)?;
     let threads = command_line.threads.unwrap_or_else(cores);
-    let vectors = Vectors::all(&scope, &root, (&program, &sources.faults), threads);
+    let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
+    let vectors = Vectors::all(&scope, &root, (&program, &sources.faults), effort);
     if !command_line.rules && !command_line.vectors {
-        return try_faults(command_line, (&root, &scope), (&sources, &program), &vectors);
+        return try_faults(command_line, (&root, &scope), (&sources, &program), &vectors, effort);
     }
     let mut is_complete = true;
     for vectors in &vectors {
@@ -164,9 +166,9 @@ fn try_faults(
     (root, scope): (&Path, &Scope),
     (sources, program): (&Sources, &Path),
     vectors: &[Vectors<'_>],
+    effort: Effort,
 ) -> Result<u8, String> {
-    let (selection, threads) =
-        (&command_line.selection, command_line.threads.unwrap_or_else(cores));
+    let selection = &command_line.selection;
     let faults = selection.select(root, sources)?;
     let mut by_vectors = BTreeMap::new();
     // People make the mistakes that are written by hand. A vector is not enough for these, since an author can accept it.
@@ -176,8 +178,7 @@ fn try_faults(
     }
     let scenarios = selection::scenarios(scope, faults.all());
     let wanted: Vec<_> = scenarios.iter().map(|name| &**name).collect();
-    let effort = Effort { threads, time: command_line.time, steps: command_line.steps };
-    let reached = Reached::of(program, &wanted, threads, effort.time)?;
+    let reached = Reached::of(program, &wanted, effort.threads)?;
     let (harmless, mut unit_tests) = (Harmless::read(root)?, Findings::read(root)?);
     let needs_all = |fault: &Fault| {
         let is_explained = harmless.why(fault).or_else(|| unit_tests.test(fault)).is_some();
@@ -199,7 +200,7 @@ fn try_faults(
             .map_err(|failure| failure.to_string())?;
         let tried = faults.switched.iter().zip(&fates);
         let survivors = tried.filter(|(_, fate)| !fate.is_noticed()).map(|(fault, _)| *fault);
-        unit_tests.renew(root, faults.all(), &survivors.collect::<Vec<_>>(), threads)?;
+        unit_tests.renew(root, faults.all(), &survivors.collect::<Vec<_>>(), effort)?;
         unit_tests.write(root)?;
     }
     let mut results = Results {
@@ -219,7 +220,7 @@ fn try_faults(
             continue;
         }
         let scenarios = selection::scenarios(scope, [fault]);
-        results.tried.push((fault, try_alone(program, &reached, &scenarios, effort)?));
+        results.tried.push((fault, try_alone(fault, program, &reached, &scenarios, effort)?));
     }
     if command_line.record && selection.is_all_derived() {
         let recorded = Seeded::record(root, Seeded(results.tallies()));

@@ -18,21 +18,8 @@ use crate::worker::{Answer, Question};
 /// The argument that makes this program a worker.
 pub(crate) const WORK: &str = "work";
 
-/// How much longer than its limit a search may take to answer. On a busy machine it waits for its turn.
-const PATIENCE: Duration = Duration::from_secs(4);
-
 /// Progress is told after so many results.
 const EACH: usize = 100;
-
-/// What comes back.
-#[derive(Debug)]
-pub(crate) enum Heard {
-    Answer(Answer),
-    /// A handler does not end.
-    Silence,
-    /// The process ended: a handler used up the memory or the stack.
-    End,
-}
 
 /// A worker, started when it is needed.
 pub(crate) struct Worker {
@@ -51,30 +38,40 @@ impl Worker {
         Self { program: program.to_owned(), running: None }
     }
 
+    /// The answer to `question`. There is none if the worker dies, or takes longer than `time`. A busy machine can cause both, so
+    /// neither says anything about a mutant.
+    ///
     /// # Errors
     /// If the program cannot be started, or answers something else.
-    pub(crate) fn ask(&mut self, question: &Question, time: Duration) -> Result<Heard, String> {
-        if self.running.is_none() {
-            self.running = Some(Running::start(&self.program)?);
-        }
-        let Some(running) = &mut self.running else { return Ok(Heard::End) };
+    pub(crate) fn ask(
+        &mut self,
+        question: &Question,
+        time: Duration,
+    ) -> Result<Option<Answer>, String> {
+        let is_new = self.running.is_none();
+        let mut running = self.running.take().map_or_else(|| Running::start(&self.program), Ok)?;
         let line = serde_json::to_string(question).map_err(|error| error.to_string())?;
         let heard = match writeln!(running.questions, "{line}") {
-            Ok(()) => running.answers.recv_timeout(time + PATIENCE),
+            Ok(()) => running.answers.recv_timeout(time),
             Err(_) => Err(RecvTimeoutError::Disconnected),
         };
+        self.running = heard.is_ok().then_some(running);
         match heard {
             Ok(answer) => {
-                let answer = serde_json::from_str(&answer).map_err(|error| error.to_string())?;
-                Ok(Heard::Answer(answer))
+                serde_json::from_str(&answer).map(Some).map_err(|error| error.to_string())
             }
-            Err(why) => {
-                self.running = None;
-                let is_silent = why == RecvTimeoutError::Timeout;
-                Ok(if is_silent { Heard::Silence } else { Heard::End })
-            }
+            // Earlier questions may have used up the worker's memory.
+            Err(RecvTimeoutError::Disconnected) if !is_new => self.ask(question, time),
+            Err(RecvTimeoutError::Disconnected | RecvTimeoutError::Timeout) => Ok(None),
         }
     }
+}
+
+/// Warns that the trial of `mutant` in `place` has no result. Only such trials can differ between two runs.
+pub(crate) fn warn_of_lost_trial(mutant: &str, place: &str) {
+    eprintln!(
+        "{mutant}: the process for {place} died or took longer than --time, so it has detected nothing"
+    );
 }
 
 impl Running {

@@ -10,18 +10,13 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use holdfast_check::catalog::{entries, families};
 use holdfast_check::faults::about;
+use holdfast_check::mutation::bounded::Work;
 use holdfast_check::mutation::recorded::RareFunctions;
 use holdfast_mutants::Fault;
 use serde::{Deserialize, Serialize};
 
-use crate::process::{Heard, Worker, in_parallel};
+use crate::process::{Worker, in_parallel};
 use crate::worker::{Answer, Asked, Question, Reach};
-
-/// How many times more states a scenario may have with a fault. Some faults multiply them.
-const GROWTH: usize = 4;
-
-/// How many times longer it may take. Some faults make each step slower than the one before.
-const SLOWDOWN: u32 = 20;
 
 /// A function is rare if at most one in so many scenarios of a protocol reaches it.
 const RARE: usize = 3;
@@ -39,12 +34,7 @@ impl Reached {
     ///
     /// # Errors
     /// If a file cannot be read or written, or the program does not answer.
-    pub(crate) fn of(
-        program: &Path,
-        wanted: &[&str],
-        threads: usize,
-        time: Duration,
-    ) -> Result<Self, String> {
+    pub(crate) fn of(program: &Path, wanted: &[&str], threads: usize) -> Result<Self, String> {
         let file = program.with_file_name("reached.json");
         let about_it = fs::metadata(program).map_err(about(program))?;
         let written = about_it.modified().map_err(about(program))?;
@@ -59,10 +49,16 @@ impl Reached {
         let worker = || Worker::new(program);
         let found = in_parallel(threads, &missing, worker, |worker, name| {
             let scenario = (**name).to_owned();
-            let asked = Asked { scenario, fault: None, states: usize::MAX, time };
-            match worker.ask(&Question::Scenario(asked), time)? {
-                Heard::Answer(Answer::Reached(reach)) => Ok(reach),
-                other => Err(format!("{name} without any mutant: {other:?}")),
+            // Incomplete coverage would hide scenarios from the mutants, so this search has no time limit.
+            match worker.ask(&Question::Scenario(Asked { scenario, fault: None }), Duration::MAX)? {
+                Some(Answer::Reached(reach)) => Ok(reach),
+                Some(Answer::Noticed(it)) => Err(format!(
+                    "{name} fails without any mutant ({}). Run `check` first",
+                    it.because
+                )),
+                Some(_) | None => {
+                    Err(format!("the worker died while it explored {name} without any mutant"))
+                }
             }
         })?;
         reached.scenarios.extend(missing.iter().map(|name| (**name).to_owned()).zip(found));
@@ -134,24 +130,11 @@ impl Reached {
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Cost {
     pub(crate) steps: usize,
-    states: usize,
-    time: Duration,
+    pub(crate) work: Work,
 }
 
 impl Cost {
     const fn of(reach: &Reach) -> Self {
-        Self { steps: reach.steps, states: reach.states, time: reach.time }
-    }
-
-    /// The greatest number of states with a fault.
-    pub(crate) fn bound(self) -> usize {
-        /// Small scenarios may grow more.
-        const LEAST: usize = 100_000;
-        self.states.saturating_mul(GROWTH).max(LEAST)
-    }
-
-    /// The time limit with a fault.
-    pub(crate) fn patience(self) -> Duration {
-        (self.time * SLOWDOWN).max(Duration::from_secs(1))
+        Self { steps: reach.steps, work: reach.work }
     }
 }

@@ -28,8 +28,6 @@ pub(crate) enum Task {
     Hunt { fault: u32, seeds: Vec<u64> },
     /// Which kinds of inputs and messages do the cases in this file lack? Answered by [`Done::Cases`].
     Extend(PathBuf),
-    /// Reads this file, so that the next question about it is answered quickly. Answered by an empty [`Done::Detecting`].
-    Load(PathBuf),
     /// Which cases in this file detect the mutant? Answered by [`Done::Detecting`].
     Detect { file: PathBuf, fault: u32, at_most: usize },
     /// Which switches does each step of the cases in this file pass? Answered by [`Done::Passed`].
@@ -68,7 +66,7 @@ impl Replayer {
                 let specification = Box::leak(Box::new((specified.specification)()));
                 (specification, Runs::new(specification))
             });
-        if let Task::Load(file) | Task::Detect { file, .. } | Task::Trace(file) = &task
+        if let Task::Detect { file, .. } | Task::Trace(file) = &task
             && !self.files.contains_key(file)
         {
             self.files.insert(file.clone(), load(specification, file)?);
@@ -85,7 +83,6 @@ impl Replayer {
             Task::Extend(file) => {
                 Done::Cases(choose::for_new_behaviour(runs, 0..RUNS_FOR_INPUTS, &read(&file)?))
             }
-            Task::Load(_) => Done::Detecting(Vec::new()),
             Task::Detect { file, fault, at_most } => {
                 let detects = |(case, matters): &Loaded| {
                     matters.contains(&fault) && !case.steps().all(|is_same| is_same)

@@ -148,7 +148,7 @@ impl Results<'_> {
                 let tried = tried - unfinished;
                 let unfinished = match unfinished {
                     0 => String::new(),
-                    count => format!("; {count} had too many states to finish"),
+                    count => format!("; {count} did not finish"),
                 };
                 let left = match left {
                     0 => String::new(),

@@ -5,10 +5,10 @@ use std::fs;
 use std::path::Path;
 
 use clap::Args;
-use holdfast_check::catalog::{Family, entries, families};
+use holdfast_check::catalog::families;
 use holdfast_check::changed::Changed;
 use holdfast_check::faults::{Fault as Listed, about, listed as read};
-use holdfast_cluster::Tier;
+use holdfast_check::mutation::bounded::quick_scenarios;
 
 use crate::protocols::{PROTOCOLS, SHARED, Scope, protocol};
 use holdfast_mutants::Fault;
@@ -121,15 +121,5 @@ pub(crate) fn scenarios<'a>(
         let is_touched = of_family.is_some_and(|(_, feature, _)| touched.contains(feature));
         compiled.contains(&family) && (is_touched || touched.contains(SHARED))
     };
-    let families = families();
-    let quick = entries(&families).filter(|entry| entry.tier == Tier::Quick);
-    let table = quick.filter(|entry| is_wanted(entry.family)).map(|entry| entry.name);
-    let mut names: Vec<_> = table.map(str::to_owned).collect();
-    let alone = families.iter().filter(|of| is_wanted(of.name)).flat_map(Family::alone);
-    names
-        .extend(alone.filter(|world| world.tier == Tier::Quick).map(|world| world.name.to_owned()));
-    for generated in families.iter().filter(|of| is_wanted(of.name)).filter_map(Family::generated) {
-        names.extend(generated.plan(Tier::Quick).worlds().map(|world| world.name.to_owned()));
-    }
-    names
+    families().iter().filter(|family| is_wanted(family.name)).flat_map(quick_scenarios).collect()
 }

@@ -1,15 +1,14 @@
 //! Tries each mutant in the scenarios that reach the mutated code, beginning with the cheapest scenario, until one of them detects the
-//! mutant.
+//! mutant. A mutant's result must not depend on the mutants that were tried before it, because that order differs between runs.
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use holdfast_family::alone::ALONE;
 use holdfast_family::generated::SEPARATOR;
 
-use crate::process::{Heard, Worker, in_parallel};
+use crate::process::{Worker, in_parallel, warn_of_lost_trial};
 use crate::reached::{Cost, Reached};
 use crate::worker::{Answer, Asked, By, Noticed, Question};
 use holdfast_mutants::Fault;
@@ -35,7 +34,7 @@ pub(crate) enum Fate {
     Idle,
     /// No scenario reaches its place.
     Unreached,
-    /// These scenarios get there, and none differs from its claims. The `unfinished` among them grew too large.
+    /// These scenarios get there, and none differs from its claims. The `unfinished` among them grew too large, or lost their worker.
     Survived { tried: usize, unfinished: usize, left: usize },
 }
 
@@ -76,7 +75,7 @@ impl Fate {
 pub(crate) struct Effort {
     /// The number of processes.
     pub(crate) threads: usize,
-    /// The time for one scenario.
+    /// The time after which a worker that does not answer is ended.
     pub(crate) time: Duration,
     /// The number of steps, without the fault, that the scenarios for one fault may have together.
     pub(crate) steps: usize,
@@ -117,25 +116,13 @@ impl Trials<'_> {
         faults: &[(u32, &Fault)],
         needs_all: impl Fn(&Fault) -> bool + Sync,
     ) -> Result<Vec<Fate>, String> {
-        // The scenarios that have noticed a fault in a function: probably they notice others there.
-        let telling: Mutex<BTreeMap<Function<'_>, Vec<String>>> = Mutex::default();
-        let telling = || telling.lock().unwrap_or_else(PoisonError::into_inner);
         in_parallel(
             self.effort.threads,
             faults,
             || Worker::new(self.program),
             |worker, (number, fault)| {
-                let known = telling().get(&function(fault)).cloned().unwrap_or_default();
-                let mut reaching = self.reached.by(*number, self.wanted);
-                reaching.sort_by_key(|(name, _)| !known.iter().any(|known| known == name));
-                let fate = self.try_fault(worker, (*number, fault), reaching, needs_all(fault))?;
-                if let Fate::Noticed { scenario, noticed } = &fate
-                    && noticed.by <= By::Panic
-                    && !known.contains(scenario)
-                {
-                    telling().entry(function(fault)).or_default().push(scenario.clone());
-                }
-                Ok(fate)
+                let reaching = self.reached.by(*number, self.wanted);
+                self.try_fault(worker, (*number, fault), reaching, needs_all(fault))
             },
         )
     }
@@ -174,8 +161,10 @@ impl Trials<'_> {
         let (worlds, mut scenarios): (Scenarios<'_>, _) =
             whole.into_iter().partition(|(name, _)| name.contains(SEPARATOR));
         let mut stage = |fate: Fate, scenarios: &[(&str, Cost)]| match effort(&fate) {
-            Some(steps) => try_one(worker, number, scenarios, Effort { steps, ..self.effort })
-                .map(|it| fate.and(it)),
+            Some(steps) => {
+                try_one(worker, (number, &fault.id), scenarios, Effort { steps, ..self.effort })
+                    .map(|it| fate.and(it))
+            }
             None => Ok(fate),
         };
         fate = stage(fate, &alone)?;
@@ -217,6 +206,7 @@ fn spread<T: Copy>(worlds: &[T]) -> Vec<T> {
 /// # Errors
 /// If the program cannot be started.
 pub(crate) fn try_alone(
+    fault: &Fault,
     program: &Path,
     reached: &Reached,
     wanted: &[String],
@@ -226,12 +216,12 @@ pub(crate) fn try_alone(
     scenarios
         .sort_by_key(|(name, cost)| (!name.contains(ALONE), name.contains(SEPARATOR), cost.steps));
     let effort = Effort { steps: usize::MAX, ..effort };
-    try_one(&mut Worker::new(program), NO_SWITCH, &scenarios, effort)
+    try_one(&mut Worker::new(program), (NO_SWITCH, &fault.id), &scenarios, effort)
 }
 
 fn try_one(
     worker: &mut Worker,
-    fault: u32,
+    (fault, id): (u32, &str),
     scenarios: &[(&str, Cost)],
     mut effort: Effort,
 ) -> Result<Fate, String> {
@@ -241,21 +231,14 @@ fn try_one(
         if tried > 0 && spent > effort.steps || unfinished == MOST_UNFINISHED {
             break;
         }
-        let (scenario, states) = ((*name).to_owned(), cost.bound());
-        let time = cost.patience().min(effort.time);
-        let asked = Asked { scenario, fault: Some(fault), states, time };
-        let noticed = match worker.ask(&Question::Scenario(asked), time)? {
-            Heard::Answer(Answer::Noticed(noticed)) => Some(noticed),
-            Heard::Answer(Answer::Truncated) => {
-                unfinished += 1;
-                None
-            }
-            Heard::Answer(Answer::AsClaimed | Answer::Reached(_) | Answer::Vectors(_)) => None,
-            Heard::Silence => Some(panicked("a handler does not end")),
-            Heard::End => Some(panicked("a handler uses up the memory or the stack")),
-        };
+        let asked = Asked { scenario: (*name).to_owned(), fault: Some((fault, cost.work.limit())) };
+        let answer = worker.ask(&Question::Scenario(asked), effort.time)?;
+        if answer.is_none() {
+            warn_of_lost_trial(id, name);
+        }
+        unfinished += usize::from(matches!(answer, None | Some(Answer::Truncated)));
         tried += 1;
-        let Some(noticed) = noticed else { continue };
+        let Some(Answer::Noticed(noticed)) = answer else { continue };
         let fate = Fate::Noticed { scenario: (*name).to_owned(), noticed: noticed.clone() };
         if noticed.by <= By::Panic {
             return Ok(fate);
@@ -270,6 +253,32 @@ fn try_one(
     Ok(changed.unwrap_or(Fate::Survived { tried, unfinished, left }))
 }
 
-fn panicked(because: &str) -> Noticed {
-    Noticed { by: By::Panic, because: because.to_owned() }
+#[cfg(all(test, unix))]
+mod tests {
+    use std::fs::{self, Permissions};
+    use std::os::unix::fs::PermissionsExt;
+
+    use super::*;
+
+    /// The result of two scenarios, if the worker is this shell script.
+    fn fate(script: &str, time: Duration) -> Fate {
+        let folder = tempfile::tempdir().expect("there is a folder for temporary files");
+        let program = folder.path().join("worker");
+        fs::write(&program, format!("#!/bin/sh\n{script}\n"))
+            .and_then(|()| fs::set_permissions(&program, Permissions::from_mode(0o700)))
+            .expect("the script can be written");
+        let (scenarios, effort) =
+            ([("a", Cost::default()); 2], Effort { threads: 1, time, steps: 1 });
+        try_one(&mut Worker::new(&program), (1, "m1"), &scenarios, effort)
+            .expect("the script starts")
+    }
+
+    #[test]
+    fn a_worker_that_is_slow_or_dies_has_detected_nothing() {
+        let survived = |unfinished| Fate::Survived { tried: 2, unfinished, left: 0 };
+        assert_eq!(fate("read question; read forever", Duration::ZERO), survived(2));
+        assert_eq!(fate("exit 1", Duration::MAX), survived(2));
+        // This worker dies of its second question, which a new worker then answers.
+        assert_eq!(fate(r#"read question; echo '"AsClaimed"'"#, Duration::MAX), survived(0));
+    }
 }

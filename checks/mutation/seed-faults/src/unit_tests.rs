@@ -14,8 +14,9 @@ use holdfast_check::faults::about;
 use holdfast_switch::{RECORD, VARIABLE};
 
 use crate::copy;
-use crate::process::in_parallel;
+use crate::process::{in_parallel, warn_of_lost_trial};
 use crate::protocols::protocol;
+use crate::trial::Effort;
 use holdfast_mutants::Fault;
 
 const FILE: &str = "checks/mutation/recorded/unit-tests.tsv";
@@ -25,8 +26,8 @@ const HEADING: &str = "\
 # protocol\tfault\ttest
 ";
 
-/// A test that takes this much longer with a fault does not end.
-const SLOWDOWN: u32 = 20;
+/// The exit code of a test program in which a test has failed.
+const FAILED: i32 = 101;
 
 /// The unit test that notices each fault, by protocol and [description](Fault::description).
 #[derive(Debug, Default)]
@@ -35,7 +36,6 @@ pub(crate) struct Findings(BTreeMap<(String, String), String>);
 /// A unit test, and the faults that make a difference in it.
 struct Test {
     name: String,
-    time: Duration,
     matters: Vec<u32>,
 }
 
@@ -77,7 +77,7 @@ impl Findings {
         root: &Path,
         tried: impl Iterator<Item = &'a Fault>,
         survivors: &[(u32, &Fault)],
-        threads: usize,
+        Effort { threads, time, .. }: Effort,
     ) -> Result<(), String> {
         for fault in tried {
             self.0.remove(&key(fault));
@@ -92,7 +92,7 @@ impl Findings {
                 threads,
                 faults,
                 || (),
-                |(), (number, _)| noticing(&program, &tests, *number),
+                |(), fault| noticing(&program, &tests, *fault, time),
             )?;
             // Faults may share a description. It is recorded only if tests notice all of them.
             let found: Vec<_> = faults.iter().map(|(_, fault)| key(fault)).zip(found).collect();
@@ -122,34 +122,40 @@ fn coverage(program: &Path, threads: usize) -> Result<Vec<Test>, String> {
         &names,
         || (),
         |(), name| {
-            let start = Instant::now();
             let run = command(program, name, RECORD).output().map_err(about(program))?;
             if !run.status.success() {
                 return Err(format!("the unit test {name} fails without a fault"));
             }
             let told = String::from_utf8_lossy(&run.stderr).into_owned();
             let matters = told.lines().filter_map(|line| line.parse().ok()).collect();
-            Ok(Test { name: (*name).to_owned(), time: start.elapsed(), matters })
+            Ok(Test { name: (*name).to_owned(), matters })
         },
     )?;
     tests.sort_by_key(|test| (test.matters.len(), test.name.clone()));
     Ok(tests)
 }
 
-/// The first of `tests` that fails with `fault`, or does not end.
-fn noticing(program: &Path, tests: &[Test], fault: u32) -> Result<Option<String>, String> {
+/// The first of `tests` that fails with `fault`. A test that crashes or takes longer than `time` has detected nothing.
+fn noticing(
+    program: &Path,
+    tests: &[Test],
+    (number, fault): (u32, &Fault),
+    time: Duration,
+) -> Result<Option<String>, String> {
     const OFTEN: Duration = Duration::from_millis(2);
-    for test in tests.iter().filter(|test| test.matters.contains(&fault)) {
-        let mut command = command(program, &test.name, &fault.to_string());
+    for test in tests.iter().filter(|test| test.matters.contains(&number)) {
+        let mut command = command(program, &test.name, &number.to_string());
         let mut child = command.stderr(Stdio::null()).spawn().map_err(about(program))?;
-        let limit = Instant::now() + (test.time * SLOWDOWN).max(Duration::from_secs(2));
-        while child.try_wait().map_err(about(program))?.is_none() && Instant::now() < limit {
+        let begun = Instant::now();
+        while child.try_wait().map_err(about(program))?.is_none() && begun.elapsed() < time {
             thread::sleep(OFTEN);
         }
         // It has usually ended by itself.
         let _ = child.kill();
-        if !child.wait().map_err(about(program))?.success() {
-            return Ok(Some(test.name.clone()));
+        match child.wait().map_err(about(program))?.code() {
+            Some(0) => {}
+            Some(FAILED) => return Ok(Some(test.name.clone())),
+            Some(_) | None => warn_of_lost_trial(&fault.id, &test.name),
         }
     }
     Ok(None)

@@ -13,14 +13,11 @@ use holdfast_mutants::Fault;
 use holdfast_vectors::replay::replay;
 use holdfast_vectors::{Case, Specification, case, choose};
 
-use crate::process::{Heard, Worker, in_parallel};
+use crate::process::{Worker, in_parallel, warn_of_lost_trial};
 use crate::protocols::{SHARED, Scope, protocol};
 use crate::replaying::{Done, Task, read};
+use crate::trial::Effort;
 use crate::worker::{Answer, Question};
-
-/// The time limits of a task with a mutant, which may never end, and of one without.
-const WITH_A_MUTANT: Duration = Duration::from_secs(2);
-const WITHOUT: Duration = Duration::from_mins(10);
 
 /// The folder with inputs that were written by hand, for classic bugs that random runs seldom reach or that no mutant has.
 const CLASSIC: &str = "checks/mutation/classic";
@@ -31,7 +28,7 @@ pub(crate) struct Vectors<'a> {
     root: &'a Path,
     program: &'a Path,
     faults: &'a BTreeMap<u32, Fault>,
-    threads: usize,
+    effort: Effort,
 }
 
 impl<'a> Vectors<'a> {
@@ -40,10 +37,10 @@ impl<'a> Vectors<'a> {
         scope: &Scope,
         root: &'a Path,
         (program, faults): (&'a Path, &'a BTreeMap<u32, Fault>),
-        threads: usize,
+        effort: Effort,
     ) -> Vec<Self> {
         let compiled = SPECIFIED.iter().filter(|it| scope.features().contains(&it.name()));
-        compiled.map(|specified| Self { specified, root, program, faults, threads }).collect()
+        compiled.map(|specified| Self { specified, root, program, faults, effort }).collect()
     }
 
     /// Whether `fault` is in this protocol or in shared code.
@@ -51,38 +48,39 @@ impl<'a> Vectors<'a> {
         [self.specified.name(), SHARED].contains(&protocol(&fault.file))
     }
 
-    /// `None` if the mutant has hung or ended the worker.
+    /// `None` if a worker with a mutant has died, or has not answered in time.
     fn ask(&self, worker: &mut Worker, task: Task) -> Result<Option<Done>, String> {
-        let has_mutant = matches!(task, Task::Hunt { .. } | Task::Detect { .. });
+        let mutant = match &task {
+            Task::Hunt { fault, .. } | Task::Detect { fault, .. } => Some(&self.faults[fault]),
+            Task::Survey { .. } | Task::Extend(_) | Task::Trace(_) => None,
+        };
         let question = Question::Vectors { protocol: self.specified.name().to_owned(), task };
-        match worker.ask(&question, if has_mutant { WITH_A_MUTANT } else { WITHOUT })? {
-            Heard::Answer(Answer::Vectors(done)) => done.map(Some),
-            Heard::Silence | Heard::End if has_mutant => Ok(None),
-            other @ (Heard::Answer(_) | Heard::Silence | Heard::End) => {
-                Err(format!("{question:?}: {other:?}"))
+        let time = if mutant.is_some() { self.effort.time } else { Duration::MAX };
+        match (worker.ask(&question, time)?, mutant) {
+            (Some(Answer::Vectors(done)), _) => done.map(Some),
+            (None, Some(mutant)) => {
+                warn_of_lost_trial(&mutant.id, "the test vectors");
+                Ok(None)
             }
+            (_, _) => Err(format!("the worker has not answered {question:?}")),
         }
     }
 
-    /// For each of `faults`, up to so many cases of `file` that detect it. `None` if one of them never ends with it.
+    /// For each of `faults`, up to so many cases of `file` that detect it.
     fn detecting(
         &self,
         file: &Path,
         faults: &[u32],
         at_most: usize,
-    ) -> Result<Vec<Option<Vec<usize>>>, String> {
+    ) -> Result<Vec<Vec<usize>>, String> {
         in_parallel(
-            self.threads,
+            self.effort.threads,
             faults,
             || Worker::new(self.program),
             |worker, &fault| {
-                let mut detect = || {
-                    self.ask(worker, Task::Load(file.to_owned()))?;
-                    self.ask(worker, Task::Detect { file: file.to_owned(), fault, at_most })
-                };
-                // On a busy machine, one silence does not show that the mutant hangs.
-                let done = detect()?.map_or_else(detect, |done| Ok(Some(done)))?;
-                Ok(if let Some(Done::Detecting(cases)) = done { Some(cases) } else { None })
+                let done =
+                    self.ask(worker, Task::Detect { file: file.to_owned(), fault, at_most })?;
+                Ok(if let Some(Done::Detecting(cases)) = done { cases } else { Vec::new() })
             },
         )
     }
@@ -97,11 +95,8 @@ impl<'a> Vectors<'a> {
             faults.filter(|it| self.is_about(&self.faults[it]) && !cases.is_empty()),
         );
         let detecting = self.detecting(&self.root.join(self.specified.cases_file()), &own, 1)?;
-        let named = |found: Option<Vec<usize>>| match found {
-            Some(found) => {
-                found.first().map(|at| format!("{name}, case {}", cases[*at].header.case))
-            }
-            None => Some(format!("{name}, a case that does not end")),
+        let named = |found: Vec<usize>| {
+            found.first().map(|at| format!("{name}, case {}", cases[*at].header.case))
         };
         Ok(own
             .into_iter()
@@ -191,11 +186,11 @@ impl<'a> Vectors<'a> {
     ) -> Result<(Vec<Case>, usize), String> {
         let worker = || Worker::new(self.program);
         let sections = Vec::from_iter(0..specification.sections.len());
-        let surveys = in_parallel(self.threads, &sections, worker, |worker, &section| {
+        let surveys = in_parallel(self.effort.threads, &sections, worker, |worker, &section| {
             let done = self.ask(worker, Task::Survey { section })?;
             Ok(if let Some(Done::Seeds(seeds)) = done { seeds } else { BTreeMap::new() })
         })?;
-        let hunted = in_parallel(self.threads, missed, worker, |worker, &fault| {
+        let hunted = in_parallel(self.effort.threads, missed, worker, |worker, &fault| {
             for seeds in surveys.iter().filter_map(|it| it.get(&fault)).cloned() {
                 match self.ask(worker, Task::Hunt { fault, seeds })? {
                     Some(Done::Cases(found)) if found.is_empty() => {}
@@ -210,11 +205,11 @@ impl<'a> Vectors<'a> {
         );
         let candidates: Vec<Case> = by_text.into_values().collect();
         let detecting = self.detecting(&self.scratch(&candidates)?, missed, usize::MAX)?;
-        let count = detecting.iter().flatten().filter(|cases| !cases.is_empty()).count();
+        let count = detecting.iter().filter(|cases| !cases.is_empty()).count();
         let mut candidates =
             Vec::from_iter(candidates.into_iter().map(|case| (case, BTreeSet::new())));
         for (fault, cases) in missed.iter().zip(detecting) {
-            cases.into_iter().flatten().for_each(|at| _ = candidates[at].1.insert(*fault));
+            cases.into_iter().for_each(|at| _ = candidates[at].1.insert(*fault));
         }
         Ok((choose::for_mutants(specification, candidates), count))
     }

@@ -3,12 +3,10 @@
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, Write};
-use std::sync::mpsc::{RecvTimeoutError, channel};
-use std::thread;
-use std::time::Duration;
 
 use holdfast_check::catalog::{Entry, families, find};
-use holdfast_check::explore::{Cause, End, Exploration, Reductions, Sought, Supervisor, Ticket};
+use holdfast_check::explore::{Cause, End, Supervisor};
+use holdfast_check::mutation::bounded::{self, Work};
 use holdfast_check::verdict::{Finding, Judged, Judgement, Kind, Status, words};
 use holdfast_cluster::Verdict;
 use holdfast_cluster::diagnosis::Concern;
@@ -31,11 +29,8 @@ pub(crate) enum Question {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Asked {
     pub(crate) scenario: String,
-    /// The fault that acts. Without one, those that would matter are recorded.
-    pub(crate) fault: Option<u32>,
-    /// The greatest number of states.
-    pub(crate) states: usize,
-    pub(crate) time: Duration,
+    /// The fault that acts, and the limit of the search. Without a fault, those that would matter are recorded.
+    pub(crate) fault: Option<(u32, Work)>,
 }
 
 /// The answer.
@@ -62,10 +57,7 @@ pub(crate) struct Reach {
     pub(crate) matters: Vec<u32>,
     /// The number of its steps.
     pub(crate) steps: usize,
-    /// The number of its states.
-    pub(crate) states: usize,
-    /// How long it takes.
-    pub(crate) time: Duration,
+    pub(crate) work: Work,
 }
 
 /// How a fault was noticed.
@@ -80,7 +72,7 @@ pub(crate) struct Noticed {
 pub(crate) enum By {
     /// A broken guarantee, or a step outside the proof.
     Verdict,
-    /// A handler that panics or does not end.
+    /// A handler that panics, as it also does in an endless loop or recursion.
     Panic,
     /// Only a check that restates a rule, or a witness or a counterexample that is gone.
     Behaviour,
@@ -95,7 +87,7 @@ pub(crate) enum By {
 /// Answers questions until the input ends.
 ///
 /// # Errors
-/// If a line cannot be read or written, or is no question.
+/// If a line cannot be read or written, or is no question, or if memory runs out.
 pub(crate) fn work() -> Result<(), String> {
     limit_memory()?;
     let families = families();
@@ -114,7 +106,7 @@ pub(crate) fn work() -> Result<(), String> {
                         find(&families, &asked.scenario).map_err(|failure| failure.to_string())?;
                     entries.insert(asked.scenario.clone(), entry);
                 }
-                answer(entries[&asked.scenario], &supervisor, &asked)
+                answer(entries[&asked.scenario], &supervisor, &asked)?
             }
         };
         let answer = serde_json::to_string(&answer).map_err(|error| error.to_string())?;
@@ -135,60 +127,40 @@ fn limit_memory() -> Result<(), String> {
     Ok(())
 }
 
-fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Answer {
-    let explore = |sought: &Sought, reductions| {
-        let ticket = supervisor.watch(asked.time);
-        let search = || entry.cluster.explore_with((sought, reductions), 1, &ticket, None);
-        let exploration = within(asked.states, &ticket, search);
-        let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
-        Judgement::new(exploration, claims)
-    };
-    let Some(fault) = asked.fault else {
-        let mut cost = Reach::default();
-        let reached = holdfast_switch::reached(|| {
-            // Merging would also reach code that no real run reaches.
-            let Exploration { generated, states, time, .. } =
-                explore(&Sought::Everything, Reductions::Symmetry).exploration;
-            cost = Reach { steps: generated.unwrap_or_default(), states, time, ..Reach::default() };
+fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Result<Answer, String> {
+    let Some((fault, limit)) = asked.fault else {
+        let mut measured = None;
+        let holdfast_switch::Reached { passed, matters } =
+            holdfast_switch::reached(|| measured = Some(bounded::measure(entry, supervisor)));
+        let (judgement, work) = measured.expect("the search has run");
+        require_resources(&judgement)?;
+        let steps = judgement.exploration.generated.unwrap_or_default();
+        return Ok(match judged(entry, &judgement) {
+            noticed @ Answer::Noticed(_) => noticed,
+            _ => Answer::Reached(Reach { passed, matters, steps, work }),
         });
-        let holdfast_switch::Reached { passed, matters } = reached;
-        return Answer::Reached(Reach { passed, matters, ..cost });
     };
-    // What is found beside a wrong verdict changes nothing.
-    let kept = entry.claims.iter().enumerate().filter(|(_, (what, claimed))| {
-        what.kind != Kind::Foundation && matches!(claimed, Verdict::Holds | Verdict::Unreachable)
-    });
-    let kept = Sought::Any(kept.map(|(index, _)| index).collect());
     holdfast_switch::act(fault);
-    let judgement = explore(&kept, Reductions::USUAL);
+    let judgement = bounded::explore(entry, supervisor, limit);
     let found = judged(entry, &judgement);
     holdfast_switch::act(0);
+    require_resources(&judgement)?;
     // As in `check`: a failed postcondition ends the search of a single replica, and may hide a step outside the proof.
     let may_hide_harm = matches!(&found, Answer::Noticed(it) if it.by == By::Behaviour)
         && entry.name.contains(ALONE);
-    match may_hide_harm.then(|| entry.relaxed()).flatten().map(|it| answer(&it, supervisor, asked))
-    {
+    let relaxed = may_hide_harm.then(|| entry.relaxed()).flatten();
+    Ok(match relaxed.map(|it| answer(&it, supervisor, asked)).transpose()? {
         Some(Answer::Noticed(harm)) if harm.by <= By::Panic => Answer::Noticed(harm),
         Some(_) | None => found,
-    }
+    })
 }
 
-/// Runs a search, and ends it after so many states.
-fn within(states: usize, ticket: &Ticket, search: impl FnOnce() -> Exploration) -> Exploration {
-    const OFTEN: Duration = Duration::from_millis(5);
-    let (ended, end) = channel::<()>();
-    thread::scope(|scope| {
-        scope.spawn(move || {
-            while end.recv_timeout(OFTEN) == Err(RecvTimeoutError::Timeout) {
-                if ticket.states() > states {
-                    return ticket.stop(Cause::Time);
-                }
-            }
-        });
-        let found = search();
-        drop(ended);
-        found
-    })
+/// Fails if anything but its counted limit has stopped a search. How far it got would then depend on this worker's earlier searches.
+fn require_resources(judgement: &Judgement) -> Result<(), String> {
+    match judgement.truncated() {
+        None | Some(Cause::Time) => Ok(()),
+        Some(cause) => Err(cause.to_string()),
+    }
 }
 
 fn judged(entry: &Entry, judgement: &Judgement) -> Answer {
@@ -233,4 +205,19 @@ fn noticed(entry: &Entry, property: usize, judged: &Judged) -> Noticed {
         }
     };
     Noticed { by, because }
+}
+
+#[cfg(all(test, feature = "single-leader"))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_search_ends_at_the_same_state_each_time_and_has_then_detected_nothing() {
+        let (families, supervisor) = (families(), Supervisor::new(u64::MAX));
+        let entry = find(&families, "majority-elects").expect("it is a scenario");
+        let explore = || bounded::explore(entry, &supervisor, Work { states: 50, calls: u64::MAX });
+        let (first, second) = (explore(), explore());
+        assert_eq!(first.exploration.states, second.exploration.states);
+        assert_eq!(judged(entry, &first), Answer::Truncated);
+    }
 }

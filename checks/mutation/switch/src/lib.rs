@@ -4,6 +4,9 @@
 //! one. At most one mutant is switched on at a time, for the whole process. While the process records which mutants a scenario reaches,
 //! all mutants are switched off.
 
+#[doc(hidden)]
+pub mod counters;
+
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 

@@ -5,16 +5,15 @@ use std::env;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::{Duration, Instant};
 
 use clap::Args;
 use holdfast_mutants::{Fault, Seeding, Written};
 
-use crate::catalog::{self, program};
+use crate::catalog;
 use crate::change::Changed;
 use crate::error::Failure;
 use crate::mutation::edits::{delayed_syncs, handlers};
-use crate::mutation::written::{Fate, explore, explore_by, listed, selected, tell_named};
+use crate::mutation::written::{Fate, listed, selected, tell_named};
 use crate::units::duration;
 use crate::verdict::Status;
 
@@ -22,9 +21,11 @@ mod missing;
 mod nearby;
 mod package;
 mod scripts;
+mod searches;
 
 use missing::{Place, Questions, seek};
 use package::{Mutant, Package};
+use searches::Searches;
 
 const ABOUT: &str = "\
 Builds a copy of this package in which each bug (a mutant) can be switched on, and explores the quick scenarios with one bug at a \
@@ -42,12 +43,6 @@ your own bugs in a file:
   find = \"text that occurs exactly once in that file\"
   replace = \"the text that replaces it\"";
 
-/// How many times longer than all scenarios without a mistake one may take with it. Some mistakes leave it no end.
-const SLOWDOWN: u32 = 20;
-
-/// Small scenarios may take this long all the same.
-const LEAST_TIME: Duration = Duration::from_secs(5);
-
 /// Options of `faults`.
 #[derive(Args, Debug)]
 #[command(long_about = ABOUT)]
@@ -59,9 +54,12 @@ pub struct Faults {
     /// Tries only the bugs in functions that differ from the last commit.
     #[arg(long)]
     changed: bool,
-    /// The time limit of each scenario.
+    /// The time after which a search that hangs is ended. Such a search has detected nothing.
     #[arg(long, value_name = "TIME", default_value = "2m")]
     time: String,
+    /// For a program with a fault: explores one scenario within a limit, and prints the result.
+    #[arg(long, value_name = "JSON", hide = true)]
+    search: Option<String>,
     /// For a program with a fault: looks for what it violates near the scenarios, and prints a scenario of this name.
     #[arg(long, value_name = "NAME", hide = true)]
     seek: Option<String>,
@@ -75,19 +73,26 @@ impl Faults {
         if !catalog::is_own() {
             return self.of_this_project();
         }
+        let time = duration(&self.time).map_err(Failure::Usage)?;
+        if let Some(search) = &self.search {
+            searches::exit_after(time);
+            searches::answer(search, out)?;
+            return Ok(Status::Fine);
+        }
         if let Some(name) = &self.seek {
             seek(name, &self.known, out)?;
             return Ok(Status::Fine);
         }
         let package = Package::of_this_program()?;
-        let time = self.time_limit(&package)?;
         let seeding = self.seeding(&package.folder).map_err(Failure::Usage)?;
         let changed = self.changed.then(|| Changed::below(&package.folder));
         let changed = changed.transpose().map_err(Failure::Usage)?;
         let is_wanted =
             |fault: &Fault| changed.as_ref().is_none_or(|it| it.meets(&fault.file, &fault.lines));
         let (sources, program) = package.switched(seeding).map_err(Failure::Usage)?;
-        let mut trials = Trials::new(&package.folder, time)?;
+        let searches =
+            Searches::measure(&Mutant::switched(&program, 0), &package.folder, &self.time);
+        let mut trials = Trials::new(&package.folder, searches.map_err(Failure::Usage)?)?;
         for (switch, fault) in sources.faults.iter().filter(|(_, fault)| is_wanted(fault)) {
             trials.try_one(fault, Ok(Mutant::switched(&program, *switch)), out)?;
         }
@@ -104,21 +109,6 @@ impl Faults {
             None => (handlers(folder)?, delayed_syncs(folder)?),
         };
         Ok(Seeding::new(folder, handlers, written.iter().map(Written::from).collect()))
-    }
-
-    /// How long a scenario may take with a mistake, by how long all take without one.
-    fn time_limit(&self, package: &Package) -> Result<Duration, Failure> {
-        let begun = Instant::now();
-        let sound = explore(&env::current_exe()?, &package.folder, &self.time);
-        if let Fate::Caught { scenario, because } = sound.map_err(Failure::Usage)? {
-            let said = format!(
-                "{scenario} does not come out as claimed without any fault: {because}. See `{}`",
-                program()
-            );
-            return Err(Failure::Usage(said));
-        }
-        let limit = duration(&self.time).map_err(Failure::Usage)?;
-        Ok((begun.elapsed() * SLOWDOWN).max(LEAST_TIME).min(limit))
     }
 
     /// Lets `seed-faults` try those of the built-in protocols.
@@ -140,8 +130,7 @@ impl Faults {
 
 /// The mistakes that were tried so far.
 struct Trials<'a> {
-    folder: &'a Path,
-    time: String,
+    searches: Searches<'a>,
     questions: Questions,
     /// The exit code of each.
     codes: Vec<u8>,
@@ -150,9 +139,8 @@ struct Trials<'a> {
 }
 
 impl<'a> Trials<'a> {
-    fn new(folder: &'a Path, time: Duration) -> Result<Self, Failure> {
-        let (time, questions) = (format!("{}ms", time.as_millis()), Questions::new(folder)?);
-        Ok(Self { folder, time, questions, codes: Vec::new(), suggested: 0 })
+    fn new(folder: &Path, searches: Searches<'a>) -> Result<Self, Failure> {
+        Ok(Self { searches, questions: Questions::new(folder)?, codes: Vec::new(), suggested: 0 })
     }
 
     /// Explores the scenarios with a fault, if there is a program that has it, and prints the result.
@@ -162,14 +150,13 @@ impl<'a> Trials<'a> {
         mutant: Result<Mutant, Fate>,
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
-        let fate = match &mutant {
-            Ok(mutant) => {
-                explore_by(mutant.command(), self.folder, &self.time).map_err(Failure::Usage)?
-            }
-            Err(unusable) => unusable.clone(),
+        let (fate, is_complete) = match &mutant {
+            Ok(mutant) => self.searches.fate(mutant).map_err(Failure::Usage)?,
+            Err(unusable) => (unusable.clone(), false),
         };
         self.codes.push(tell_named((&fault.id, &fault.what), &fate, out)?);
-        if let (Fate::Survived(_), Ok(mutant)) = (fate, mutant) {
+        // If a scenario does not finish, its larger variations would not finish either.
+        if is_complete && let (Fate::Survived(_), Ok(mutant)) = (fate, mutant) {
             let missing =
                 self.questions.missing(&mutant, &named(&fault.id)).map_err(Failure::Usage)?;
             self.suggested += usize::from(missing.is_some());

@@ -5,7 +5,6 @@
 //! with two leaders whose logs differ.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
 
 use holdfast_cluster::script::client;
 use holdfast_cluster::{
@@ -20,13 +19,14 @@ use crate::command::saved::Saved;
 use crate::error::Failure;
 use crate::explore::{End, Sought, Supervisor, Trace};
 use crate::family::Setting;
+use crate::mutation::bounded::{Work, within};
 use crate::situations::Way;
 use crate::verdict::{Kind, Statement};
 
-/// The time for one world.
-const TIME: Duration = Duration::from_secs(15);
-/// The time for all worlds of a configuration.
-const ALL: Duration = Duration::from_secs(90);
+/// The limit for one world.
+const LIMIT: Work = Work { states: 5_000_000, calls: 20_000_000 };
+/// A configuration is given up after so many of its worlds have reached the limit.
+const MOST_UNFINISHED: usize = 6;
 
 /// The liveness that every protocol is asked for.
 const ANSWERED: &str = "every-request-is-answered";
@@ -121,27 +121,29 @@ impl Nearby {
         Some(Self { configuration, worlds })
     }
 
-    /// The first violation of a property that is not among `known`, as far as the time goes.
+    /// The first violation of a property that is not among `known`, within the limits.
     pub(super) fn broken(&self, known: &[(usize, String)]) -> Option<Broken> {
-        let begun = Instant::now();
+        let mut unfinished = 0;
         let is_new = |world: usize, property: &str| {
             known.iter().all(|(other, name)| (*other, name.as_str()) != (world, property))
         };
         (0..self.worlds.len()).find_map(|world| {
-            let time = TIME.min(ALL.saturating_sub(begun.elapsed()));
-            self.explored(world, time, |property| is_new(world, property))
+            (unfinished < MOST_UNFINISHED).then_some(())?;
+            self.explored(world, LIMIT, &mut unfinished, |property| is_new(world, property))
         })
     }
 
-    /// Whether `world` violates `property`, as far as the time goes.
+    /// Whether `world` violates `property`, within the limits.
     pub(super) fn violates(&self, world: usize, property: &str) -> bool {
-        self.explored(world, 2 * TIME, |name| name == property).is_some()
+        let limit = Work { states: 2 * LIMIT.states, ..LIMIT };
+        self.explored(world, limit, &mut 0, |name| name == property).is_some()
     }
 
     fn explored(
         &self,
         world: usize,
-        time: Duration,
+        limit: Work,
+        unfinished: &mut usize,
         is_sought: impl Fn(&str) -> bool,
     ) -> Option<Broken> {
         let case = &self.worlds.get(world)?.case;
@@ -150,12 +152,14 @@ impl Nearby {
             (one.kind.is_safety() || one.name == ANSWERED) && is_sought(one.name)
         });
         let sought: Vec<_> = sought.map(|(index, _)| index).collect();
-        if sought.is_empty() || time.is_zero() {
+        if sought.is_empty() {
             return None;
         }
-        let resources = Limits::default().of_a_question();
-        let ticket = Supervisor::new(resources.memory).watch(time);
-        let found = case.cluster.explore(&Sought::Any(sought.clone()), resources.threads, &ticket);
+        let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
+        let (found, _) = within(limit, &supervisor, |ticket| {
+            case.cluster.explore(&Sought::Any(sought.clone()), 1, ticket)
+        });
+        *unfinished += usize::from(matches!(found.end, End::Truncated(_)));
         let panics = matches!(found.end, End::Panicked { .. });
         sought.into_iter().find_map(|index| {
             let trace = if panics { None } else { Some(found.traces.get(index)?.clone()?) };

@@ -15,12 +15,15 @@ use crate::fault::{Edit, Fault, Place};
 use switches::Switches;
 
 /// A source with switches for its faults.
+#[derive(Default)]
 pub(crate) struct Switched {
     pub(crate) edits: Vec<Edit>,
     /// The faults, numbered from the one that was asked for.
     pub(crate) faults: Vec<Fault>,
     /// The place of each fault.
     pub(crate) places: Vec<Place>,
+    /// The places at which calls and loop iterations are counted.
+    pub(crate) counters: Vec<Place>,
 }
 
 /// Derives the faults of `file`, numbered from `first`. Places that the compiler has `refused` are left out.
@@ -63,6 +66,14 @@ mod tests {
             "left out: self.persist();",
         ];
         assert_eq!(told, expected);
+        syn::parse_file(&text).expect("the edited text is Rust");
+    }
+
+    #[test]
+    fn calls_and_loops_that_may_never_end_are_counted() {
+        let (_, text) = derived("fn a() -> u8 { while b() {c();} 'd: loop {break 'd 1} }");
+        let count = |counter: &str| text.matches(counter).count();
+        assert_eq!((count("counters::call("), count("counters::iterate(")), (1, 2));
         syn::parse_file(&text).expect("the edited text is Rust");
     }
 

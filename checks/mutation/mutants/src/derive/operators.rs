@@ -6,8 +6,9 @@ use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
 use syn::{
-    BinOp, Block, Expr, ExprBinary, ExprClosure, ExprIf, ExprMethodCall, ExprStruct, ExprWhile,
-    ImplItemFn, ItemFn, ItemImpl, ItemMod, Lit, Member, PatGuard, Signature, Stmt,
+    AttrStyle, Attribute, BinOp, Block, Expr, ExprBinary, ExprClosure, ExprIf, ExprLoop,
+    ExprMethodCall, ExprStruct, ExprWhile, ImplItemFn, ItemFn, ItemImpl, ItemMod, Lit, Member,
+    PatGuard, Signature, Stmt,
 };
 
 use super::switches::Switches;
@@ -48,13 +49,36 @@ impl<'a> Switches<'a> {
         self.within(condition, before, Self::visit_expr, &after);
     }
 
-    fn function(&mut self, signature: &Signature, block: &'a Block) {
+    /// Visits a loop that a mutant may keep from ending, and counts its iterations.
+    fn count_iterations<T: Spanned>(
+        &mut self,
+        item: &'a T,
+        condition: Option<&'a Expr>,
+        body: &'a Block,
+    ) {
+        let visit = |this: &mut Self, _| {
+            if let Some(condition) = condition {
+                this.decide(condition, &BOTH[1..]);
+            }
+            this.count(body, " ::holdfast_switch::counters::iterate(&mut _iterations); ");
+            this.visit_block(body);
+        };
+        self.within(item, "{ let mut _iterations = 0; ", visit, " }");
+    }
+
+    fn function(&mut self, attributes: &[Attribute], signature: &Signature, block: &'a Block) {
         if signature.constness.is_some() {
             return;
         }
         let before = mem::replace(&mut self.function, signature.ident.to_string());
         let lines = signature.span().start().line..=block.span().end().line;
         let lines_before = mem::replace(&mut self.lines, lines);
+        // Calls are counted per thread, and no statement may precede an inner attribute.
+        if signature.asyncness.is_none()
+            && attributes.iter().all(|it| matches!(it.style, AttrStyle::Outer))
+        {
+            self.count(block, " let _call = ::holdfast_switch::counters::call(); ");
+        }
         let returned = Returned::of(&signature.output);
         if returned == Returned::Nothing && !block.stmts.is_empty() {
             let told = [format!("`{}` does nothing", self.function)];
@@ -163,13 +187,13 @@ impl<'a> Visit<'a> for Switches<'a> {
 
     fn visit_item_fn(&mut self, item: &'a ItemFn) {
         if !is_conditional(&item.attrs) {
-            self.function(&item.sig, &item.block);
+            self.function(&item.attrs, &item.sig, &item.block);
         }
     }
 
     fn visit_impl_item_fn(&mut self, item: &'a ImplItemFn) {
         if !is_conditional(&item.attrs) {
-            self.function(&item.sig, &item.block);
+            self.function(&item.attrs, &item.sig, &item.block);
         }
     }
 
@@ -200,8 +224,11 @@ impl<'a> Visit<'a> for Switches<'a> {
     }
 
     fn visit_expr_while(&mut self, item: &'a ExprWhile) {
-        self.decide(&item.cond, &BOTH[1..]);
-        self.visit_block(&item.body);
+        self.count_iterations(item, Some(&item.cond), &item.body);
+    }
+
+    fn visit_expr_loop(&mut self, item: &'a ExprLoop) {
+        self.count_iterations(item, None, &item.body);
     }
 
     fn visit_pat_guard(&mut self, item: &'a PatGuard) {

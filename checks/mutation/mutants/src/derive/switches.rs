@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
+use syn::Block;
 use syn::spanned::Spanned;
 
 use super::Switched;
@@ -31,7 +32,7 @@ impl<'a> Switches<'a> {
         first: u32,
         refused: &'a BTreeSet<Place>,
     ) -> Self {
-        let switched = Switched { edits: Vec::new(), faults: Vec::new(), places: Vec::new() };
+        let switched = Switched::default();
         let (function, lines) = (String::new(), 1..=1);
         Self { file, text, first, refused, function, lines, switched }
     }
@@ -80,6 +81,16 @@ impl<'a> Switches<'a> {
             self.switched.places.push(place.clone());
         }
         Some(first)
+    }
+
+    /// Begins `block` with the statement `counter`, unless the compiler refuses it there, for example in a constant.
+    pub(super) fn count(&mut self, block: &Block, counter: &str) {
+        let brace = block.brace_token.span.open().byte_range();
+        let place = Place { start: brace.start, end: brace.end, operator: "counter".to_owned() };
+        if !self.refused.contains(&place) {
+            self.insert(brace.end, counter);
+            self.switched.counters.push(place);
+        }
     }
 
     /// Inserts text before the byte `at`.

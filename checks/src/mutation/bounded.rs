@@ -1,0 +1,91 @@
+//! Explores a scenario with a mutant, within limits that are counted and not timed. The search runs on one thread, so it ends at the
+//! same state on every machine and under any load.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use holdfast_cluster::{Tier, Verdict};
+use holdfast_switch::counters::with_call_limit;
+use serde::{Deserialize, Serialize};
+
+use crate::catalog::{Entry, Family};
+use crate::explore::{Cause, Exploration, Reductions, Sought, Supervisor, Ticket};
+use crate::verdict::{Judgement, Kind};
+
+/// The size of a search, or a limit on that size.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Work {
+    /// The number of explored states.
+    pub states: usize,
+    /// The number of calls of mutated functions. It limits a mutant that makes each step more expensive than the one before.
+    pub calls: u64,
+}
+
+impl Work {
+    const UNLIMITED: Self = Self { states: usize::MAX, calls: u64::MAX };
+
+    /// The limit with a mutant, for a scenario that has this size without one. Small scenarios may grow by a larger factor.
+    #[must_use]
+    pub fn limit(self) -> Self {
+        Self {
+            states: self.states.saturating_mul(4).max(100_000),
+            calls: self.calls.saturating_mul(20).max(2_000_000),
+        }
+    }
+}
+
+/// The names of the quick scenarios of `family`: handwritten, single-replica and generated ones.
+#[must_use]
+pub fn quick_scenarios(family: &Family) -> Vec<String> {
+    let alone = family.alone();
+    let quick = family.entries().chain(&alone).filter(|entry| entry.tier == Tier::Quick);
+    let mut names = Vec::from_iter(quick.map(|entry| entry.name.to_owned()));
+    if let Some(generated) = family.generated() {
+        names.extend(generated.plan(Tier::Quick).worlds().map(|world| world.name.to_owned()));
+    }
+    names
+}
+
+/// Explores all of `entry`, and measures the search. No mutant may be active.
+#[must_use]
+pub fn measure(entry: &Entry, supervisor: &Supervisor) -> (Judgement, Work) {
+    // Merging would also reach code that no real run reaches.
+    judge(entry, supervisor, (&Sought::Everything, Reductions::Symmetry), Work::UNLIMITED)
+}
+
+/// Explores `entry` up to `limit`, or until a property that it claims to hold is violated.
+#[must_use]
+pub fn explore(entry: &Entry, supervisor: &Supervisor, limit: Work) -> Judgement {
+    let kept = entry.claims.iter().enumerate().filter(|(_, (what, claimed))| {
+        what.kind != Kind::Foundation && matches!(claimed, Verdict::Holds | Verdict::Unreachable)
+    });
+    let kept = Sought::Any(kept.map(|(index, _)| index).collect());
+    judge(entry, supervisor, (&kept, Reductions::USUAL), limit).0
+}
+
+fn judge(
+    entry: &Entry,
+    supervisor: &Supervisor,
+    how: (&Sought, Reductions),
+    limit: Work,
+) -> (Judgement, Work) {
+    let (exploration, work) =
+        within(limit, supervisor, |ticket| entry.cluster.explore_with(how, 1, ticket, None));
+    let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
+    (Judgement::new(exploration, claims), work)
+}
+
+/// Runs a `search` on this thread, and stops it at `limit`.
+pub(crate) fn within(
+    limit: Work,
+    supervisor: &Supervisor,
+    search: impl FnOnce(&Arc<Ticket>) -> Exploration,
+) -> (Exploration, Work) {
+    let ticket = supervisor.watch(Duration::MAX);
+    ticket.limit_states(limit.states);
+    let stopped = Arc::clone(&ticket);
+    let (exploration, calls) =
+        with_call_limit(limit.calls, move || stopped.stop(Cause::Time), || search(&ticket));
+    let states = exploration.states;
+    (exploration, Work { states, calls })
+}
