@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use holdfast_check::vectors::SPECIFIED;
+use holdfast_vectors::eager::annotated;
 use holdfast_vectors::replay::replay;
 use tempfile::TempDir;
 
@@ -27,6 +28,8 @@ fn every_protocol_behaves_as_recorded_in_under_a_megabyte() {
             "see the behaviour diff of `check {name}`"
         );
         assert!(text(&root().join(specified.cases_file())).len() < 1_000_000, "{name}");
+        let is_current = cases.iter().all(|case| annotated(&specification, case) == *case);
+        assert!(is_current, "{name}: `seed-faults --vectors` records the eager outputs again");
         let rules = specified.rules(root(), &specification).expect(name);
         let mut named = cases.iter().flat_map(|case| &case.header.rules);
         let unknown = named.find(|number| rules.iter().all(|rule| rule.number != **number));
@@ -127,6 +130,39 @@ fn a_damaged_file_is_refused_with_its_line() {
     assert!(refused.code == 2 && refused.err.contains("locking.jsonl:2"), "{}", refused.err);
 }
 
+#[test]
+fn an_earlier_sync_is_a_change_of_our_own_behaviour() {
+    let specified =
+        SPECIFIED.iter().find(|it| it.name() == "single-leader").expect("it is compiled");
+    let mut cases = specified.cases(root()).expect("they can be read").into_iter();
+    let mut case = cases
+        .find(|case| case.steps.iter().any(|it| it.output.unsynced))
+        .expect("a leader writes lazily");
+    case.header.configuration.settings.insert("persistence".to_owned(), "before-ack".to_owned());
+    let change = replay(&(specified.specification)(), &case).change;
+    assert_eq!(change.map(|it| it.step), case.steps.iter().position(|it| it.output.unsynced));
+}
+
+fn has_python() -> bool {
+    let has_it = Command::new("python3")
+        .args(["-c", "int | None"])
+        .output()
+        .is_ok_and(|it| it.status.success());
+    if !has_it {
+        let _ = writeln!(std::io::stderr(), "no Python 3.10 on PATH: the runner is NOT tested");
+    }
+    has_it
+}
+
+#[test]
+fn the_first_page_passes_a_raft_that_syncs_early_and_fails_each_classic_bug() {
+    if has_python() {
+        let tried =
+            ran(Command::new("python3").arg(root().join("checks/mutation/classic/bugs.py")));
+        assert_eq!(tried.code, 0, "{}", tried.err);
+    }
+}
+
 /// A replica that recites the recorded outputs. With the argument `forgetful`, it never saves its vote for another replica.
 const RECITER: &str = r#"
 import json, sys
@@ -147,12 +183,7 @@ fn the_runner_passes_a_right_replica_and_names_the_rule_that_a_wrong_one_breaks(
         text(&root().join(FOLDER).with_extension("md")).contains(&text(&runner)),
         "the page shows another runner"
     );
-    if !Command::new("python3")
-        .args(["-c", "int | None"])
-        .output()
-        .is_ok_and(|it| it.status.success())
-    {
-        let _ = writeln!(std::io::stderr(), "no Python 3.10 on PATH: the runner is NOT tested");
+    if !has_python() {
         return;
     }
     let run = |section, bug| {

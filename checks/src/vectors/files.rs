@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use holdfast_vectors::case::WrongLine;
 use holdfast_vectors::encoding::{self, Encoding};
-use holdfast_vectors::{Case, Specification, case};
+use holdfast_vectors::{Case, Specification, case, eager};
 
 use super::protocols::Specified;
 use crate::error::Failure;
@@ -36,7 +36,7 @@ impl Specified {
         read(&root.join(self.encodings_file()), encoding::parse)
     }
 
-    /// Writes `cases`, and renews the encodings of what occurs in them.
+    /// Writes `cases` with the outputs of an eager replica, and renews the encodings of what occurs in them.
     ///
     /// # Errors
     /// If a file cannot be read, understood or written.
@@ -47,7 +47,8 @@ impl Specified {
         cases: &[Case],
     ) -> Result<(), Failure> {
         let encodings = encoding::renewed(specification, &self.encodings(root)?, cases);
-        files::write(&root.join(self.cases_file()), &case::print(cases))?;
+        let cases = Vec::from_iter(cases.iter().map(|it| eager::annotated(specification, it)));
+        files::write(&root.join(self.cases_file()), &case::print(&cases))?;
         files::write(&root.join(self.encodings_file()), &encoding::print(&encodings))
     }
 }

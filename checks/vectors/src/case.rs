@@ -53,6 +53,9 @@ pub struct Step {
     /// What it does.
     #[serde(flatten)]
     pub output: Output,
+    /// What a replica that syncs every write at once does instead, if more than [`Output::unsynced`] differs.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub eager: Option<Output>,
     /// The rules that it runs.
     #[serde(default, skip_serializing_if = "is_default")]
     pub rules: Vec<String>,
@@ -215,7 +218,7 @@ impl<'a> Recorder<'a> {
             ),
             arm: sorted(arm.iter().map(Opaque::json)),
         };
-        Step { input: Input::of(event), now, output, rules: Vec::new() }
+        Step { input: Input::of(event), now, output, eager: None, rules: Vec::new() }
     }
 
     fn changes(&mut self, disk: &Option<Opaque>) -> Map<String, Value> {

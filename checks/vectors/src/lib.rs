@@ -14,6 +14,8 @@ pub mod case;
 pub mod choose;
 mod cluster;
 #[doc(hidden)]
+pub mod eager;
+#[doc(hidden)]
 pub mod encoding;
 #[doc(hidden)]
 pub mod json;

@@ -36,6 +36,7 @@ pub fn replay(specification: &Specification, recorded: &Case) -> Replayed {
     let ended = run(specification, recorded, |at, (event, now, observed)| {
         let (mut step, old) = (recorder.step(&event, now, &observed), &recorded.steps[at]);
         step.rules.clone_from(&old.rules);
+        step.eager.clone_from(&old.eager);
         if step.output != old.output && change.is_none() {
             change = Some(Change { step: at, today: Ok(step.output.clone()) });
         }

@@ -107,6 +107,11 @@ impl Replica {
         })
     }
 
+    /// Lets a step pass in which nothing happens, so that later steps keep their numbers.
+    pub(crate) fn skip(&mut self) {
+        self.copies.push(self.synced.clone());
+    }
+
     fn handle(&mut self, event: &Event, now: Timestamp) -> Result<Effects, &'static str> {
         match event {
             Event::Start if self.state.is_some() => Err("the replica has started before"),
