@@ -70,6 +70,15 @@ mod tests {
     }
 
     #[test]
+    fn mutants_that_begin_at_the_same_column_have_different_names() {
+        let text = "fn a() -> bool { b && c.min(d).max(e) }";
+        let syntax = syn::parse_file(text).expect("the text is Rust");
+        let faults = derive(Path::new("a.rs"), text, &syntax, 1, &BTreeSet::new()).faults;
+        let names = BTreeSet::from_iter(faults.iter().map(|fault| &fault.id));
+        assert_eq!((faults.len(), names.len()), (6, 6));
+    }
+
+    #[test]
     fn calls_and_loops_that_may_never_end_are_counted() {
         let (_, text) = derived("fn a() -> u8 { while b() {c();} 'd: loop {break 'd 1} }");
         let count = |counter: &str| text.matches(counter).count();

@@ -66,7 +66,10 @@ impl<'a> Switches<'a> {
         }
         let first = self.first + u32::try_from(self.switched.faults.len()).ok()?;
         let start = node.span().start();
-        for (variant, what) in told.into_iter().enumerate() {
+        // `a && b` and its operand `a` begin at the same column. Results are looked up by name, so their variants are numbered together.
+        let is_namesake = |other: &&Place| other.start == place.start && other.operator == operator;
+        let taken = self.switched.places.iter().filter(is_namesake).count();
+        for (variant, what) in (taken..).zip(told) {
             let stem = self.file.with_extension("");
             let name = stem.file_name().map(|name| name.display().to_string()).unwrap_or_default();
             let variant = if variant == 0 { String::new() } else { format!("-{}", variant + 1) };
