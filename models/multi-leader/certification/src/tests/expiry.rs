@@ -44,3 +44,14 @@ fn keys_that_are_only_read_are_compared_where_the_certificate_has_reads() {
         assert_eq!(finds_no_y.compared.contains(&y), is_compared, "{finds_no_y:?}");
     }
 }
+
+#[test]
+fn the_deletion_of_an_absent_key_is_certified_beside_an_expired_key() {
+    let (y, (reads, unchanged)) = (Key::from("y"), Default::default());
+    let writes = vec![(y.clone(), None), (Key::from("x"), Some(Value::from("2")))];
+    for deletion in [Operation::Transact { reads, writes, unchanged }, limit("y", Some("1"), 0)] {
+        let executed = submitted(Certificate::Writes, 6, deletion);
+        assert!(executed.writes.contains(&(y.clone(), None)), "{executed:?}");
+        assert!(executed.compared.contains(&y), "{executed:?}");
+    }
+}
