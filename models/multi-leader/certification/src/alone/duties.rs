@@ -111,8 +111,10 @@ impl Duties<'_> {
         let end = self.step.sent_to(to).find_map(|it| {
             if let Message::EndsAt(of, end) = it { (*of == author).then_some(*end) } else { None }
         });
-        let is_superseded =
-            self.is.ends.keys().any(|it| it.client == author.client && *it > author);
+        let is_later = |it: &Author| it.client == author.client && *it > author;
+        let has_served_later = matches!(&self.copies[1].role, Role::Leader(leader)
+            if leader.served.get(&author.client).is_some_and(|it| it.request > author.request));
+        let is_superseded = has_served_later || self.is.ends.keys().any(is_later);
         let waits = self.is.ends.get(&author).is_some_and(|asking| asking.contains(to));
         let may_refuse = !self.is.leads()
             || is_superseded
@@ -174,6 +176,8 @@ impl Duties<'_> {
         match (self.is.pending.get(&author), reply) {
             (None, None) if waits => Ok(()),
             (Some(executed), None) => self.submits(author, &asked.operation, executed),
+            // A sole member commits at once, so the snapshot may be neither the state before this step nor the one after it.
+            (None, Some(reply)) if self.commits_new_entries_after(reply.token.0) => Ok(()),
             (None, Some(reply)) => {
                 let operation = self.settled(&asked.operation);
                 let outcome = store.after(&operation).1;
@@ -189,6 +193,13 @@ impl Duties<'_> {
                 demand(false, "submit a transaction, or answer it")
             }
         }
+    }
+
+    fn commits_new_entries_after(&self, snapshot: LogPosition) -> bool {
+        let [before, after] = self.copies.map(|it| it.exposed.applied.position);
+        self.is.leads()
+            && after > self.copies[0].durable.log.last_position()
+            && (before..after).contains(&snapshot)
     }
 
     /// What `operation` means on the replica's snapshot, at its time: without conditions that only other keys violate, and with
@@ -210,6 +221,8 @@ impl Duties<'_> {
             store.after(&self.settled(operation)),
             store.after(&Operation::Certify(Box::new(executed.clone()))),
         );
+        let right =
+            if outcome == Outcome::Refused(Refusal::Conflict) { store.clone() } else { right };
         let is_executed = executed.snapshot == store.applied.position
             && executed.outcome == outcome
             && values(right) == values(certified);

@@ -3,7 +3,7 @@
 use super::bench::{Bench, over_one_leader, transact_unless};
 use crate::{Certificate, Certification};
 use holdfast_contract::vocabulary::{
-    Executed, Key, LogPosition, Only, Operation, Timed, Timestamp, Until, Value,
+    Executed, Key, LogPosition, Only, Operation, Outcome, Timed, Timestamp, Until, Value,
 };
 
 /// Sets the deadline of `key`, and its value if there is one.
@@ -54,4 +54,18 @@ fn the_deletion_of_an_absent_key_is_certified_beside_an_expired_key() {
         assert!(executed.writes.contains(&(y.clone(), None)), "{executed:?}");
         assert!(executed.compared.contains(&y), "{executed:?}");
     }
+}
+
+#[test]
+fn a_transaction_that_commits_at_one_replica_is_not_refused_by_one_with_a_faster_clock() {
+    let mut bench = Bench::start(over_one_leader(2));
+    bench.ask(0, 1, 1, limit("x", Some("1"), 5));
+    bench.deliver();
+    bench.heard();
+    bench.replicas[1].now = Timestamp(6);
+    for replica in [0, 1] {
+        bench.ask(replica, 2, 1, transact_unless(&[], &[("y", "1")], &[("x", 1)]));
+    }
+    bench.deliver();
+    assert_eq!(bench.heard(), vec![(2, Outcome::Transacted(Vec::new())); 2]);
 }
