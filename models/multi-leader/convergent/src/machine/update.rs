@@ -294,7 +294,8 @@ impl Turn<'_> {
     ///    (`minus`). First add the amount to those totals: `plus := plus + amount`, or `minus := minus + abs(amount)` if the amount
     ///    is negative.
     /// 2. The outcome is `Counted` with the counter's new total, which is `plus - minus` summed over all replicas. If that total
-    ///    does not fit into an `i64`, refuse with `OutOfRange`.
+    ///    does not fit into an `i64`, or `plus` or `minus` does not fit into a `u64`, refuse with `OutOfRange`. Concurrent additions
+    ///    can still take the total out of range. A read then returns the nearest `i64`.
     /// 3. To apply the change `Bring`, raise the counter's totals of increments and decrements for the replica that created the
     ///    event: `plus := max(plus, change.plus)` and `minus := max(minus, change.minus)`.
     ///
@@ -312,7 +313,10 @@ impl Turn<'_> {
     fn decide_addition(&self, key: &Key, amount: i64) -> Decision {
         let cell = self.cell(key);
         let total = cell.counter.total() + i128::from(amount);
-        let Ok(value) = i64::try_from(total) else {
+        let own = cell.counter.of(self.me);
+        let own_total =
+            if amount < 0 { own.minus } else { own.plus }.checked_add(amount.unsigned_abs());
+        let (Ok(value), Some(_)) = (i64::try_from(total), own_total) else {
             return Err(Outcome::Refused(Refusal::OutOfRange));
         };
         if let Some(refusal) = self.refusal(key, Kind::Counter) {

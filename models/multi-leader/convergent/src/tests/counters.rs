@@ -20,6 +20,18 @@ fn a_replica_refuses_to_take_more_than_it_knows_of() {
 }
 
 #[test]
+fn an_addition_that_the_replicas_totals_cannot_hold_is_refused() {
+    let mut zero = Bench::start(limited(Limit::None), 0);
+    for request in [1, 3] {
+        assert_eq!(zero.outcome(1, request, add(i64::MAX)), Outcome::Counted(i64::MAX));
+        assert_eq!(zero.outcome(1, request + 1, add(-i64::MAX)), Outcome::Counted(0));
+    }
+    assert_eq!(zero.outcome(1, 5, add(2)), Outcome::Refused(Refusal::OutOfRange));
+    assert_eq!(zero.outcome(1, 6, add(-2)), Outcome::Refused(Refusal::OutOfRange));
+    assert_eq!(zero.outcome(1, 7, add(1)), Outcome::Counted(1));
+}
+
+#[test]
 fn in_escrow_a_replica_takes_only_what_it_has_a_right_to() {
     let [mut zero, mut one] = stocked(2);
     assert_eq!(one.value(), Some(2));

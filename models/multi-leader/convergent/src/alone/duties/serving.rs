@@ -127,8 +127,12 @@ impl Duties<'_> {
             Limit::Checked => Some(cell.counter.total()),
             Limit::Escrow => Some(cell.counter.rights(self.step.me)),
         };
+        let own = cell.counter.of(self.step.me);
         match i64::try_from(cell.counter.total() + i128::from(amount)) {
             Err(_) => Outcome::Refused(Refusal::OutOfRange),
+            Ok(_) if own.with(amount).total() != own.total() + i128::from(amount) => {
+                Outcome::Refused(Refusal::OutOfRange)
+            }
             Ok(_) if amount < 0 && available.is_some_and(|it| it + i128::from(amount) < 0) => {
                 Outcome::Refused(Refusal::Unavailable)
             }
