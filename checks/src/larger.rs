@@ -7,7 +7,7 @@
 
 use holdfast_cluster::{FaultBudget, Subject, Verdict};
 
-use crate::explore::{End, Sought, Supervisor};
+use crate::explore::{End, Sought, Supervisor, Ticket};
 use crate::report::Outcome;
 use crate::report::vanished::{Beyond, Vanished};
 use crate::resources::Limits;
@@ -44,6 +44,7 @@ fn seek_in(
     };
     let mut open: Vec<_> = (0..judged.len()).filter(|at| has_vanished(&judged[*at])).collect();
     let (mut found, mut finished, budgets) = (Vec::new(), 0, larger(own));
+    let mut was_cut_short = false;
     for faults in &budgets {
         let Some(cluster) = entry.cluster.with_faults(*faults).filter(|_| !open.is_empty()) else {
             break;
@@ -53,6 +54,7 @@ fn seek_in(
         let sought = Sought::Nearest(open.clone());
         let explored = cluster.explore_with((&sought, limits.reductions()), 1, &ticket, None);
         finished += usize::from(matches!(explored.end, End::Exhausted));
+        was_cut_short |= ended_early(&explored.end, &ticket);
         let returned = open.extract_if(.., |at| explored.traces[*at].is_some());
         found.extend(returned.map(|at| vanished(at, Beyond::Violated(calls(own, *faults)))));
     }
@@ -61,14 +63,22 @@ fn seek_in(
         && let Some(cluster) = entry.cluster.coming_to_rest()
     {
         let ticket = supervisor.watch(limits.time(entry.tier));
-        if cluster.explore(&Sought::Everything, 1, &ticket).traces[0].is_some() {
+        let explored = cluster.explore(&Sought::Everything, 1, &ticket);
+        was_cut_short |= ended_early(&explored.end, &ticket);
+        if explored.traces[0].is_some() {
             let vacuous = open.extract_if(.., |at| is_about_rest(at));
             found.extend(vacuous.map(|at| vanished(at, Beyond::NeverQuiescent)));
         }
     }
     let tried = budgets.len();
-    found.extend(open.into_iter().map(|at| vanished(at, Beyond::NotFound { tried, finished })));
+    let beyond =
+        if was_cut_short { Beyond::CutShort } else { Beyond::NotFound { tried, finished } };
+    found.extend(open.into_iter().map(|at| vanished(at, beyond.clone())));
     found
+}
+
+fn ended_early(end: &End, ticket: &Ticket) -> bool {
+    matches!(end, End::Truncated(_)) && ticket.states() <= MOST_STATES
 }
 
 /// The budgets to try: one more fault of one kind, one more of each kind, and then the same with two more.

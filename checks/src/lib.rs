@@ -39,6 +39,7 @@ pub mod generated;
 mod larger;
 pub mod mutation;
 mod partition;
+mod random;
 pub mod report;
 mod resources;
 mod scenarios;

@@ -151,7 +151,8 @@ fn every_mentioned_scenario_and_property_exists() {
         known.extend(claims.map(|(property, _)| property.name.to_owned()));
         let Some(generated) = family.generated() else { continue };
         known.extend(generated.features().into_iter().map(str::to_owned));
-        for world in ["", "election=pre-vote+read"].into_iter().flat_map(|it| generated.world(it)) {
+        let worlds = ["", "election=pre-vote+read"].into_iter().flat_map(|it| generated.world(it));
+        for world in worlds.chain(generated.walked()) {
             known.extend(world.claims.iter().map(|(property, _)| property.name.to_owned()));
         }
     }

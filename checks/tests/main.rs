@@ -29,6 +29,7 @@ mod promises;
 mod prove;
 mod proved;
 mod quorums;
+mod random;
 mod real_servers;
 mod recorded;
 mod reenact;

@@ -1,7 +1,7 @@
 //! The information that a protocol gives to the generator of scenarios, such as which faults and requests apply to it, and which values
 //! to try for numeric settings.
 
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Request};
 
 /// The events of a protocol, and what its settings need in order to act. The settings themselves come from its
 /// [deployment](crate::family::Protocols::deployment).
@@ -31,8 +31,10 @@ pub struct Repertoire<P> {
     pub noticing: &'static [&'static str],
     /// Settings of the model with which the replacements of members stay in the log, and are in no snapshot.
     pub keeping_the_log: &'static [(&'static str, &'static str)],
-    /// Properties that search for an order of transactions, beside the guarantees that do. Long walks leave them out.
+    /// Properties that search for an order of transactions, beside the guarantees that do. Random runs use the reference instead.
     pub of_transactions: &'static [&'static str],
+    /// Whether nodes with these settings pass a request on to their replica. Random runs send only such requests.
+    pub supports: fn(&P, &Request) -> bool,
 }
 
 impl<P> Repertoire<P> {
@@ -52,6 +54,7 @@ impl<P> Repertoire<P> {
             noticing: &[],
             keeping_the_log: &[],
             of_transactions: &[],
+            supports: |_, request| request.terms.are_default(),
         }
     }
 }

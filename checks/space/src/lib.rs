@@ -23,6 +23,8 @@ mod kinds;
 mod model;
 mod obsolete;
 mod parts;
+#[doc(hidden)]
+pub mod random;
 mod renamed;
 mod renaming;
 mod shrunk;

@@ -88,7 +88,7 @@ fn pinned<'a>(
 }
 
 /// `environment` with the faults that happened until only `left` were possible.
-fn used(environment: Environment, left: FaultBudget) -> Environment {
+pub(crate) fn used(environment: Environment, left: FaultBudget) -> Environment {
     let faults = environment.faults.less(left);
     let Environment { partition, clock_skew, unnoticed, stability, .. } = environment;
     Environment {

@@ -9,8 +9,7 @@ use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-use holdfast_cluster::calm::{MAKES_PROGRESS, REPLICAS_RECOVER};
-use holdfast_cluster::{Kind, View, Watch};
+use holdfast_cluster::Kind;
 use holdfast_search::found::Then;
 use holdfast_search::silence::{message, silently};
 use holdfast_search::supervisor::Ticket;
@@ -104,9 +103,7 @@ impl Walks {
             let parts = Arc::new(Parts::new(&whole));
             (Arc::clone(&parts), Walker::new(parts))
         });
-        let is_calm = |index: usize| {
-            [MAKES_PROGRESS, REPLICAS_RECOVER].contains(&cluster.properties[index].name)
-        };
+        let is_calm = |index: usize| cluster.properties[index].needs_calm_period();
         let on_the_way =
             open.iter().filter(|index| !is_calm(**index)).fold(0, |bits, index| bits | 1 << index);
         let Walk { steps, last, violated, has_panicked } = walker.walk(seed, longest, on_the_way);
@@ -155,11 +152,7 @@ impl Goal {
         match self {
             Self::Panic => state.panicked.is_some(),
             Self::OnTheWay(property) => !cluster.judge(property, state),
-            // A calm period begins by losing the messages in flight.
-            Self::AtTheEnd(property) => {
-                let at_rest = Watch { quiescent: true, ..Watch::default() };
-                !cluster.judge_view(property, &View::watched(cluster, state, &at_rest))
-            }
+            Self::AtTheEnd(property) => !cluster.judge_end(property, state),
         }
     }
 }

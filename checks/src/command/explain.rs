@@ -12,18 +12,18 @@ use crate::change::{Locator, Sources};
 use crate::describe::{clients, configuration, faults, network};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, interrupt};
-use crate::files;
 use crate::literature::sources;
 use crate::report::diagnosis::Diagnosed;
 use crate::report::differences::Difference;
 use crate::report::locate::Locate;
 use crate::report::{
-    Fitted, Tone, draw, itf, known_for, marked, page, replicas, rule, steps, steps_to, styled,
-    width,
+    Fitted, Outcome, Tone, draw, itf, known_for, marked, page, replicas, rule, steps, steps_to,
+    styled, width,
 };
 use crate::scenarios::nearest;
 use crate::units::thousands;
 use crate::verdict::{Judged, Judgement, Status, qualified, words};
+use crate::{files, random};
 
 /// Options of `check explain`.
 #[derive(Args, Debug)]
@@ -60,10 +60,9 @@ enum Format {
 impl Explain {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
-        let entry = find(&families, &self.scenario)?;
-        let property = chosen(entry, self.property.as_deref())?;
         interrupt::listen();
-        let judgement = nearest(entry, property, &self.limits);
+        let (Outcome { entry, judgement }, property) =
+            shown(&families, &self.scenario, self.property.as_deref(), &self.limits)?;
         let (exploration, judged) = (&judgement.exploration, &judgement.judged[property]);
         let trace = judged.trace.as_ref();
         let finding = marked(&judged.statement, trace);
@@ -132,6 +131,28 @@ fn diagnose(
         }
     }
     Ok(())
+}
+
+/// Finds the trace to show for a scenario, with the index of its property. A random run is taken again and shrunk.
+pub(super) fn shown<'a>(
+    families: &'a [Family],
+    scenario: &str,
+    property: Option<&str>,
+    limits: &Limits,
+) -> Result<(Outcome<'a>, usize), Failure> {
+    let entry = find(families, scenario)?;
+    let index = chosen(entry, property)?;
+    let Some((family, seed)) = random::named(families, scenario) else {
+        return Ok((Outcome { entry, judgement: nearest(entry, index, limits) }, index));
+    };
+    let passes = || {
+        Failure::Usage(format!(
+            "the random run {scenario} finds no violation, so there is no trace"
+        ))
+    };
+    let outcome = random::repeat(family, seed, property).ok_or_else(passes)?;
+    let index = outcome.judgement.judged.iter().position(Judged::is_wrong).unwrap_or_default();
+    Ok((outcome, index))
 }
 
 /// The index of the property to explain.

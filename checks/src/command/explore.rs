@@ -5,13 +5,12 @@ use std::io::Write;
 use clap::Args;
 
 use super::Limits;
-use super::explain::chosen;
+use super::explain::{chosen, shown};
 use crate::catalog::{families, find};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::explorer::{Explorer, PORT};
 use crate::report::html::trace::Exhibit;
-use crate::scenarios::nearest;
 use crate::verdict::Status;
 
 /// Options of `check explore`.
@@ -34,13 +33,19 @@ pub struct Explore {
 impl Explore {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
-        let entry = self.scenario.as_deref().map(|name| find(&families, name)).transpose()?;
-        let property = entry.map(|entry| chosen(entry, self.property.as_deref())).transpose()?;
+        let property = self.property.as_deref();
+        // Report a wrong name or a busy port before a long search.
+        self.scenario
+            .iter()
+            .try_for_each(|name| chosen(find(&families, name)?, property).map(drop))?;
         let explorer = Explorer::bind(self.port)?;
         interrupt::listen();
-        let exhibit = entry.zip(property).map(|(entry, property)| {
-            let judged = nearest(entry, property, &self.limits).judged.swap_remove(property);
-            Exhibit::of(entry, vec![judged])
+        let found = self
+            .scenario
+            .map(|name| shown(&families, &name, property, &self.limits))
+            .transpose()?;
+        let exhibit = found.map(|(mut it, index)| {
+            Exhibit::of(it.entry, vec![it.judgement.judged.swap_remove(index)])
         });
         Err(explorer.serve(exhibit, self.plain, self.limits, out))
     }

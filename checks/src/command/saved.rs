@@ -95,11 +95,21 @@ pub(super) fn of_world(
     judged: &Judged,
     resources: &Resources,
 ) -> Option<String> {
-    let trace = judged.trace.as_ref().filter(|_| world.section == SECTION)?;
+    let (_, features) = world.name.split_once(SEPARATOR).filter(|_| world.section == SECTION)?;
+    named(&features.replace(['+', '=', '/'], "-"), families, (world, judged), resources)
+}
+
+/// The violation `judged` of any scenario as a new one called `name`, with only the requests and faults that it needs.
+pub(super) fn named(
+    name: &str,
+    families: &[Family],
+    (world, judged): (&Entry, &Judged),
+    resources: &Resources,
+) -> Option<String> {
+    let trace = judged.trace.as_ref()?;
     let settings = world.settings.iter().map(|setting| (setting.flag, setting.value.as_str()));
     let configuration = catalog::family(families, world.family).ok()?.configured(settings).ok()?;
-    let (_, features) = world.name.split_once(SEPARATOR)?;
-    let saved = Saved::new(&features.replace(['+', '=', '/'], "-"), &configuration);
+    let saved = Saved::new(name, &configuration);
     let is_it = |statement: &Statement| *statement == judged.statement;
     // What is judged at rest may need all of the budget.
     let smallest = saved.smallest(&world.case(), (judged.statement.name, trace), resources, is_it);

@@ -1,6 +1,6 @@
 //! Prints the diagnosis of a failure: the step that went wrong, the handler that took it, and the check that failed.
 
-use holdfast_cluster::diagnosis::{Diagnosis, StepReport, StuckReplica, Trigger};
+use holdfast_cluster::diagnosis::{Diagnosis, FirstWrong, StepReport, StuckReplica, Trigger};
 use holdfast_contract::protocol::SyncPolicy;
 
 use super::differences::{Difference, Gravity};
@@ -37,9 +37,10 @@ impl<'a> Diagnosed<'a> {
         !self.diagnosis.probes.is_empty()
     }
 
-    /// The step that the check objected to: the last probe, or else the last step of the trace.
+    /// The step that the check objected to: the last probe, or else the first wrong step, or else the last step of the trace.
     fn culprit(&self) -> Option<&StepReport> {
-        self.diagnosis.probes.last().or(self.diagnosis.step.as_ref())
+        let first_wrong = self.diagnosis.first_wrong.as_ref().map(|it| &it.step);
+        self.diagnosis.probes.last().or(first_wrong).or(self.diagnosis.step.as_ref())
     }
 
     fn handlers(&self, step: &StepReport) -> Vec<Handler> {
@@ -83,9 +84,15 @@ impl<'a> Diagnosed<'a> {
 
     /// All of it, in lines of `width` characters. It is empty, or ends with a line break.
     pub(crate) fn in_full(&self, width: usize) -> String {
-        let Diagnosis { step, probes, round, stuck, objection, panic, advice } = &self.diagnosis;
+        let Diagnosis { step, first_wrong, probes, round, stuck, objection, panic, advice } =
+            &self.diagnosis;
         let mut text = Text { lines: String::new(), width };
-        if let Some(step) = step.as_ref().filter(|_| probes.is_empty()) {
+        if let Some(FirstWrong { number, property, reason, step }) = first_wrong {
+            text.line(2, &format!("The first wrong step is step {number}, at {}:", step.replica));
+            self.describe(step, &mut text);
+            let reason = reason.as_ref().map(|it| format!(" ({it})")).unwrap_or_default();
+            text.labelled("Violates", &format!("{property}{reason}"));
+        } else if let Some(step) = step.as_ref().filter(|_| probes.is_empty()) {
             text.line(2, &format!("The last step of a handler, at {}:", step.replica));
             self.describe(step, &mut text);
         }

@@ -49,6 +49,9 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
     if !results.fallbacks.is_empty() {
         report["too_large"] = results.fallbacks.iter().map(Fallback::json).collect();
     }
+    if !results.random.is_empty() {
+        report["random"] = results.random.iter().map(|it| it.json(word(it.status()))).collect();
+    }
     if !results.isolated.is_empty() {
         report["alone"] = results.isolated.iter().map(alone).collect();
     }

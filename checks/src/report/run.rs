@@ -6,6 +6,7 @@ use super::differences::{Difference, Gravity, differences};
 use super::fallback::Fallback;
 use super::gaps::Gap;
 use super::locate::Locate;
+use super::random::Tried;
 use super::theorems::Attempt;
 use super::vanished::Vanished;
 use super::vectors::BehaviourDiff;
@@ -21,6 +22,7 @@ pub(crate) struct Results<'a> {
     pub(crate) vectors: Vec<BehaviourDiff>,
     pub(crate) scenarios: Vec<Outcome<'a>>,
     pub(crate) isolated: Vec<Isolated>,
+    pub(crate) random: Vec<Tried>,
     pub(crate) surveys: Vec<Surveyed>,
     /// The scenarios that were explored again without dropping obsolete messages, and that did not pass then.
     pub(crate) relaxed: Vec<Outcome<'a>>,
@@ -48,11 +50,12 @@ impl<'a> Results<'a> {
         Self { scenarios: scenarios.to_vec(), ..Self::default() }
     }
 
-    /// The scenarios of the tables, followed by the single-replica, generated and relaxed ones that did not pass.
+    /// The scenarios of the tables, followed by the single-replica, random, generated and relaxed ones that did not pass.
     pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome<'a>> {
         let isolated = self.isolated.iter().flat_map(|it| &it.failed);
         let generated = self.surveys.iter().flat_map(|it| &it.failed);
-        self.scenarios.iter().chain(isolated).chain(generated).chain(&self.relaxed)
+        let random = self.random.iter().flat_map(|it| &it.failed);
+        self.scenarios.iter().chain(isolated).chain(random).chain(generated).chain(&self.relaxed)
     }
 
     /// The worst status of all results.
@@ -64,6 +67,7 @@ impl<'a> Results<'a> {
             if self.is_cut_short { Status::Truncated } else { Status::Fine },
         ];
         let statuses = statuses.into_iter().chain(self.isolated.iter().map(Isolated::status));
+        let statuses = statuses.chain(self.random.iter().map(Tried::status));
         let statuses = statuses.chain(self.surveys.iter().map(Surveyed::status));
         let statuses = statuses.chain(self.vectors.iter().map(BehaviourDiff::status));
         statuses.chain(self.theorems.iter().map(Attempt::status)).max().unwrap_or(Status::Fine)
@@ -106,7 +110,7 @@ impl<'a> Results<'a> {
         if self.gravities(&differences).iter().any(|it| it.is_harm()) {
             Some(HARM)
         } else if self.vanished.iter().any(|it| it.is_only_hidden() && is_named(it.scenario)) {
-            Some("the scenario only hides the counterexample that has disappeared")
+            Some("the scenario may only hide the counterexample that has disappeared")
         } else if self.has_stopped && !named.is_empty() && !self.has_harm() {
             Some("the run was interrupted")
         } else {

@@ -3,6 +3,8 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
+use holdfast_family::generated::RANDOM_RUNS;
+
 use super::diagnosis::Diagnosed;
 use super::differences::{Difference, Gravity};
 use super::known_for::known_for;
@@ -71,6 +73,7 @@ pub(super) fn write(
         vectors::write(&results.vectors, width, out)?;
     }
     alone::write(isolated, width, out)?;
+    super::random::write(&results.random, width, out)?;
     if !scenarios.is_empty() {
         if !isolated.is_empty() {
             writeln!(out)?;
@@ -212,7 +215,7 @@ fn grouped<'a>(
 }
 
 /// A difference with its trace and its diagnosis. So many `others` are like it.
-fn in_full(
+pub(crate) fn in_full(
     difference: &Difference<'_>,
     others: usize,
     remarks: &Remarks<'_>,
@@ -239,6 +242,14 @@ fn in_full(
         writeln!(out, "{part}")?;
     }
     writeln!(out, "  {} explore {}\n", program(), difference.address())?;
+    if entry.section == RANDOM_RUNS && judged.is_some() {
+        writeln!(
+            out,
+            "  To save it as a scenario: {} simulate --save NAME {}\n",
+            program(),
+            entry.name
+        )?;
+    }
     if others > 0 {
         let (count, verb) = scenarios(others, "differs", "differ");
         writeln!(out, "  {count} of {} {verb} in the same property.\n", entry.family)?;

@@ -40,6 +40,7 @@ pub(super) fn write(
     summary(outcomes, out)?;
     alone::write_whole_runs(&results.isolated, width, out)?;
     alone::write(&results.isolated, width, out)?;
+    super::random::write(&results.random, width, out)?;
     generated::write(&results.surveys, results.partition, width, out)?;
     theorems::write(&results.theorems, results.is_refinement_checked(), width, out)?;
     for said in results.other_findings(locator).into_iter().chain(results.headline()) {

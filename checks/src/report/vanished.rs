@@ -17,14 +17,16 @@ pub(crate) enum Beyond {
     Violated(String),
     /// The property is about quiescent states, and some runs can no longer reach one.
     NeverQuiescent,
+    /// A search ran out of time or memory, so another machine might have found a violation.
+    CutShort,
     /// None of the searches has found a violation.
     NotFound { tried: usize, finished: usize },
 }
 
 impl Vanished {
-    /// Whether recording "holds" would mislead.
+    /// Whether recording "holds" could mislead.
     pub(crate) const fn is_only_hidden(&self) -> bool {
-        matches!(self.beyond, Beyond::Violated(_) | Beyond::NeverQuiescent)
+        matches!(self.beyond, Beyond::Violated(_) | Beyond::NeverQuiescent | Beyond::CutShort)
     }
 }
 
@@ -40,6 +42,10 @@ impl fmt::Display for Vanished {
                 f,
                 "{property} is checked only at rest, and some runs of {scenario} never come to rest. Look for an endless \
                  exchange of messages, or claim a liveness property instead."
+            ),
+            Beyond::CutShort => write!(
+                f,
+                "A search for a violation of {property} with larger bounds ended early. Run {scenario} with more `--time` or `--memory`."
             ),
             Beyond::NotFound { tried: 0, .. } => write!(
                 f,

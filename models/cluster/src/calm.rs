@@ -7,6 +7,8 @@
 //! This fault-free run is repeated once for each replica, with that replica timing out first. The check therefore shows progress
 //! for these few schedules, but not for every fair schedule.
 
+mod final_reads;
+
 use std::cmp::Reverse;
 
 use super::erased::Erased;
@@ -14,7 +16,8 @@ use super::notes;
 use super::orderly::{Orderly, is_success};
 use super::view::{Goal, Rules};
 use super::{
-    Ask, Cluster, Crash, Directive, Property, Stage, State, Step, View, Violation, preparation,
+    Ask, Cluster, Crash, Directive, Property, Stage, State, Step, View, Violation, Watch,
+    preparation,
 };
 use crate::properties;
 use holdfast_contract::protocol::{Protocol, Purpose};
@@ -44,6 +47,12 @@ pub trait Recovering: Protocol {
         reached: ReplicaSet,
     ) -> bool;
 
+    /// How many ticks pass in each round. A protocol that waits for its clock needs as many as its longest wait.
+    fn ticks_per_round(view: &View<'_, Self>) -> u64 {
+        let _ = view;
+        1
+    }
+
     /// Whether the running replicas hold the same, and none waits for anything.
     fn has_recovered(view: &View<'_, Self>) -> bool;
 }
@@ -53,6 +62,17 @@ pub const MAKES_PROGRESS: &str = "makes-progress";
 
 /// The name of [`Property::REPLICAS_RECOVER`].
 pub const REPLICAS_RECOVER: &str = "replicas-recover";
+
+/// The name of [`Property::FINAL_READS_ARE_ALLOWED`].
+pub const FINAL_READS_ARE_ALLOWED: &str = "final-reads-are-allowed";
+
+impl<P: Protocol> Property<P> {
+    /// Whether it is checked in a calm period.
+    #[must_use]
+    pub fn needs_calm_period(&self) -> bool {
+        [MAKES_PROGRESS, REPLICAS_RECOVER, FINAL_READS_ARE_ALLOWED].contains(&self.name)
+    }
+}
 
 impl<P: Recovering> Property<P> {
     properties! { for P;
@@ -78,15 +98,22 @@ pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Vi
 }
 
 /// Runs the calm period after `view`: in the erased cluster, if that is a face of one.
-fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(), String> {
-    let key = P::KEY;
+pub(super) fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(), String> {
+    let (key, ticks_per_round) = (P::KEY, P::ticks_per_round(view));
     let Some(erased) = view.erased() else {
         let (suffice, suspects_rightly) = (P::suffice, P::suspects_rightly);
-        let rules = Rules { key, suffice, suspects_rightly, has_recovered: P::has_recovered };
+        let rules = Rules {
+            key,
+            ticks_per_round,
+            suffice,
+            suspects_rightly,
+            has_recovered: P::has_recovered,
+        };
         return (view.own().runs.calm)(view, goal, &rules);
     };
     let rules = Rules::<Erased> {
         key,
+        ticks_per_round,
         suffice: |view, replicas| view.typed(|view| P::suffice(view, replicas)),
         suspects_rightly: |view, replica, timer, reached| {
             view.typed(|view| P::suspects_rightly(view, replica, timer.typed(), reached))
@@ -97,16 +124,31 @@ fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(), String> {
 }
 
 impl<P: Protocol> Cluster<P> {
+    /// Whether the property with number `index` is true of a run that ends in `state`. A calm period begins by losing the messages in
+    /// flight, so it can follow any state.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn judge_end(&self, index: usize, state: &State<P>) -> bool {
+        if !self.properties[index].needs_calm_period() {
+            return self.judge(index, state);
+        }
+        self.judge_view(
+            index,
+            &View::watched(self, state, &Watch { quiescent: true, ..Watch::default() }),
+        )
+    }
+
     /// Runs the calm period after `view`, which is no face.
     pub(super) fn calm_period(
         view: &View<'_, P>,
         goal: Goal,
         rules: &Rules<P>,
     ) -> Result<(), String> {
-        let calm = Calm::after(view, rules);
+        let mut calm = Calm::after(view, rules);
         match goal {
             Goal::Progress => progress(view, calm),
-            Goal::Recovery => recovery(calm),
+            Goal::Recovery => recovery(&mut calm),
+            Goal::FinalReads(reference) => final_reads::check(view, calm, reference),
         }
     }
 }
@@ -132,21 +174,21 @@ fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<()
     Ok(())
 }
 
-fn recovery<P: Protocol>(mut calm: Calm<'_, P>) -> Result<(), String> {
+fn recovery<P: Protocol>(calm: &mut Calm<'_, P>) -> Result<(), String> {
     let is_over = |calm: &Calm<'_, P>| {
         let now = calm.run.view();
         (calm.rules.has_recovered)(&now) || !(calm.rules.suffice)(&now, calm.side)
     };
     let rounds = calm.rounds();
     for _ in 0..rounds {
-        if is_over(&calm) {
+        if is_over(calm) {
             return calm.concluded(Ok(()));
         }
         begin_round();
         calm.pass_time();
         calm.time_out();
     }
-    if is_over(&calm) {
+    if is_over(calm) {
         return calm.concluded(Ok(()));
     }
     let running = named(calm.side);
@@ -331,7 +373,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
     }
 
     fn pass_time(&mut self) {
-        self.run.tick();
+        self.run.wait(self.rules.ticks_per_round);
         self.run.repeat();
     }
 

@@ -114,6 +114,12 @@ pub trait CustomRequest: Debug + Send + Sync {
     /// The request as an operation.
     fn operation(&self) -> Operation;
 
+    /// The operation that a client with this session `token` sends.
+    fn in_session(&self, token: Token) -> Operation {
+        let _ = token;
+        self.operation()
+    }
+
     /// The directive that it is. Other requests are none.
     fn directive(&self) -> Option<Directive> {
         None

@@ -9,6 +9,7 @@ use super::violation::{Steps, differing, retake_last_step};
 use super::{Action, Cluster, Judge, Narrate, Property, Row, State};
 use holdfast_contract::vocabulary::ReplicaId;
 
+pub use super::first_wrong::FirstWrong;
 pub use super::notes::Objection;
 pub use super::step_report::{StepReport, Trigger};
 
@@ -28,6 +29,8 @@ pub enum Concern {
 pub struct Diagnosis {
     /// The last step that a replica took. For a wrongly obsolete message, it is the reaction to that message.
     pub step: Option<StepReport>,
+    /// The first step that goes wrong, unless it is `step`.
+    pub first_wrong: Option<FirstWrong>,
     /// The steps that the property tried on copies of replicas.
     pub probes: Vec<StepReport>,
     /// For a liveness failure, the steps of one round that brings no progress.
@@ -92,6 +95,13 @@ impl Cluster<Erased> {
     /// The diagnosis of the violation of property number `index` at the end of `path`. Without an index, it is of a panic.
     #[must_use]
     pub fn diagnosis(&self, index: Option<usize>, path: &Steps<Erased>) -> Diagnosis {
+        let first_wrong = self.first_wrong(path);
+        let diagnosis = self.of_the_end(index, path);
+        let first_wrong = first_wrong.filter(|it| Some(&it.step) != diagnosis.step.as_ref());
+        Diagnosis { first_wrong, ..diagnosis }
+    }
+
+    fn of_the_end(&self, index: Option<usize>, path: &Steps<Erased>) -> Diagnosis {
         let Some((end, _)) = path.last() else { return Diagnosis::default() };
         let Some(property) = index.map(|at| self.properties[at]) else {
             return self.of_panic(path, end);
@@ -107,7 +117,7 @@ impl Cluster<Erased> {
             let step = steps.into_iter().next();
             return Diagnosis { step, objection, advice: advice.collect(), ..Diagnosis::default() };
         }
-        let judged = notes::collected(|| _ = cluster.judge(0, end));
+        let judged = notes::collected(|| _ = cluster.judge_end(0, end));
         let is_of_a_step = matches!(property.judge, Judge::Transition(_));
         let objection = if is_of_a_step { objection } else { judged.objection };
         let diagnosis = Diagnosis { objection, probes: judged.probes, ..Diagnosis::default() };
@@ -135,7 +145,7 @@ impl Cluster<Erased> {
         Diagnosis { step, ..Diagnosis::default() }
     }
 
-    fn judging(&self, property: Property<Erased>) -> Self {
+    pub(super) fn judging(&self, property: Property<Erased>) -> Self {
         Self { properties: vec![property], ..self.clone() }
     }
 

@@ -55,6 +55,9 @@ pub enum Stage {
     Delay(u8, u8),
     /// The clock of a replica is set ahead by so many ticks.
     SetClock(u8, u8),
+    /// The clocks of the replicas show these times when they first start, instead of 0. The clients' history then also records when
+    /// each request was sent and answered, so that TTLs can be checked. Only the first stage can be this one.
+    StartClocks(&'static [i64]),
 }
 
 impl CustomRequest for Directive {
@@ -89,6 +92,12 @@ pub fn preparation(clients: &[Client]) -> &'static [Stage] {
     }
 }
 
+/// The times of [`Stage::StartClocks`] in the preparation of `clients`, if it has that stage.
+pub(super) fn initial_clocks(clients: &[Client]) -> Option<&'static [i64]> {
+    let Stage::StartClocks(times) = preparation(clients).first()? else { return None };
+    Some(times)
+}
+
 impl Stage {
     /// The replicas that it acts on.
     pub(super) fn replicas(&self) -> Vec<u8> {
@@ -101,7 +110,7 @@ impl Stage {
             | Self::TimeOut(id, _) => vec![id],
             Self::Delay(from, to) => vec![from, to],
             Self::Isolate(replicas) => replicas.to_vec(),
-            Self::Reconnect | Self::RestartAll | Self::Wait(_) => Vec::new(),
+            Self::Reconnect | Self::RestartAll | Self::Wait(_) | Self::StartClocks(_) => Vec::new(),
         }
     }
 }
@@ -133,6 +142,10 @@ impl fmt::Display for Stage {
             }
             Self::SetClock(replica, ticks) => {
                 write!(f, "the clock of replica {replica} is set ahead by {ticks}")
+            }
+            Self::StartClocks(times) => {
+                let each: Vec<_> = times.iter().map(i64::to_string).collect();
+                write!(f, "the clocks start at {}", each.join(", "))
             }
             Self::Wait(ticks) => write!(f, "the clocks advance by {ticks}"),
             Self::TimeOut(replica, timer) => {

@@ -15,6 +15,7 @@
 mod act;
 mod action;
 mod alone;
+pub mod answers;
 mod peers;
 pub mod calm;
 mod cause;
@@ -34,6 +35,8 @@ mod environment;
 #[doc(hidden)]
 pub mod erased;
 mod faults;
+mod first_wrong;
+mod wrong_answer;
 mod frame;
 mod growth;
 mod handled;

@@ -35,6 +35,10 @@ pub trait Narrate: Protocol {
     /// listed counts as a guarantee to clients.
     const RESTATEMENTS: &'static [Property<Self>] = &[];
 
+    /// The protocol's guarantees. A diagnosis checks all of them along a trace, to find the first step that goes wrong.
+    #[doc(hidden)]
+    const PROMISES: &'static [crate::Promise<Self>] = &[];
+
     /// Whether its states stand for those of a program that cannot be compared. Then [`Self::problem`] is asked before each
     /// search, and [`Self::audit`] after it.
     const IS_BLACK_BOX: bool = false;

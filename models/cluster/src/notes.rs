@@ -12,6 +12,7 @@ use std::fmt::Display;
 use std::panic::{AssertUnwindSafe, Location, catch_unwind};
 
 use super::step_report::{StepReport, Trigger};
+use holdfast_contract::consistency::OperationId;
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
 
@@ -31,6 +32,10 @@ pub(super) struct Notes {
     pub(super) objection: Option<Objection>,
     /// Why the last rejected step was rejected.
     pub(super) rejection: Option<String>,
+    /// The violation in words, if the property itself provides them.
+    pub(super) violation: Option<String>,
+    /// The request whose answer the reference does not allow.
+    pub(super) wrong_answer: Option<OperationId>,
     /// The steps that the cluster took.
     pub(super) steps: Vec<StepReport>,
     /// The last probe, after the probes that led to it.

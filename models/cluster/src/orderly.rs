@@ -111,8 +111,12 @@ impl<P: Protocol> Orderly<P> {
 
     /// Advances all clocks by one tick.
     pub(super) fn tick(&mut self) {
+        self.wait(1);
+    }
+
+    pub(super) fn wait(&mut self, ticks: u64) {
         for place in &mut self.state.places {
-            place.clock = place.clock.plus(1);
+            place.clock = place.clock.plus(ticks);
         }
     }
 

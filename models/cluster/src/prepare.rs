@@ -103,7 +103,9 @@ impl<P: Protocol> Preparing<P> {
             Stage::SetClock(replica, ticks) => {
                 run.state.place_mut(ReplicaId(replica)).set_by += i64::from(ticks);
             }
-            Stage::Wait(ticks) => (0..ticks).for_each(|_| run.tick()),
+            // The replicas have started with these clocks.
+            Stage::StartClocks(_) => {}
+            Stage::Wait(ticks) => run.wait(ticks.into()),
             Stage::TimeOut(replica, name) => {
                 for (at, timer) in run.armed(Purpose::Suspicion) {
                     if at.0 == replica && format!("{timer:?}").contains(name) {

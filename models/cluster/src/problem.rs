@@ -49,6 +49,11 @@ impl<P: Protocol> Cluster<P> {
                     "only the first step of the first client can be a preparation".to_owned(),
                 );
             }
+            if stages.iter().skip(1).any(|it| matches!(it, Stage::StartClocks(_))) {
+                return Some(
+                    "only the first stage of a preparation can start the clocks".to_owned(),
+                );
+            }
             let stranger = stages.iter().flat_map(Stage::replicas).find(|id| *id >= replicas)?;
             return Some(format!(
                 "the preparation names replica {stranger}, and the last one is {}",

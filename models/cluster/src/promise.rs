@@ -2,11 +2,11 @@
 //! hold.
 
 use super::{
-    At, Client, Crash, Directive, Environment, FaultBudget, NetworkKind, Property, Stage, Step,
-    preparation,
+    Ask, At, Client, Crash, Directive, Environment, FaultBudget, NetworkKind, Property, Session,
+    Stage, Step, preparation,
 };
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Timed};
+use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, Timed};
 
 /// Properties that are promised under one condition. A violation under it is a defect; any other is the price of a setting,
 /// or of a fault that the protocol does not tolerate.
@@ -102,7 +102,7 @@ impl Conditions {
                 Stage::SetClock(..) => more(&mut faults.clock_jumps, 1),
                 Stage::Wait(ticks) => more(&mut faults.ticks, ticks),
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
-                Stage::Reconnect | Stage::Delay(..) => {}
+                Stage::Reconnect | Stage::Delay(..) | Stage::StartClocks(_) => {}
             }
         }
         let request = |step: &Step| match (step, step.directive()) {
@@ -178,10 +178,37 @@ impl Conditions {
         self.asks(|it| matches!(it, Operation::AddReplica(_) | Operation::RemoveReplica(_)))
     }
 
+    /// The fewest members that the operators' requests may leave, in a cluster that began with `members`.
+    #[must_use]
+    pub fn fewest_members(&self, mut members: ReplicaSet) -> usize {
+        for stage in preparation(self.clients) {
+            if let Stage::Succeed(Ask::AddReplica(id), _) = stage {
+                members = members.with(ReplicaId(*id));
+            }
+        }
+        members
+            .iter()
+            .filter(|id| !self.operations.contains(&Operation::RemoveReplica(*id)))
+            .count()
+            .max(1)
+    }
+
     /// Whether a key gets a time to live. The guarantees know registers without one only.
     #[must_use]
     pub fn expires_keys(&self) -> bool {
-        self.asks(|it| Timed::of(it).is_some())
+        self.asks(|it| Timed::of(it).is_some() || it.keys().any(Key::is_reserved))
+    }
+
+    /// Whether no key has a TTL, or no clock jumps. A model has one clock for each replica, so a jump would change a TTL.
+    #[must_use]
+    pub fn can_measure_ttls(&self) -> bool {
+        self.faults().clock_jumps == 0 || !self.expires_keys()
+    }
+
+    /// Whether every client passes this `session` information on.
+    #[must_use]
+    pub fn all_clients_use(&self, session: Session) -> bool {
+        self.clients.iter().all(|client| client.session == session)
     }
 
     /// Whether some request is of this kind.

@@ -1,7 +1,9 @@
 //! Short constructors for the steps of clients' scripts, such as `write` and `read`, which keep the tables of scenarios readable.
 
+use std::fmt;
+
 use super::{Ask, At, Client, Custom, CustomRequest, Session, Step};
-use holdfast_contract::vocabulary::{Key, Only, Operation, Timed, Until, Value};
+use holdfast_contract::vocabulary::{Key, Only, Operation, Timed, Token, Until, Value};
 
 /// A client that passes nothing on between its requests.
 pub const fn client(script: &'static [Step]) -> Client {
@@ -143,5 +145,88 @@ impl CustomRequest for Limited {
         let (key, value) = (Key::from(self.key), self.value.map(Value::from));
         let (until, only) = (Until::After(self.ticks), Only::Always);
         Timed { key, value, until, only, tells: false }.operation()
+    }
+}
+
+/// A [`Timed`] update with all its options, for [`call`]. Its `Debug` text is the expression that constructs it.
+#[derive(Clone, Copy)]
+pub struct Expiring {
+    key: &'static str,
+    value: Option<&'static str>,
+    until: Until,
+    only: Only,
+    tells: bool,
+}
+
+impl Expiring {
+    /// The arguments are the fields of [`Timed`].
+    #[must_use]
+    pub const fn new(
+        key: &'static str,
+        value: Option<&'static str>,
+        until: Until,
+        only: Only,
+        tells: bool,
+    ) -> Self {
+        Self { key, value, until, only, tells }
+    }
+}
+
+impl CustomRequest for Expiring {
+    fn operation(&self) -> Operation {
+        let Self { key, value, until, only, tells } = *self;
+        Timed { key: key.into(), value: value.map(Value::from), until, only, tells }.operation()
+    }
+}
+
+impl fmt::Debug for Expiring {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { key, value, until, only, tells } = self;
+        write!(f, "Expiring::new({key:?}, {value:?}, Until::{until:?}, Only::{only:?}, {tells})")
+    }
+}
+
+/// A transaction with all its options, for [`call`]. Its `Debug` text is the expression that constructs it.
+#[derive(Clone, Copy)]
+pub struct Transaction {
+    reads: &'static [&'static str],
+    writes: &'static [(&'static str, Option<&'static str>)],
+    watched: &'static [&'static str],
+}
+
+impl Transaction {
+    /// A write of `None` deletes its key. The transaction commits only if the `watched` keys are unchanged since the client's last
+    /// answer. For a client without session tokens, they must never have been written.
+    #[must_use]
+    pub const fn new(
+        reads: &'static [&'static str],
+        writes: &'static [(&'static str, Option<&'static str>)],
+        watched: &'static [&'static str],
+    ) -> Self {
+        Self { reads, writes, watched }
+    }
+}
+
+impl CustomRequest for Transaction {
+    fn operation(&self) -> Operation {
+        self.in_session(Token::default())
+    }
+
+    fn in_session(&self, Token(position): Token) -> Operation {
+        Operation::Transact {
+            reads: self.reads.iter().copied().map(Key::from).collect(),
+            writes: self
+                .writes
+                .iter()
+                .map(|(key, value)| (Key::from(*key), value.map(Value::from)))
+                .collect(),
+            unchanged: self.watched.iter().map(|key| (Key::from(*key), position)).collect(),
+        }
+    }
+}
+
+impl fmt::Debug for Transaction {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Transaction::new(&{:?}, &{:?}, &{:?})", self.reads, self.writes, self.watched)
     }
 }

@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 
 use super::erased::{Erased, KeptPlace, Places};
 use super::handled::{Handled, Trial};
-use super::{Client, Cluster, Disk, FaultBudget, Place, State, Step};
+use super::{Client, Cluster, Disk, Environment, FaultBudget, Place, State, Step};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
@@ -274,6 +274,10 @@ impl<'a, P: Protocol> View<'a, P> {
         untyped!(self, |own| own.cluster.clients)
     }
 
+    pub(super) const fn environment(&self) -> Environment {
+        untyped!(self, |own| own.cluster.environment)
+    }
+
     /// The steps of all scripts that are not finished.
     pub(super) fn steps_left(&self) -> impl Iterator<Item = &'static Step> {
         self.reads.look(|seen| seen.clients = true);
@@ -284,7 +288,7 @@ impl<'a, P: Protocol> View<'a, P> {
     /// The ticks that have passed since the preparation, if their budget is limited.
     pub(super) fn ticks_passed(&self) -> u8 {
         self.reads.look(|seen| seen.clients = true);
-        untyped!(self, |own| own.cluster.environment.faults.ticks - own.state.budget.ticks)
+        untyped!(self, |own| own.cluster.ticks_passed(own.state))
     }
 
     /// Whether every fault of the budget has happened, and every copy of a disk was put back.

@@ -55,6 +55,11 @@ pub fn violation<P: Narrate>(
                 .or_else(|| P::violation_after(property.name, &past))
         }
     };
+    let told = told.or_else(|| {
+        let cluster = Cluster { properties: vec![*property], ..cluster.clone() };
+        let what = notes::collected(|| _ = cluster.judge_end(0, state)).violation?;
+        Some(Violation { what, why: None })
+    });
     let by_rule = || {
         let facts = if matches!(property.judge, Judge::Guarantee(_)) {
             told_clients(state)

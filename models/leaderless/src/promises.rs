@@ -8,6 +8,7 @@ use crate::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, Membership, PartialWrite,
     Safeguards, TieBreak, Timer, Versions, WriteBack,
 };
+use holdfast_cluster::answers::{Consistency, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
@@ -16,6 +17,11 @@ use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet};
 
 /// All promises of leaderless replication.
 pub const PROMISES: &[Promise<Leaderless>] = &[
+    Promise::new(
+        &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
+        "where the conditions for `linearizable` are met",
+        |policy, under| policy.reference(under).is_some(),
+    ),
     Promise::new(
         &[MAKES_PROGRESS],
         "where no disk loses synced data, or a replica recovers after such a loss",
@@ -33,7 +39,8 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
             // A refused write may live on with a higher version than the client's next one, and replace that.
             policy.orders_writes(under)
                 && policy.partial != PartialWrite::Failed
-                && under.lost() + usize::from(under.faults().forgets) < policy.write_quorum.into()
+                && under.lost() + usize::from(under.faults().forgets)
+                    < policy.fewest_copies().into()
         },
     ),
     Promise::new(
@@ -52,7 +59,8 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where later writes get later versions, w + r > n, reads write back, and read-modify-write operations use Paxos",
+        "where later writes get later versions, w + r > n, reads write back, read-modify-write operations use Paxos, and fewer disks \
+         lose synced data than store an acknowledged write",
         Leaderless::is_linearizable,
     ),
     Promise::new(
@@ -127,6 +135,14 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     .in_the_table(),
 ];
 
+impl Specified for Leaderless {
+    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+
+    fn reference(&self, under: &Conditions) -> Option<Reference> {
+        self.is_linearizable(under).then(|| Reference::new(Consistency::LINEARIZABLE))
+    }
+}
+
 impl Leaderless {
     fn remembers(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL && under.notices_forgetting()
@@ -159,6 +175,16 @@ impl Leaderless {
             && happens_once
     }
 
+    /// The number of replicas that have stored an update when it is acknowledged.
+    fn fewest_copies(&self) -> u8 {
+        match self.agreement {
+            Agreement::Nothing => self.write_quorum,
+            Agreement::Conditional | Agreement::Everything => {
+                self.write_quorum.min(self.copies / 2 + 1)
+            }
+        }
+    }
+
     fn is_linearizable(&self, under: &Conditions) -> bool {
         let modifies = |it: &Operation| {
             it.is_update() && !matches!(it, Operation::Write { .. } | Operation::Delete { .. })
@@ -171,6 +197,7 @@ impl Leaderless {
             && self.write_back == WriteBack::WriteQuorum
             && self.partial == PartialWrite::Indeterminate
             && is_atomic
+            && under.faults().forgets < self.fewest_copies()
     }
 }
 
@@ -197,6 +224,13 @@ impl Recovering for Leaderless {
             Timer::ExpireHints | Timer::Reap => false,
             Timer::Resend | Timer::CommitWait | Timer::Handoff | Timer::Compare => false,
         }
+    }
+
+    /// With commit wait, a coordinator waits until its clock has passed a version, which may come from the fastest clock.
+    fn ticks_per_round(view: &Moment<'_>) -> u64 {
+        let Versions::CommitWait { uncertainty } = view.protocol().versions else { return 1 };
+        let clocks = || view.ids().map(|id| view.clock(id).0);
+        uncertainty.max(1) + clocks().max().unwrap_or(0) - clocks().min().unwrap_or(0)
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {

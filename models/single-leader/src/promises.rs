@@ -6,7 +6,8 @@ use crate::{
     AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Persistence, ReadRule,
     Rejoin, Safeguards, SingleLeader, Truncation, Visibility,
 };
-use holdfast_cluster::{Conditions, Promise, Property};
+use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
+use holdfast_cluster::{Conditions, Promise, Property, Session};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::majority;
 
@@ -16,8 +17,14 @@ const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no 
 /// All guarantees of single-leader replication.
 pub const PROMISES: &[Promise<SingleLeader>] = &[
     Promise::new(
+        &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
+        "where no committed entry can be lost, readers see only committed entries, and no clock jumps while keys have TTLs",
+        |policy, under| policy.reference(under).is_some(),
+    ),
+    Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
-        "where the conditions for `logs-match` are met, no committed entry can be lost, and, if a member is lost, new replicas join as learners",
+        "where the conditions for `logs-match` are met, no committed entry can be lost, in-sync replicas sync before they acknowledge \
+         or never restart, and, if a member is lost, new replicas join as learners",
         SingleLeader::promises_progress,
     ),
     Promise::new(
@@ -82,9 +89,14 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[READS_HAVE_A_QUORUM],
-        "where the conditions for `logs-match` are met, and a membership change takes effect as soon as it is in the log",
+        "where the conditions for `logs-match` are met, a membership change takes effect as soon as it is in the log, and no fixed \
+         leader restarts",
         |policy, under| {
-            policy.keeps_logs(under) && policy.changing != Changing::JointlyOnceCommitted
+            // A fixed leader may count confirmations from before its restart, which is safe because no other replica can lead.
+            let resumes_its_epoch = policy.election == Election::Never && under.restarts();
+            policy.keeps_logs(under)
+                && policy.changing != Changing::JointlyOnceCommitted
+                && !resumes_its_epoch
         },
     ),
     Promise::new(
@@ -155,6 +167,35 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     )
     .in_the_table(),
 ];
+
+impl Specified for SingleLeader {
+    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+
+    fn reference(&self, under: &Conditions) -> Option<Reference> {
+        let reads = match self.read {
+            _ if self.reads_the_latest(under) => Freshness::Latest,
+            ReadRule::FollowerWithToken if under.all_clients_use(Session::WithToken) => {
+                Freshness::Session
+            }
+            ReadRule::LeaderLocal
+            | ReadRule::ReadIndex
+            | ReadRule::Lease { .. }
+            | ReadRule::FollowerLocal
+            | ReadRule::FollowerWithToken => Freshness::Any,
+        };
+        let reference = Reference::new(Consistency::Serializable(reads)).with_one_log();
+        let has_one_leader = reads == Freshness::Latest
+            && under.faults().suspicions == 0
+            && under.environment.clock_skew == 0
+            && !under.restarts()
+            && !under.changes_members();
+        (self.shows_commits(under) && under.can_measure_ttls()).then_some(if has_one_leader {
+            reference.with_one_leader()
+        } else {
+            reference
+        })
+    }
+}
 
 impl SingleLeader {
     /// Whether all safeguards are on, and everything that a replica says is on a disk that keeps its synced data.
@@ -231,11 +272,7 @@ impl SingleLeader {
 
     /// Whether more replicas keep the data of an acknowledged update than may be lost or may lose synced data.
     fn outlasts_losses(&self, under: &Conditions) -> bool {
-        let members = if under.changes_members() {
-            self.members.len().max(3) - 1
-        } else {
-            self.members.len()
-        };
+        let members = under.fewest_members(self.members);
         let copies = match self.ack {
             _ if self.ack_timeout == AckTimeout::Degrade => 1,
             AckRule::All if self.eviction == Eviction::Never => members,
@@ -256,9 +293,15 @@ impl SingleLeader {
             && self.ack_timeout != AckTimeout::Expose
     }
 
-    /// Whether a read returns the latest acknowledged update.
+    /// Whether the property `linearizable` holds, which knows only keys without a TTL.
     #[must_use]
     pub fn reads_linearizably(&self, under: &Conditions) -> bool {
+        self.reads_the_latest(under) && !under.expires_keys()
+    }
+
+    /// Whether a read returns the latest acknowledged update.
+    #[must_use]
+    pub fn reads_the_latest(&self, under: &Conditions) -> bool {
         let is_confirmed = match self.read {
             ReadRule::ReadIndex => true,
             ReadRule::Lease { duration, promise } => {
@@ -268,11 +311,7 @@ impl SingleLeader {
             ReadRule::LeaderLocal | ReadRule::FollowerLocal | ReadRule::FollowerWithToken => false,
         };
         let is_shown = self.visibility == Visibility::Acknowledged || self.ack == AckRule::Majority;
-        self.shows_commits(under)
-            && self.elects_by_majority()
-            && is_confirmed
-            && is_shown
-            && !under.expires_keys()
+        self.shows_commits(under) && self.elects_by_majority() && is_confirmed && is_shown
     }
 
     /// Whether the cluster serves again once faults end.
@@ -283,7 +322,11 @@ impl SingleLeader {
             && self.elects_by_majority()
             && self.without_data().is_empty()
             && self.lag_limit.is_none();
+        // A replica that may have lost entries leaves the in-sync set when it restarts, so that set can become empty.
+        let may_empty_the_set =
+            self.controller().is_some() && self.may_forget() && under.restarts();
         self.keeps_commits(under)
+            && !may_empty_the_set
             && (checks_changes || !under.changes_members() || under.lost() == 0)
     }
 }

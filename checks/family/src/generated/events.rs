@@ -2,6 +2,7 @@
 //! states, faults, kinds of requests, and actions of an operator.
 
 use holdfast_cluster::{Crash, Kind};
+use holdfast_contract::vocabulary::Operation;
 
 use crate::repertoire::Events;
 
@@ -169,32 +170,6 @@ impl Event {
     pub(super) const IMPAIRING: [Self; 4] =
         [Self::Four, Self::FiveMinority, Self::FiveMajority, Self::MemberLost];
 
-    /// The events that vary the world of a long walk. One of each list is taken, in turn.
-    pub(super) const VARYING: [&[Self]; 4] = [
-        &[Self::Everything, Self::Reordering],
-        &[Self::Everything, Self::Replace, Self::FiveMinority, Self::Retry, Self::Four],
-        &[
-            Self::Everything,
-            Self::Everything,
-            Self::PutBack,
-            Self::Everything,
-            Self::ReplicaLoss,
-            Self::ClockJump,
-            Self::Replace,
-        ],
-        &[
-            Self::Everything,
-            Self::Delete,
-            Self::Add,
-            Self::CompareAndSet,
-            Self::Take,
-            Self::Transaction,
-            Self::TimeToLive,
-            Self::Set,
-            Self::Text,
-        ],
-    ];
-
     /// What operators ask for during the search.
     pub(super) const CHANGES: [Self; 4] =
         [Self::Join, Self::Leave, Self::LeaderLeaves, Self::Replace];
@@ -210,6 +185,21 @@ impl Event {
             || has(&[Self::Read, Self::ReadElsewhere, Self::TwoWriters, Self::Retry, Self::GiveUp]);
         !has(&Self::CHANGES)
             && (is_about_requests || !(has(&Self::ELECTING) && has(&[Self::Failover])))
+    }
+
+    /// Whether it stands for requests of the same variant as `operation`.
+    pub(super) const fn sends(self, operation: &Operation) -> bool {
+        matches!(
+            (self, operation),
+            (Self::Everything, Operation::Write { .. })
+                | (Self::Delete, Operation::Delete { .. })
+                | (Self::Add, Operation::Add { .. })
+                | (Self::CompareAndSet, Operation::CompareAndSet { .. })
+                | (Self::Take, Operation::Take { .. })
+                | (Self::Transaction, Operation::Transact { .. })
+                | (Self::TimeToLive, Operation::Custom(_))
+                | (Self::Set | Self::Text, Operation::Edit { .. })
+        )
     }
 
     /// The events without which it cannot act, if the protocol has them.

@@ -7,13 +7,15 @@
 //!
 //! `events` lists the events, and `sketch` and `setup` turn a set of features into a scenario. `trial` looks for a run in which all of
 //! these features take effect. `plan` chooses scenarios until every pair or triple of features has taken effect together in at least
-//! one of them.
+//! one of them. `drawn` makes the large scenario of a random run from a seed, and `random` takes that run.
 
+mod drawn;
 mod events;
-mod everything;
 mod features;
 mod generator;
 mod plan;
+#[doc(hidden)]
+pub mod random;
 mod setup;
 mod sketch;
 mod trial;
@@ -31,7 +33,6 @@ use crate::entry::Entry;
 use crate::error::Failure;
 use crate::family::Protocols;
 use events::Event;
-use features::Set;
 use generator::{Generator, Judging, Typed};
 use plan::Chosen;
 use trial::{Memos, Trial};
@@ -48,8 +49,14 @@ pub const EVERYTHING: &str = ":everything";
 /// The character between the name of a family and the features of one of its worlds.
 pub const SEPARATOR: char = ':';
 
-/// The least number of worlds for long walks with the nodes' own settings.
-const FEWEST_WALKED: usize = 18;
+/// The title of the section that the scenarios of random runs stand in.
+pub const RANDOM_RUNS: &str = "Random runs";
+
+/// What precedes the seed in the name of a random run, as in `single-leader:seed=17`.
+pub const SEED: &str = "seed=";
+
+/// The number of scenarios that [`Generated::walked`] returns.
+const WALKED: u64 = 48;
 
 /// The generated worlds of one family.
 #[derive(Clone)]
@@ -68,9 +75,7 @@ pub struct Plan {
 impl Plan {
     /// The worlds, made one at a time: the thorough tier has too many to keep.
     pub fn worlds(&self) -> impl Iterator<Item = Entry> {
-        self.worlds.iter().filter_map(|it| {
-            self.of.0.entry(it.features, &it.trial, self.tier, Judging::Promised).ok()
-        })
+        self.worlds.iter().filter_map(|it| self.of.0.entry(it.features, &it.trial, self.tier).ok())
     }
 
     /// The coverage without the scenarios called `dropped`. The combinations that were counted for them become too large.
@@ -106,8 +111,7 @@ impl Generated {
         Plan { coverage, of: self.clone(), tier, worlds }
     }
 
-    /// The worlds of long walks, each with all faults at once: as many with the nodes' own settings as with others. They are
-    /// too large to exhaust.
+    /// The scenarios of the first random runs. They are too large to exhaust.
     #[must_use]
     pub fn walked(&self) -> Vec<Entry> {
         self.walked_by(Judging::Promised)
@@ -116,31 +120,26 @@ impl Generated {
     /// The same worlds, in which only `property` is judged, wherever it is promised.
     #[must_use]
     pub fn walked_judging(&self, property: &str) -> Vec<Entry> {
-        self.walked_by(Judging::Only(property))
+        self.walked_by(Judging::Only(&[property]))
     }
 
     fn walked_by(&self, judging: Judging<'_>) -> Vec<Entry> {
-        let features = self.0.features();
-        let settings = features.each_setting();
-        let each = settings.iter().cycle().take(settings.len().max(FEWEST_WALKED));
-        let sets = each.flat_map(|settings| [Set::EMPTY, *settings]).enumerate().map(
-            |(number, settings)| {
-                // The lists have lengths without a common factor, so their combinations vary.
-                let events = Event::VARYING.map(|events| events[number / 2 % events.len()]);
-                settings.union(features.those(&events)).union(features.those(&[Event::Everything]))
-            },
-        );
-        let sets: BTreeSet<_> = sets.collect();
-        sets.into_iter()
-            .filter_map(|set| self.0.entry(set, &Trial::default(), Tier::Thorough, judging).ok())
-            .collect()
+        (0..WALKED).map(|seed| self.drawn(seed, judging)).collect()
     }
 
-    /// The world with these features, whose names have `+` between them.
+    fn drawn(&self, seed: u64, judging: Judging<'_>) -> Entry {
+        let cluster = self.0.drawn(seed, judging).0;
+        self.0.drawn_entry(seed, judging, (cluster.environment, cluster.clients))
+    }
+
+    /// The world with these features, whose names have `+` between them. `seed=17` is the scenario of that random run.
     ///
     /// # Errors
     /// If there is no such feature, or nodes do not run the features together.
     pub fn world(&self, features: &str) -> Result<Entry, Failure> {
+        if let Some(seed) = random::seed(features) {
+            return Ok(self.drawn(seed?, Judging::Promised));
+        }
         let set = self.0.features().read(features)?;
         let is_walked = self.0.features().has(set, Event::Everything);
         let trial = if is_walked {
@@ -148,7 +147,7 @@ impl Generated {
         } else {
             self.0.trial(set, trial::PATIENT, &mut Memos::default()).map_err(Failure::Usage)?
         };
-        self.0.entry(set, &trial, Tier::Quick, Judging::Promised).map_err(Failure::Usage)
+        self.0.entry(set, &trial, Tier::Quick).map_err(Failure::Usage)
     }
 }
 

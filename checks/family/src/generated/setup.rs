@@ -10,6 +10,9 @@ use super::events::Event;
 use super::sketch::{PREPARED, Sketch};
 use crate::repertoire::Failover;
 
+/// The time of day at which a run begins, in milliseconds since 1970.
+pub(super) const TIME_OF_DAY: i64 = 1_800_000_000_000;
+
 /// How often a client of the search sends a request that is refused. The first request for a learner always is.
 const ATTEMPTS: u8 = 2;
 
@@ -29,6 +32,11 @@ impl Sketch {
         let environment = self.environment(failover);
         if failover.ticks > 0 {
             self.stages.push(Stage::Wait(failover.ticks));
+        }
+        if self.has(Event::TimeToLive) {
+            // Each successor's clock is a minute further ahead.
+            let times = (0..self.replicas).map(|id| TIME_OF_DAY + 60_000 * i64::from(id));
+            self.stages.insert(0, Stage::StartClocks(Vec::leak(times.collect())));
         }
         let mut scripts = self.scripts();
         if !self.stages.is_empty() {

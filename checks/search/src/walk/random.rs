@@ -10,6 +10,24 @@ impl Random {
         (self.next() % end as u64) as usize
     }
 
+    /// True once in `count` times.
+    pub fn one_in(&mut self, count: usize) -> bool {
+        self.below(count) == 0
+    }
+
+    /// One of `items`, which is not empty.
+    pub fn pick<T: Copy>(&mut self, items: &[T]) -> T {
+        items[self.below(items.len())]
+    }
+
+    /// An index, with a probability in proportion to its weight. `None` if all `weights` are 0.
+    pub fn weighted(&mut self, weights: &[usize]) -> Option<usize> {
+        let mut left = self.below(weights.iter().sum::<usize>().max(1));
+        weights
+            .iter()
+            .position(|weight| left.checked_sub(*weight).map(|rest| left = rest).is_none())
+    }
+
     /// The next number.
     #[inline]
     pub const fn next(&mut self) -> u64 {

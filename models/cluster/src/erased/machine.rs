@@ -6,7 +6,10 @@ use std::fmt;
 use super::faces::{Places, typed_input};
 use super::{AnyMessage, AnyTimer, AnyValue, Erased, Stepped};
 use crate::shared::digest;
-use crate::{Description, Environment, Judge, Kind, Narrate, Past, Property, View, Violation};
+use crate::{
+    Cluster, Conditions, Description, Environment, Judge, Kind, Narrate, Past, Property, View,
+    Violation,
+};
 use holdfast_contract::protocol::{Effects, Input, Persist, Purpose};
 use holdfast_contract::renaming::Renaming;
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
@@ -40,6 +43,7 @@ pub(super) trait Machine: Send + Sync {
     fn keeps(&self, index: usize, before: &View<'_, Erased>, after: &View<'_, Erased>) -> bool;
 
     fn is_restatement(&self, property: &str) -> bool;
+    fn guaranteed(&self, under: &Conditions) -> Cluster<Erased>;
     fn is_black_box(&self) -> bool;
     fn kinds(&self) -> Vec<Kind>;
     fn problem(&self, environment: &Environment) -> Option<String>;
@@ -154,6 +158,20 @@ impl<P: Narrate> Machine for Typed<P> {
 
     fn is_restatement(&self, property: &str) -> bool {
         P::RESTATEMENTS.iter().any(|it| it.name == property)
+    }
+
+    fn guaranteed(&self, under: &Conditions) -> Cluster<Erased> {
+        let made = P::PROMISES.iter().filter(|it| it.is_made(&self.protocol, under));
+        let properties = made.flat_map(|it| it.properties).copied().collect();
+        let (protocol, Conditions { environment, clients, .. }) = (self.protocol.clone(), under);
+        Cluster {
+            protocol,
+            environment: *environment,
+            clients,
+            properties,
+            stop: Default::default(),
+        }
+        .erased()
     }
 
     fn is_black_box(&self) -> bool {

@@ -7,6 +7,7 @@ use crate::handled::Trial;
 use crate::{Cluster, Place, State};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_reference::Reference;
 
 pub(crate) enum Scene<'a, P: Protocol> {
     Own(Own<'a, P>),
@@ -40,11 +41,14 @@ type CalmPeriod<P> = fn(&View<'_, P>, Goal, &Rules<P>) -> Result<(), String>;
 pub(crate) enum Goal {
     Progress,
     Recovery,
+    /// Reads of all keys, whose answers the reference allows.
+    FinalReads(Reference),
 }
 
 /// The items of [`Recovering`](crate::calm::Recovering) as a value, since an erased protocol has them only for some properties.
 pub(crate) struct Rules<P: Protocol> {
     pub(crate) key: &'static str,
+    pub(crate) ticks_per_round: u64,
     pub(crate) suffice: fn(&View<'_, P>, ReplicaSet) -> bool,
     pub(crate) suspects_rightly: fn(&View<'_, P>, ReplicaId, P::Timer, ReplicaSet) -> bool,
     pub(crate) has_recovered: fn(&View<'_, P>) -> bool,

@@ -1,7 +1,7 @@
 //! A history is the record of the requests that clients sent and the replies that they received, in the order in which these
 //! events happened.
 
-use crate::vocabulary::{ClientId, Operation, Outcome, RequestId};
+use crate::vocabulary::{ClientId, Operation, Outcome, ReplicaId, RequestId, Token};
 
 /// A moment between operations. An operation that returned in an earlier phase than another was
 /// invoked in precedes it; two operations of which neither precedes the other are concurrent.
@@ -125,6 +125,28 @@ impl Record {
     }
 }
 
+/// When an operation was invoked and answered, and by which replica. Only a [detailed](History::detailed) history records this.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct Details {
+    /// The time of the invocation, in ticks since the history began.
+    pub invoked: u64,
+    /// The answer, if there is one.
+    pub answer: Option<AnswerDetails>,
+}
+
+/// The [`Details`] of an answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub struct AnswerDetails {
+    /// When it arrived.
+    pub time: u64,
+    /// The replica that sent it.
+    pub replica: ReplicaId,
+    /// Its session token.
+    pub token: Token,
+}
+
 /// The requests and replies of all clients of one store.
 ///
 /// Time is kept as phases, and only as far as it can be told apart: swapping two neighbouring
@@ -137,6 +159,8 @@ pub struct History {
     phase: Phase,
     /// Whether an operation has returned in this phase, so that the next invocation starts another.
     returned_in_phase: bool,
+    /// By session and operation. It is empty unless the history is detailed.
+    details: Vec<Vec<Option<Details>>>,
 }
 
 impl History {
@@ -148,6 +172,45 @@ impl History {
             told: vec![Vec::new(); sessions],
             ..Self::default()
         }
+    }
+
+    /// An empty history that also records [`Details`]. They tell histories apart that would otherwise be equal, so they cost states.
+    #[must_use]
+    pub fn detailed(sessions: usize) -> Self {
+        Self { details: vec![Vec::new(); sessions], ..Self::new(sessions) }
+    }
+
+    /// Like [`Self::invoke`]. A detailed history also records the `time`.
+    pub fn invoke_at(&mut self, session: usize, operation: Operation, time: u64) -> OperationId {
+        let id = self.invoke(session, operation);
+        if let Some(details) = self.details.get_mut(session) {
+            details.resize(id.index, None);
+            details.push(Some(Details { invoked: time, answer: None }));
+        }
+        id
+    }
+
+    /// Like [`Self::complete`]. If the invocation has details, the answer gets them too.
+    pub fn complete_at(
+        &mut self,
+        id: OperationId,
+        outcome: Outcome,
+        time: u64,
+        replica: ReplicaId,
+        token: Token,
+    ) {
+        self.complete(id, outcome);
+        if let Some(Some(details)) =
+            self.details.get_mut(id.session).and_then(|it| it.get_mut(id.index))
+        {
+            details.answer = Some(AnswerDetails { time, replica, token });
+        }
+    }
+
+    /// The details of operation `id`, if they were recorded.
+    #[must_use]
+    pub fn details(&self, id: OperationId) -> Option<Details> {
+        *self.details.get(id.session)?.get(id.index)?
     }
 
     /// Session `session` asks for `operation`.

@@ -65,7 +65,7 @@ mod transaction;
 mod tests;
 
 pub use guarantee::{Guarantee, UnknownGuarantee};
-pub use history::{History, OperationId, Phase, Record, Returned};
+pub use history::{AnswerDetails, Details, History, OperationId, Phase, Record, Returned};
 pub use knowledge::has_seen;
 pub use specification::{Specification, is_linearizable_by, is_sequential_by};
 pub use survival::{is_acknowledged, no_dirty_read, no_lost_acknowledged_write, writers_of};

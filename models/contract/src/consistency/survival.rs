@@ -33,10 +33,13 @@ pub fn no_lost_acknowledged_write(
 /// to a sum: give every write its own value, and every addition its own power of two, where that
 /// matters.
 ///
-/// A request of a protocol's own may have written anything: beside one, everything is explained.
+/// A request of a protocol's own, or one with a TTL, may have written anything: beside one, everything is explained.
 #[must_use]
 pub fn no_dirty_read(history: &History, survives: impl Fn(OperationId) -> bool) -> bool {
-    if history.operations().any(|(_, record)| matches!(record.operation, Operation::Custom(_))) {
+    let is_opaque = |it: &Operation| {
+        matches!(it, Operation::Custom(_)) || it.keys().any(|key| key.is_reserved())
+    };
+    if history.operations().any(|(_, record)| is_opaque(&record.operation)) {
         return true;
     }
     let Some(mut facts) = facts_of(history) else { return false };

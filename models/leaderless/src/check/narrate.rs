@@ -3,6 +3,7 @@
 use super::predicates::{cells, effective, outlives};
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, NO_ACKNOWLEDGED_UPDATE_IS_LOST};
 use crate::{Cell, Durable, Hint, Leaderless, Message, Piece, Register, Replica, Stage, Timer};
+use holdfast_cluster::answers::Specified;
 use holdfast_cluster::{
     Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds, named,
 };
@@ -12,6 +13,7 @@ impl Narrate for Leaderless {
     derived_kinds!();
 
     const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
+    const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Reads, ABOUT_READS)];
 

@@ -13,7 +13,7 @@ use holdfast_cluster::{Property, common_properties, properties};
 use holdfast_contract::consistency::has_seen;
 use holdfast_contract::vocabulary::{is_majority, majority};
 
-common_properties! { for Leaderless; MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
+common_properties! { for Leaderless; ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem for its way of reading.
 pub const STEPS_ARE_PROVED: Property<Leaderless> = Property {

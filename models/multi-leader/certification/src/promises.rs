@@ -5,14 +5,20 @@ use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::Moment;
 use crate::check::properties::*;
 use crate::{Certificate, Certification, Safeguards, SnapshotRule, Timer};
+use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
-use holdfast_cluster::{Conditions, Promise, Property, expect_that};
+use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_single_leader::recovering::Side;
 
 /// All guarantees of certification.
 pub const PROMISES: &[Promise<Certification>] = &[
+    Promise::new(
+        &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
+        "where the log never loses a committed entry, replicas apply only committed entries, and no clock jumps while keys have TTLs",
+        |policy, under| policy.reference(under).is_some(),
+    ),
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
         "where the log makes progress, and replicas apply only committed entries",
@@ -71,6 +77,27 @@ pub const PROMISES: &[Promise<Certification>] = &[
     )
     .in_the_table(),
 ];
+
+impl Specified for Certification {
+    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+
+    fn reference(&self, under: &Conditions) -> Option<Reference> {
+        let snapshots =
+            if self.snapshot == SnapshotRule::Barrier && self.log.reads_the_latest(under) {
+                Freshness::Latest
+            } else if under.all_clients_use(Session::WithToken) {
+                Freshness::Session
+            } else {
+                Freshness::Any
+            };
+        let consistency = match self.certificate {
+            Certificate::Writes => Consistency::SnapshotIsolation(snapshots),
+            Certificate::ReadsAndWrites => Consistency::Serializable(snapshots),
+        };
+        (self.certifies(under) && under.can_measure_ttls())
+            .then(|| Reference::new(consistency).with_one_log())
+    }
+}
 
 impl Certification {
     pub(crate) fn certifies(&self, under: &Conditions) -> bool {

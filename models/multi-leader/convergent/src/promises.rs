@@ -5,16 +5,23 @@ use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::Moment;
 use crate::check::properties::*;
 use crate::{
-    Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, Safeguards,
-    SetRule, TextRule, Ties, Timer, Topology,
+    Clock, Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule,
+    Safeguards, SetRule, TextRule, Ties, Timer, Topology,
 };
+use holdfast_cluster::answers::{Consistency, Overwrites, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, Remembering, none_is_recovering};
-use holdfast_cluster::{Conditions, Promise, expect_that};
+use holdfast_cluster::{Conditions, Promise, Session, expect_that};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
 /// All guarantees of convergent replication.
 pub const PROMISES: &[Promise<Convergent>] = &[
+    Promise::new(
+        &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
+        "where merging does not depend on the order of arrival, each request goes to only one replica and is no compare-and-set, and no disk is \
+         destroyed or loses synced data",
+        |policy, under| policy.reference(under).is_some(),
+    ),
     Promise::new(
         &[MAKES_PROGRESS],
         "where no disk loses synced data undetected",
@@ -49,9 +56,15 @@ pub const PROMISES: &[Promise<Convergent>] = &[
         },
     ),
     Promise::new(
-        &[NO_ADDITION_IS_REMOVED_UNSEEN, NO_RESURRECTION, INSERTIONS_STAND_WHERE_ASKED],
+        &[NO_ADDITION_IS_REMOVED_UNSEEN, NO_RESURRECTION],
         "where merging does not depend on the order of arrival, and no disk loses synced data",
         |policy, under| policy.merges(under) && under.disks_remember(),
+    ),
+    // With a causal context, a place refers to the text as the client saw it.
+    Promise::new(
+        &[INSERTIONS_STAND_WHERE_ASKED],
+        "where merging does not depend on the order of arrival, no disk loses synced data, and clients send no causal context",
+        |policy, under| policy.merges(under) && under.disks_remember() && !has_contexts(under),
     ),
     Promise::new(
         &[NO_INTERLEAVING_FORWARDS],
@@ -106,6 +119,34 @@ pub const PROMISES: &[Promise<Convergent>] = &[
     .in_the_table(),
 ];
 
+fn has_contexts(under: &Conditions) -> bool {
+    under.clients.iter().any(|it| it.session == Session::WithContext)
+}
+
+impl Specified for Convergent {
+    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+
+    fn reference(&self, under: &Conditions) -> Option<Reference> {
+        let overwrites = match self.register {
+            RegisterRule::KeepAll if under.all_clients_use(Session::WithContext) => {
+                Overwrites::Seen
+            }
+            _ if has_contexts(under) => Overwrites::Any,
+            RegisterRule::LastWriter { clock: Clock::Wall, .. }
+            | RegisterRule::HighestReplica
+            | RegisterRule::LastArrived => Overwrites::Any,
+            RegisterRule::LastWriter { .. } | RegisterRule::KeepWinner | RegisterRule::KeepAll => {
+                Overwrites::Applied
+            }
+        };
+        let keeps_updates =
+            under.disks_remember() && under.lost() == 0 && !under.retries_elsewhere();
+        let compares = under.asks(|it| matches!(it, Operation::CompareAndSet { .. }));
+        (self.merges(under) && keeps_updates && !compares)
+            .then(|| Reference::new(Consistency::Convergent(overwrites)))
+    }
+}
+
 impl Convergent {
     fn remembers(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
@@ -122,9 +163,9 @@ impl Convergent {
             RegisterRule::LastArrived
             | RegisterRule::LastWriter { ties: Ties::LaterArrival, .. } => false,
             RegisterRule::LastWriter { ties: Ties::HigherReplica, .. } => true,
-            RegisterRule::HighestReplica | RegisterRule::KeepWinner | RegisterRule::KeepAll => {
-                is_causal
-            }
+            // Three writes can each win over the next: see the scenario `only-the-winner-is-kept`.
+            RegisterRule::KeepWinner => is_causal && self.replicas < 3,
+            RegisterRule::HighestReplica | RegisterRule::KeepAll => is_causal,
         };
         let counters = match self.counter {
             CounterRule::PerReplica => true,

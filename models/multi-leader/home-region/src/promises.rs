@@ -5,14 +5,20 @@ use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::Moment;
 use crate::check::properties::*;
 use crate::{Disaster, HomeRegion, ReadRule, Safeguards, Timer};
+use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
-use holdfast_cluster::{Conditions, Promise, Property, expect_that};
+use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 /// All guarantees of home regions.
 pub const PROMISES: &[Promise<HomeRegion>] = &[
+    Promise::new(
+        &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
+        "where each key has one home",
+        |policy, under| policy.reference(under).is_some(),
+    ),
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER, EQUAL_UPDATES_MEAN_EQUAL_STORES],
         "where no disk loses synced data undetected",
@@ -69,6 +75,21 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
     )
     .in_the_table(),
 ];
+
+impl Specified for HomeRegion {
+    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+
+    fn reference(&self, under: &Conditions) -> Option<Reference> {
+        let reads = match self.read {
+            ReadRule::Home => Freshness::Latest,
+            ReadRule::Copy | ReadRule::Snapshot if under.all_clients_use(Session::WithToken) => {
+                Freshness::Session
+            }
+            ReadRule::Copy | ReadRule::Snapshot => Freshness::Any,
+        };
+        self.keeps_homes(under).then(|| Reference::new(Consistency::Serializable(reads)))
+    }
+}
 
 impl HomeRegion {
     fn remembers(&self, under: &Conditions) -> bool {

@@ -5,6 +5,7 @@ use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::{Moment, is_free};
 use crate::check::properties::*;
 use crate::{Conflict, LockLife, Locking, ReadRule, Safeguards, Timer};
+use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Property, expect_that};
@@ -13,6 +14,11 @@ use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 /// All guarantees of locking.
 pub const PROMISES: &[Promise<Locking>] = &[
+    Promise::new(
+        &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
+        "where no disk loses synced data undetected, and one disk loses none",
+        |policy, under| policy.reference(under).is_some(),
+    ),
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
         "where deadlocks are prevented or time out, and no disk loses synced data undetected",
@@ -43,8 +49,8 @@ pub const PROMISES: &[Promise<Locking>] = &[
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where reads respect locks, and no disk loses synced data undetected",
-        |policy, under| policy.remembers(under) && policy.read == ReadRule::Respectful,
+        "where reads respect locks, no disk loses synced data undetected, and one disk loses none",
+        |policy, under| policy.keeps_a_copy(under) && policy.read == ReadRule::Respectful,
     ),
     Promise::new(
         &[ONLY_THE_OLDER_WAIT],
@@ -79,13 +85,29 @@ pub const PROMISES: &[Promise<Locking>] = &[
     ),
     Promise::new(
         &[STEPS_ARE_RIGHT],
-        "where no disk loses synced data undetected",
-        Locking::remembers,
+        "where no disk loses synced data undetected, and one disk loses none",
+        Locking::keeps_a_copy,
     )
     .in_the_table(),
 ];
 
+impl Specified for Locking {
+    const GUARANTEES: &'static [Promise<Self>] = PROMISES;
+
+    fn reference(&self, under: &Conditions) -> Option<Reference> {
+        let reads = match self.read {
+            ReadRule::Respectful => Freshness::Latest,
+            ReadRule::Heedless => Freshness::Any,
+        };
+        self.keeps_a_copy(under).then(|| Reference::new(Consistency::Serializable(reads)))
+    }
+}
+
 impl Locking {
+    fn keeps_a_copy(&self, under: &Conditions) -> bool {
+        self.remembers(under) && under.faults().forgets < self.replicas
+    }
+
     fn remembers(&self, under: &Conditions) -> bool {
         // Of two replicas, the one that a recovery copies from has applied what the coordinator has committed.
         let is_fenced = under.fences_forgotten_messages() || self.replicas < 3;
@@ -103,6 +125,13 @@ impl Recovering for Locking {
         match timer {
             Timer::Silence(other) => !reached.contains(other),
             Timer::Repeat => false,
+        }
+    }
+
+    fn ticks_per_round(view: &Moment<'_>) -> u64 {
+        match view.protocol().life {
+            LockLife::UntilReleased => 1,
+            LockLife::Ticks(ticks) => ticks,
         }
     }
 

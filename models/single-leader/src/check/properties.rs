@@ -21,7 +21,7 @@ pub use super::quorums::*;
 pub use super::rewriting::*;
 pub use super::succession::*;
 
-common_properties! { for SingleLeader; MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXPIRED_KEYS_STAY_GONE EXTENDED_KEYS_STAY KEYS_LAST_THEIR_TTL }
+common_properties! { for SingleLeader; ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXPIRED_KEYS_STAY_GONE EXTENDED_KEYS_STAY KEYS_LAST_THEIR_TTL }
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem about its quorums.
 pub const REFINES_THE_PROOF: Property<SingleLeader> =

@@ -208,7 +208,9 @@ impl Duties<'_> {
         let right =
             if is_open { Outcome::Indeterminate } else { Outcome::Refused(Refusal::Unavailable) };
         // Without a reply, its time is not up yet.
-        let is_early = outcome.is_none() && self.policy.patience.is_some_and(|it| it.deadline > 0);
+        let clock_went_back = pending.since > Some(self.step.before.reading());
+        let is_early = outcome.is_none()
+            && (clock_went_back || self.policy.patience.is_some_and(|it| it.deadline > 0));
         demand(
             is_early || outcome == Some(&right),
             "report whether a request that it abandons may have an effect",

@@ -6,6 +6,7 @@ use super::properties::{
     QUIET_MEANS_REMEMBERED,
 };
 use crate::{Certification, Message, Replica, Timer};
+use holdfast_cluster::answers::Specified;
 use holdfast_cluster::{
     Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds, named,
 };
@@ -16,6 +17,7 @@ impl Narrate for Certification {
     derived_kinds!();
 
     const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
+    const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
         (Subject::Loss, ABOUT_ACKNOWLEDGED),
         (Subject::Transactions, ABOUT_TRANSACTIONS),

@@ -11,7 +11,7 @@ use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation};
 
 common_properties! { for Certification;
-    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY KEYS_LAST_THEIR_TTL QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+    ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY KEYS_LAST_THEIR_TTL QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.
@@ -38,7 +38,7 @@ properties! { for Certification;
         memories(view).all(|durable| {
             let decisions = decisions(durable);
             decisions.iter().all(|later| {
-                let mut written = later.executed.writes.iter();
+                let mut written = later.executed.writes.iter().filter(|(key, _)| !key.is_reserved());
                 written.all(|(key, _)| !misses(&decisions, later, key, later.executed.snapshot))
             })
         })

@@ -57,7 +57,7 @@ fn additions(replica: &Replica) -> BTreeSet<Dot> {
 
 /// Whether replicas exchange updates, so that it is known which ones they have applied.
 fn tells_events(view: &Moment<'_>) -> bool {
-    view.protocol().propagation == Propagation::Events
+    view.protocol().propagation == Propagation::Events && view.protocol().replicas > 1
 }
 
 /// Whether a replica shows an element although it has applied a removal of it.

@@ -7,6 +7,7 @@ use super::properties::{
 };
 use crate::machine::event::{Change, Event, Stamp};
 use crate::{Convergent, Durable, Message, Replica, Timer, Version};
+use holdfast_cluster::answers::Specified;
 use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{
     Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds,
@@ -17,6 +18,7 @@ impl Narrate for Convergent {
     derived_kinds!();
 
     const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
+    const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
         (
             Subject::Loss,

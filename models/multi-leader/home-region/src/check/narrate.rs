@@ -3,6 +3,7 @@
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use crate::machine::state::{Change, Entry};
 use crate::{Durable, HomeRegion, Message, RELAY, Record, Replica, Timer};
+use holdfast_cluster::answers::Specified;
 use holdfast_cluster::judging::doubt_change;
 use holdfast_cluster::{
     Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds,
@@ -13,6 +14,7 @@ impl Narrate for HomeRegion {
     derived_kinds!();
 
     const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
+    const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
 

@@ -10,7 +10,7 @@ use holdfast_cluster::judging::{
 use holdfast_cluster::{Property, common_properties, expect_that, properties};
 
 common_properties! { for HomeRegion;
-    MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+    ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.

@@ -1,0 +1,196 @@
+//! Takes one long random run through a cluster, and checks its properties.
+//!
+//! The run takes the steps of the same cluster model as every search. It does not use the search's tables, because a long run hardly
+//! ever meets a state twice. `schedule` chooses the steps, and `shrink` turns a failed run into a short counterexample.
+
+mod schedule;
+mod shrink;
+
+use std::collections::BTreeSet;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use holdfast_cluster::answers::ANSWERS_ARE_ALLOWED;
+use holdfast_cluster::calm::{FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER};
+use holdfast_cluster::diagnosis::Concern;
+use holdfast_cluster::{Crash, Judge, Kind, possible};
+use holdfast_search::silence::{message, silently};
+
+use crate::action::next_state;
+use crate::any::AnyCluster;
+use crate::model::{Action, Cluster, Property, State};
+use schedule::Schedule;
+pub use shrink::Counterexample;
+
+/// Checking the invariants costs as much as dozens of steps, and a violation usually lasts. So they are checked at this interval.
+const INVARIANT_INTERVAL: usize = 64;
+
+/// The interval at which a copy of the cluster recovers and has all keys read. Every other time, all its replicas crash first, so that
+/// the reads show what is on the disks.
+const FINAL_READS_INTERVAL: usize = 96;
+
+/// Guarantees allow only a few disks to return to an older copy. So copies of the run try that fault at this interval.
+const PUT_BACK_INTERVAL: usize = 32;
+
+/// A finished run.
+#[derive(Clone, Debug)]
+pub struct Run {
+    /// The number of its steps.
+    pub steps: usize,
+    /// The kinds of these steps.
+    pub kinds: BTreeSet<Kind>,
+    /// The number of requests that succeeded.
+    pub answers: usize,
+    /// Its most serious failure.
+    pub failure: Option<Failure>,
+}
+
+/// A violation or a panic in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Failure {
+    /// Orders failures by how directly they show harm to clients.
+    rank: (Option<Concern>, bool, bool),
+    /// The name of the property. `None` for a panic.
+    pub property: Option<&'static str>,
+    /// The number of steps after which it was detected.
+    pub steps: usize,
+}
+
+impl AnyCluster {
+    /// Takes the run of `seed`, with up to `longest` steps.
+    #[must_use]
+    pub fn run(&self, seed: u64, longest: usize) -> Run {
+        quietly(seed, || take(&self.0, seed, longest)).0
+    }
+
+    /// Takes the same run, and shrinks its failure if it has one.
+    #[must_use]
+    pub fn counterexample(&self, seed: u64, longest: usize) -> Option<Counterexample> {
+        quietly(seed, || {
+            let (run, actions) = take(&self.0, seed, longest);
+            let Failure { property, .. } = run.failure?;
+            let property = self.0.properties.iter().position(|it| Some(it.name) == property);
+            Some(shrink::shrink(&self.0, &actions, property))
+        })
+    }
+}
+
+/// A handler's panic is a finding, and is not printed. Any other panic is passed on.
+fn quietly<T>(seed: u64, work: impl FnOnce() -> T) -> T {
+    let result = silently(|| catch_unwind(AssertUnwindSafe(work)));
+    result
+        .unwrap_or_else(|payload| panic!("the run with seed {seed} failed: {}", message(&*payload)))
+}
+
+/// A run goes on after a violation, because a wrong step may harm clients only later. Also returns the steps to its failure.
+fn take(cluster: &Cluster, seed: u64, longest: usize) -> (Run, Vec<Action>) {
+    let (mut schedule, mut state) = (Schedule::new(cluster, seed), cluster.initial_state());
+    let (mut actions, mut checks) = (Vec::new(), Checks { cluster, worst: None });
+    checks.after_step(&state, &actions);
+    for _ in 0..longest {
+        let Some(action) = schedule.next(&state) else { break };
+        if let Some(next) = next_state(cluster, &state, &action) {
+            state = next;
+            actions.push(action);
+            checks.after_step(&state, &actions);
+        }
+    }
+    checks.check(&state, &actions, |_| true);
+    let answers = state.history.operations().filter(|(_, it)| it.is_acknowledged()).count();
+    let mut kinds = BTreeSet::new();
+    kinds.extend(actions.iter().map(Kind::of));
+    let (failure, failing) = checks.worst.unzip();
+    (Run { steps: actions.len(), kinds, answers, failure }, failing.unwrap_or_default())
+}
+
+/// The checks of one run.
+struct Checks<'a> {
+    cluster: &'a Cluster,
+    /// The most serious failure so far, and the steps to it.
+    worst: Option<(Failure, Vec<Action>)>,
+}
+
+impl Checks<'_> {
+    fn after_step(&mut self, state: &State, actions: &[Action]) {
+        let is_due = |interval| actions.len() % interval == interval - 1;
+        if state.broken != 0 {
+            self.check(state, actions, |it| {
+                it.is_refinement() || matches!(it.judge, Judge::Transition(_))
+            });
+        }
+        if is_due(INVARIANT_INTERVAL) {
+            // A wrong answer stays in the history until the end.
+            self.check(state, actions, |it| {
+                !it.needs_calm_period() && it.name != ANSWERS_ARE_ALLOWED
+            });
+        }
+        if state.places.iter().any(|it| it.disk.copied.is_some()) {
+            if is_due(PUT_BACK_INTERVAL) {
+                self.check_after(
+                    &[Crash::Forgetful],
+                    state,
+                    actions,
+                    &[FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER],
+                );
+            }
+        } else if is_due(2 * FINAL_READS_INTERVAL) {
+            self.check(state, actions, |it| it.name == FINAL_READS_ARE_ALLOWED);
+        } else if is_due(FINAL_READS_INTERVAL) {
+            self.check_after(
+                &[Crash::Clean, Crash::Unclean],
+                state,
+                actions,
+                &[FINAL_READS_ARE_ALLOWED],
+            );
+        }
+    }
+
+    /// Checks `properties` in a copy of the run, in which each replica has the worst of these `crashes` that the budget allows.
+    fn check_after(
+        &mut self,
+        crashes: &[Crash],
+        state: &State,
+        actions: &[Action],
+        properties: &[&str],
+    ) {
+        let (mut state, mut actions) = (state.clone(), actions.to_vec());
+        let is_crash =
+            |it: &Action| matches!(it, Action::Crash { crash, .. } if crashes.contains(crash));
+        while let Some(crash) = possible(self.cluster, &state).into_iter().rfind(is_crash)
+            && let Some(next) = next_state(self.cluster, &state, &crash)
+        {
+            state = next;
+            actions.push(crash);
+        }
+        self.check(&state, &actions, |it| properties.contains(&it.name));
+    }
+
+    fn check(&mut self, state: &State, actions: &[Action], is_due: impl Fn(&Property) -> bool) {
+        let steps = actions.len();
+        if state.panicked.is_some() {
+            self.worst = Some((
+                Failure { rank: (None, false, false), property: None, steps },
+                actions.to_vec(),
+            ));
+        }
+        for (index, property) in
+            self.cluster.properties.iter().enumerate().filter(|(_, it)| is_due(it))
+        {
+            let concern = Some(self.cluster.concern(index, || None));
+            let rank =
+                (concern, property.name != ANSWERS_ARE_ALLOWED, property.needs_calm_period());
+            if self.worst.as_ref().is_none_or(|(worst, _)| rank < worst.rank)
+                && is_violated(self.cluster, index, state)
+            {
+                self.worst = Some((
+                    Failure { rank, property: Some(property.name), steps },
+                    actions.to_vec(),
+                ));
+            }
+        }
+    }
+}
+
+/// A property that panics has not passed.
+fn is_violated(cluster: &Cluster, property: usize, state: &State) -> bool {
+    !catch_unwind(AssertUnwindSafe(|| cluster.judge_end(property, state))).unwrap_or(false)
+}

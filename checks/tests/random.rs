@@ -1,0 +1,127 @@
+//! Tests of the random runs: what they exercise, what they find, and how they are reported.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use holdfast_check::catalog::{families, family, find};
+use holdfast_check::explore::Explorable;
+use holdfast_cluster::{Cluster, Conditions, Property};
+use holdfast_models::single_leader::{Safeguard, Safeguards, SingleLeader};
+use holdfast_space::any::AnyCluster;
+use serde_json::Value;
+
+use crate::support::binary::check;
+
+/// The drawn faults and requests in a cluster that lacks `safeguard`, with the reference as the only property.
+fn clusters_without(safeguard: Safeguard) -> impl Iterator<Item = (u64, AnyCluster)> {
+    let generated = family(&families(), "single-leader")
+        .expect("it is built")
+        .generated()
+        .expect("nodes run it");
+    (0..400).filter_map(move |seed| {
+        let drawn = generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
+        let (environment, clients) = (drawn.environment, drawn.clients);
+        let (under, correct) = (Conditions::of(environment, clients), SingleLeader::majority(3));
+        let protocol = SingleLeader { safeguards: Safeguards::ALL.without(safeguard), ..correct };
+        let cluster = Cluster {
+            protocol,
+            environment,
+            clients,
+            properties: vec![Property::ANSWERS_ARE_ALLOWED],
+            stop: Arc::default(),
+        };
+        (correct.reads_the_latest(&under) && under.can_measure_ttls())
+            .then(|| (seed, AnyCluster(cluster.erased())))
+    })
+}
+
+#[test]
+fn the_reference_finds_missing_safeguards_with_a_short_trace_that_can_be_replayed() {
+    for safeguard in [Safeguard::DuplicatesRecognised, Safeguard::ExpiryLogged] {
+        let found = clusters_without(safeguard)
+            .find_map(|(seed, it)| Some((it.counterexample(seed, 1_000)?, it)));
+        let (found, AnyCluster(whole)) =
+            found.unwrap_or_else(|| panic!("{safeguard:?} was not missed"));
+        let violation = found.trace.violation.as_ref().expect("it is described");
+        assert!(
+            violation.what.starts_with("Wrong answer") && found.trace.steps() < 60,
+            "{:?}",
+            found.trace
+        );
+        let shrunk =
+            AnyCluster(Cluster { environment: found.environment, clients: found.clients, ..whole });
+        assert!(shrunk.retrace(&found.trace.path, 0).is_some(), "{safeguard:?}");
+    }
+}
+
+#[test]
+fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
+    for family in families() {
+        let Some(drawn) = family.generated().map(|it| it.walked()) else { continue };
+        let sizes: BTreeSet<_> = drawn.iter().map(|it| it.cluster.columns()).collect();
+        let settings: BTreeSet<_> = drawn.iter().map(|it| format!("{:?}", it.settings)).collect();
+        let checked = drawn.iter().filter(|it| it.property("answers-are-allowed").is_ok()).count();
+        assert!(
+            sizes.len() >= 6 && settings.len() >= 15 && checked >= 8,
+            "{}: {sizes:?}, {}, {checked}",
+            family.name,
+            settings.len()
+        );
+    }
+}
+
+#[test]
+fn generated_scenarios_check_ttls() {
+    let families = families();
+    let scenario = find(&families, "single-leader:failover+ttl").expect("nodes run it");
+    assert!(
+        ["answers-are-allowed", "final-reads-are-allowed"]
+            .iter()
+            .all(|it| scenario.property(it).is_ok())
+    );
+}
+
+#[test]
+fn the_stage_serves_requests_and_is_the_same_for_any_number_of_threads() {
+    let [one, two] = ["1", "2"].map(|threads| {
+        let ran = check(&[
+            "run",
+            "home-region",
+            "--partition",
+            "1/8",
+            "--format",
+            "json",
+            "--threads",
+            threads,
+        ]);
+        assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
+        let report: Value = serde_json::from_str(&ran.out).expect("it is JSON");
+        ["runs", "steps", "answers"].map(|it| report["random"][0][it].as_u64().expect("a number"))
+    });
+    assert_eq!(one, two);
+    assert!(one[0] > 0 && one[2] > 20 * one[0], "{one:?}");
+}
+
+#[test]
+fn a_run_is_repeated_by_its_name() {
+    assert_eq!(check(&["simulate", "locking:seed=3"]).code, 0);
+    for (name, said) in
+        [("locking:seed=3", "finds no violation"), ("locking:seed=three", "whole number")]
+    {
+        let refused = check(&["explain", name]);
+        assert!(refused.code == 2 && refused.err.contains(said), "{}", refused.err);
+    }
+}
+
+#[test]
+fn the_released_names_of_long_walks_still_work() {
+    let walked = check(&[
+        "simulate",
+        "--walks",
+        "1",
+        "--steps",
+        "200",
+        "single-leader:everything+four+ttl+read=leader",
+    ]);
+    assert_eq!(walked.code, 0, "{}{}", walked.out, walked.err);
+}

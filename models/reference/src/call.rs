@@ -1,0 +1,87 @@
+//! Extracts from a history the requests that may have had an effect or have returned data.
+
+use holdfast_contract::consistency::{History, OperationId, Phase};
+use holdfast_contract::vocabulary::{LogPosition, Operation, Outcome, Refusal, ReplicaId};
+
+use crate::model::{Reference, Verdict, WrongAnswer};
+use crate::ttl::{NEVER, Timing, ticks};
+
+/// A request with its answer.
+pub(crate) struct Call<'a> {
+    pub(crate) id: OperationId,
+    pub(crate) operation: &'a Operation,
+    pub(crate) outcome: Option<&'a Outcome>,
+    invoked: Phase,
+    returned: Phase,
+    pub(crate) timing: Timing,
+    /// The replica that answered, if that is known.
+    pub(crate) replica: Option<ReplicaId>,
+    /// The log position in the answer's session token, or 0 if that is not known.
+    pub(crate) position: LogPosition,
+    /// Whether the request was sent after the cluster had recovered from all faults.
+    pub(crate) is_final: bool,
+}
+
+impl Call<'_> {
+    /// Whether this call was answered before `other` began.
+    pub(crate) fn precedes(&self, other: &Self) -> bool {
+        self.returned < other.invoked
+    }
+
+    pub(crate) const fn has_succeeded(&self) -> bool {
+        !matches!(self.outcome, None | Some(Outcome::Refused(_)))
+    }
+
+    pub(crate) const fn is_wrong(&self, reason: String) -> Verdict {
+        Verdict::Wrong(WrongAnswer { id: self.id, reason })
+    }
+}
+
+pub(crate) const fn is_read(operation: &Operation) -> bool {
+    matches!(operation, Operation::Read { .. })
+        || matches!(operation, Operation::Transact { writes, .. } if writes.is_empty())
+}
+
+/// The calls in the order of their answers, followed by the updates without an answer.
+pub(crate) fn calls<'a>(history: &'a History, reference: &Reference) -> Vec<Call<'a>> {
+    let mut calls = Vec::new();
+    for (id, record) in history.operations().filter(|(_, it)| matters(&it.operation, it.outcome()))
+    {
+        let details = history.details(id);
+        let answer = details.and_then(|it| it.answer).filter(|_| record.returned.is_some());
+        let recovered = reference.recovered.filter(|(phase, _)| *phase <= record.invoked);
+        let steady_since = recovered.map_or(NEVER, |(_, time)| ticks(time));
+        calls.push(Call {
+            id,
+            operation: &record.operation,
+            outcome: record.outcome(),
+            invoked: record.invoked,
+            returned: record.returned.as_ref().map_or(Phase(u32::MAX), |it| it.at),
+            timing: Timing {
+                began: details.map_or(0, |it| ticks(it.invoked)),
+                ended: answer.map_or(NEVER, |it| ticks(it.time)),
+                steady_since: if reference.has_one_leader { 0 } else { steady_since },
+                wall_clocks: reference.wall_clocks,
+            },
+            replica: answer.map(|it| it.replica),
+            position: answer
+                .filter(|_| reference.has_one_log)
+                .map_or(LogPosition::ZERO, |it| it.token.0),
+            is_final: recovered.is_some(),
+        });
+    }
+    calls.sort_by_key(|it| (it.returned, it.position));
+    calls
+}
+
+/// A cluster may refuse any request, which then must have no effect. Only a refusal that describes the data has to be explained.
+const fn matters(operation: &Operation, outcome: Option<&Outcome>) -> bool {
+    match (operation, outcome) {
+        (Operation::AddReplica(_) | Operation::RemoveReplica(_), _) => false,
+        (_, None) => !is_read(operation),
+        (_, Some(Outcome::Refused(refusal))) => {
+            matches!(refusal, Refusal::NotANumber | Refusal::OutOfRange | Refusal::AnotherKind)
+        }
+        (_, Some(_)) => true,
+    }
+}

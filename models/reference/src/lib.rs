@@ -1,0 +1,55 @@
+//! The reference: a specification of the answers that clients may get from a replicated store.
+//!
+//! It sees only a [`History`] of requests and answers, and calls no code of the store or of a protocol. So it cannot share a bug with
+//! them. `store` says what each request does to a single store, and `ttl` how long a key lasts. `ordered` requires one order of all
+//! updates that explains every answer. `convergent` specifies the replicated data types, which have no such order.
+//!
+//! ```
+//! use holdfast_contract::consistency::History;
+//! use holdfast_contract::vocabulary::{Operation, Outcome};
+//! use holdfast_reference::{Consistency, Freshness, Reference, Verdict};
+//!
+//! let mut history = History::new(2);
+//! let write = history.invoke(0, Operation::Write { key: "x".into(), value: "1".into() });
+//! history.complete(write, Outcome::Done);
+//! let stale = history.invoke(1, Operation::Read { key: "x".into() });
+//! history.complete(stale, Outcome::Found(None));
+//!
+//! let verdict = |consistency| Reference::new(consistency).check(&history);
+//! assert!(matches!(verdict(Consistency::LINEARIZABLE), Verdict::Wrong(it) if it.id == stale));
+//! assert_eq!(verdict(Consistency::Serializable(Freshness::Session)), Verdict::Allowed);
+//! ```
+
+mod call;
+mod convergent;
+mod model;
+mod ordered;
+mod store;
+mod ttl;
+
+#[cfg(test)]
+mod tests;
+
+use holdfast_contract::consistency::History;
+
+pub use model::{Consistency, Freshness, Overwrites, Reference, Verdict, WrongAnswer};
+pub use ttl::ttls;
+
+impl Reference {
+    /// Checks every answer in `history`. A request without an answer may take effect at any later time, or never.
+    #[must_use]
+    pub fn check(&self, history: &History) -> Verdict {
+        let mut calls = call::calls(history, self);
+        let (reads, updates) = match self.consistency {
+            Consistency::Serializable(reads) => (reads, None),
+            Consistency::SnapshotIsolation(all) => (all, Some(all)),
+            Consistency::Convergent(overwrites) => return convergent::check(&calls, overwrites),
+        };
+        if self.has_one_log || calls.iter().any(|it| it.operation.key().is_none()) {
+            return ordered::check(&calls, reads, updates);
+        }
+        calls.sort_by_key(|it| it.operation.key());
+        let keys = calls.chunk_by(|one, next| one.operation.key() == next.operation.key());
+        keys.map(|calls| ordered::check(calls, reads, updates)).max().unwrap_or(Verdict::Allowed)
+    }
+}

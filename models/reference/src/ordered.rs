@@ -1,0 +1,273 @@
+//! Searches for one order of all updates that explains every answer (Wing and Gong, 1993).
+//!
+//! The order grows by one update, or by the expiry of one key. An update may come next once all calls that were answered before it
+//! began are explained. A call that changes nothing is explained by the first state that is fresh enough and gives its answer.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fixedbitset::FixedBitSet;
+use holdfast_contract::vocabulary::{Key, LogPosition, Operation, Outcome, Refusal, Value};
+use rustc_hash::FxHashMap;
+
+use crate::call::{Call, is_read};
+use crate::model::{Freshness, Verdict};
+use crate::store::{Store, Writes, comparable, execute, keys};
+
+/// The search is exponential in the number of updates without an answer, so it gives up after this many detours.
+const MOST_DETOURS: usize = 20_000;
+
+/// A call, with the constraints on its place in the order.
+struct Constrained<'a> {
+    call: &'a Call<'a>,
+    answer: Option<Outcome>,
+    keys: Vec<Key>,
+    /// The calls that must be explained before it reads.
+    before_snapshot: FixedBitSet,
+    /// The calls that must be explained before it writes.
+    before_commit: FixedBitSet,
+    access: Access,
+}
+
+/// Where in the order a call reads and writes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Access {
+    /// It reads and writes in one place.
+    Atomic,
+    /// Its answer shows that it has only read.
+    ReadOnly,
+    /// It reads a snapshot, and writes later.
+    Transaction,
+    /// It either reads and writes in one place, or its condition fails in a snapshot. Its answer does not show which.
+    Conditional,
+}
+
+/// The state after a prefix of the order.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct Prefix {
+    store: Store,
+    /// The answered calls that the prefix explains.
+    explained: FixedBitSet,
+    /// The updates that have read a snapshot, and whose written keys are unchanged since then.
+    prepared: FixedBitSet,
+    /// For each key that some transaction watches, a lower bound for the log position of its last change.
+    changed: BTreeMap<Key, LogPosition>,
+}
+
+struct Search<'a> {
+    calls: Vec<Constrained<'a>>,
+}
+
+/// `updates` is the freshness of an update's snapshot, or `None` if updates are atomic.
+pub(crate) fn check(calls: &[Call<'_>], reads: Freshness, updates: Option<Freshness>) -> Verdict {
+    let freshness = |call: &Call<'_>| if is_read(call.operation) { Some(reads) } else { updates };
+    let search =
+        Search { calls: calls.iter().map(|it| constrained(it, calls, freshness(it))).collect() };
+    let none = FixedBitSet::with_capacity(calls.iter().filter(|it| it.outcome.is_some()).count());
+    let watched = calls.iter().flat_map(watches).map(|(key, _)| (key.clone(), LogPosition::ZERO));
+    let (explained, prepared) = (none.clone(), none);
+    let empty = Prefix { explained, prepared, changed: watched.collect(), store: Store::new() };
+    // Each prefix comes with the unanswered updates in it. Of two equal prefixes, one that has used more of them is no better.
+    let mut stack = vec![(search.with_reads(empty), FixedBitSet::with_capacity(calls.len()))];
+    let mut known: FxHashMap<Prefix, Vec<FixedBitSet>> = FxHashMap::default();
+    let (mut furthest, mut stuck) = (0, Vec::new());
+    for _ in 0..MOST_DETOURS + 2 * calls.len() {
+        let Some((prefix, used)) = stack.pop() else { return search.wrong(furthest, &stuck) };
+        let Some(next) = prefix.explained.zeroes().next() else { return Verdict::Allowed };
+        for (longer, unanswered) in search.successors(&prefix, &used).into_iter().rev() {
+            let (mut used, others) = (used.clone(), known.entry(longer.clone()).or_default());
+            used.extend(unanswered);
+            if !others.iter().any(|other| other.is_subset(&used)) {
+                others.push(used.clone());
+                stack.push((longer, used));
+            }
+        }
+        if next > furthest {
+            (furthest, stuck) = (next, Vec::new());
+        }
+        stuck.extend((next == furthest).then_some(prefix));
+    }
+    Verdict::Undecided
+}
+
+fn constrained<'a>(
+    call: &'a Call<'a>,
+    all: &[Call<'a>],
+    snapshot: Option<Freshness>,
+) -> Constrained<'a> {
+    let those = |is_one: &dyn Fn(&Call<'a>) -> bool| {
+        (0..all.len()).filter(|at| is_one(&all[*at])).collect()
+    };
+    let snapshot = snapshot.filter(|_| !call.is_final);
+    let is_required = |other: &Call<'a>| match snapshot {
+        None | Some(Freshness::Latest) => true,
+        Some(Freshness::Session) => other.id.session == call.id.session && other.has_succeeded(),
+        Some(Freshness::Any) => false,
+    };
+    // `WATCH` names the position of a read. It protects what was read only if the read includes all updates up to that position.
+    let is_watched = is_read(call.operation)
+        && all.iter().flat_map(watches).any(|(_, since)| *since == call.position);
+    let is_logged_by = |other: &Call<'a>, position| {
+        !is_read(other.operation) && (1..=position).contains(&other.position.0)
+    };
+    let access = match (call.operation, call.outcome) {
+        (_, Some(Outcome::Swapped(false) | Outcome::Found(None) | Outcome::Refused(_))) => {
+            Access::ReadOnly
+        }
+        (operation, _) if is_read(operation) => Access::ReadOnly,
+        (Operation::Transact { .. }, _) if snapshot.is_some() => Access::Transaction,
+        (_, Some(Outcome::Transacted(_))) if snapshot.is_some() => Access::Conditional,
+        (_, _) => Access::Atomic,
+    };
+    Constrained {
+        call,
+        answer: call.outcome.map(|it| comparable(call.operation, it)),
+        keys: keys(call.operation),
+        before_snapshot: those(&|it| {
+            it.precedes(call) && is_required(it) || is_watched && is_logged_by(it, call.position.0)
+        }),
+        before_commit: those(&|it| {
+            it.precedes(call) || is_logged_by(it, call.position.0.saturating_sub(1))
+        }),
+        access,
+    }
+}
+
+fn watches<'a>(call: &Call<'a>) -> &'a [(Key, LogPosition)] {
+    if let Operation::Transact { unchanged, .. } = call.operation { unchanged } else { &[] }
+}
+
+impl Constrained<'_> {
+    /// The results that the call may have directly after `prefix`. There are none while one of its keys has to expire first.
+    fn results(&self, prefix: &Prefix) -> Vec<(Outcome, Writes)> {
+        let mut entries = self.keys.iter().filter_map(|key| prefix.store.get(key));
+        if entries.any(|it| *self.call.timing.remaining(it.expiry).end() == 0) {
+            Vec::new()
+        } else if watches(self.call).iter().any(|(key, since)| prefix.changed[key] > *since) {
+            vec![(Outcome::Refused(Refusal::Conflict), Vec::new())]
+        } else {
+            execute(&prefix.store, self.call.operation, self.call.timing)
+        }
+    }
+
+    /// The writes with which the call may come next after `prefix`.
+    fn commits(&self, prefix: &Prefix, is_prepared: bool) -> impl Iterator<Item = Writes> {
+        let needs_no_answer =
+            self.answer.is_none() || is_prepared && self.access == Access::Transaction;
+        let fitting =
+            self.results(prefix).into_iter().filter(
+                move |(outcome, writes)| match needs_no_answer {
+                    true => !writes.is_empty(),
+                    false => Some(outcome) == self.answer.as_ref(),
+                },
+            );
+        let has_failed = is_prepared && self.access == Access::Conditional;
+        fitting.map(|(_, writes)| writes).chain(has_failed.then(Vec::new))
+    }
+
+    /// The keys that the call writes, if it is a transaction.
+    fn write_set(&self) -> &[(Key, Option<Value>)] {
+        if let Operation::Transact { writes, .. } = self.call.operation { writes } else { &[] }
+    }
+}
+
+impl Search<'_> {
+    /// The prefixes that are one step longer, the most promising first, each with the unanswered update that it adds.
+    fn successors(&self, prefix: &Prefix, used: &FixedBitSet) -> Vec<(Prefix, Option<usize>)> {
+        let mut successors = Vec::new();
+        for (at, it) in self.calls.iter().enumerate() {
+            if prefix.explained[at] || used[at] || !it.before_commit.is_subset(&prefix.explained) {
+                continue;
+            }
+            for writes in it.commits(prefix, prefix.prepared[at]) {
+                let mut longer = prefix.clone();
+                if it.answer.is_some() {
+                    longer.explained.insert(at);
+                    longer.prepared.remove(at);
+                }
+                let longer = self.with_writes(longer, writes, it.call.position);
+                successors.push((longer, it.answer.is_none().then_some(at)));
+            }
+        }
+        let now = prefix.explained.zeroes().map(|at| self.calls[at].call.timing.ended).min();
+        for (key, entry) in &prefix.store {
+            if entry.expiry.is_some_and(|it| Some(it.earliest) <= now) {
+                let deletion = vec![(key.clone(), None)];
+                successors
+                    .push((self.with_writes(prefix.clone(), deletion, LogPosition::ZERO), None));
+            }
+        }
+        successors.sort_by_key(|(it, unanswered)| {
+            (it.explained == prefix.explained, unanswered.is_some())
+        });
+        successors
+    }
+
+    /// Applies `writes`, which are at `position` of the log if that is not 0.
+    fn with_writes(&self, mut prefix: Prefix, writes: Writes, position: LogPosition) -> Prefix {
+        for (key, entry) in writes {
+            if let Some(entry) = entry {
+                prefix.store.insert(key.clone(), entry);
+            } else if prefix.store.remove(&key).is_none() {
+                continue;
+            }
+            if let Some(changed) = prefix.changed.get_mut(&key) {
+                *changed = position.max(*changed).max(LogPosition(1));
+            }
+            for at in prefix.prepared.clone().ones() {
+                prefix
+                    .prepared
+                    .set(at, self.calls[at].write_set().iter().all(|(it, _)| *it != key));
+            }
+        }
+        self.with_reads(prefix)
+    }
+
+    /// Lets every call read the store that may do so and then gets its answer. Reading later would explain nothing more.
+    fn with_reads(&self, mut prefix: Prefix) -> Prefix {
+        loop {
+            let before = prefix.explained.clone();
+            for at in before.zeroes() {
+                let it = &self.calls[at];
+                if it.access == Access::Atomic
+                    || prefix.prepared[at]
+                    || !it.before_snapshot.is_subset(&prefix.explained)
+                {
+                    continue;
+                }
+                let mut results = it.results(&prefix);
+                results.retain(|(outcome, _)| Some(outcome) == it.answer.as_ref());
+                match it.access {
+                    Access::ReadOnly => prefix.explained.set(at, !results.is_empty()),
+                    Access::Transaction => prefix.prepared.set(at, !results.is_empty()),
+                    Access::Conditional => {
+                        prefix.prepared.set(at, results.iter().any(|(_, writes)| writes.is_empty()))
+                    }
+                    Access::Atomic => {}
+                }
+            }
+            if prefix.explained == before {
+                return prefix;
+            }
+        }
+    }
+
+    /// The verdict on the call `at`, which none of the longest prefixes explains.
+    fn wrong(&self, at: usize, longest: &[Prefix]) -> Verdict {
+        let results = longest.iter().flat_map(|prefix| self.calls[at].results(prefix));
+        let allowed: BTreeSet<_> = results.map(|(outcome, _)| format!("\"{outcome}\"")).collect();
+        if allowed.is_empty()
+            || self.calls[at]
+                .answer
+                .as_ref()
+                .is_some_and(|it| allowed.contains(&format!("\"{it}\"")))
+        {
+            return self.calls[at].call.is_wrong(
+                "no order of the requests explains it together with the other answers".to_owned(),
+            );
+        }
+        let allowed = Vec::from_iter(allowed).join(" or ");
+        self.calls[at]
+            .call
+            .is_wrong(format!("after the earlier answers, a single store would answer {allowed}"))
+    }
+}
