@@ -87,6 +87,9 @@ fn may_write(entry: &LogEntry, key: &Key) -> bool {
         Command::Update { operation: Operation::Certify(executed), .. } => {
             executed.writes.iter().any(|(written, _)| written == key)
         }
+        Command::Update { operation: Operation::Transact { writes, .. }, .. } => {
+            writes.iter().any(|(written, _)| written == key)
+        }
         Command::Update { operation, .. } => operation.concerns_data(),
         Command::NewEpoch => false,
     }
@@ -134,6 +137,10 @@ impl Turn<'_> {
         let mut writers = BTreeMap::new();
         for (key, seen) in compared.chain(executed.unchanged.iter().map(|(key, at)| (key, *at))) {
             *writers.entry(before.written(key)).or_insert(true) &= before.written(key) <= seen;
+        }
+        if executed.outcome == BEATEN {
+            // Its replica has found the conflict, perhaps with an expiry that no entry records. The start of the log stands for that write.
+            writers.insert(LogPosition::ZERO, false);
         }
         for (at, is_seen) in writers {
             let writer = self.writer(at);
