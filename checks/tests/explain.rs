@@ -187,13 +187,6 @@ fn a_spent_bound_is_named_as_the_cause_and_no_fault_that_was_being_overcome() {
     let told = told.split_whitespace().collect::<Vec<_>>().join(" ");
     let cause = "the vote in epoch 2 is split, and the scenario allows no timeout after those of steps 7 and 8";
     assert!(told.contains(cause) && !told.contains("down from the start"), "{told}");
-    // The search drops this request, since its receiver has voted.
-    assert!(
-        told.contains(
-            "sends replica 1: vote for me in epoch 2 (my last entry: none) (to no effect)"
-        ),
-        "{told}"
-    );
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use holdfast_check::explore::{End, Explorable, Exploration, Merging, Reductions, Sought};
-use holdfast_models::cluster::{Cluster, Environment, Narrate, Property};
+use holdfast_models::cluster::{Cluster, Environment, Narrate, Property, narrate};
 use holdfast_models::protocol::{Effects, Input, Protocol, Purpose, Renamer};
 use holdfast_models::vocabulary::{Rename, Renaming, ReplicaId, Timestamp};
 
@@ -148,6 +148,17 @@ fn an_obsolete_message_has_to_stay_ignored_after_a_restart() {
 fn an_obsolete_message_has_to_stay_ignored_while_time_passes() {
     assert_eq!(steps_to_an_effect(Numbers::DeafUntil(2), ONCE.with_ticks(1)), None);
     assert!(steps_to_an_effect(Numbers::DeafUntil(2), ONCE.with_ticks(2)).is_some());
+}
+
+#[test]
+fn a_trace_shows_the_messages_that_the_search_drops() {
+    let (cluster, mut actions) = (cluster(Numbers::DeafUntil(2), ONCE), Vec::new());
+    let before = cluster.initial_state();
+    cluster.actions(&before, &mut actions);
+    let after = cluster.next_state(&before, &actions[0]).expect("the timer fires");
+    let story = narrate(&cluster, &[(before, Some(actions[0].clone())), (after, None)]);
+    let dropped = story.moments[0].details().filter(|it| it.ends_with("(to no effect)"));
+    assert_eq!(dropped.count(), 4, "{story:?}");
 }
 
 #[test]
