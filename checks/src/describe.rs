@@ -133,6 +133,9 @@ fn standing(environment: &Environment) -> Vec<String> {
 #[must_use]
 pub fn clients(clients: &[Client]) -> Vec<String> {
     let sentence = |(index, client): (usize, &Client)| {
+        if client.script.is_empty() {
+            return format!("Client {index} sends no requests");
+        }
         let steps: Vec<_> = client.script.iter().map(step).collect();
         let session = match client.session {
             Session::Plain => String::new(),
