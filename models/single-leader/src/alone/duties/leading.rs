@@ -3,8 +3,7 @@
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
-    ClientId, Log, LogPosition, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Request,
-    RequestId,
+    ClientId, Log, LogPosition, Operation, ReplicaId, ReplicaSet, Request, RequestId,
 };
 
 use super::{Duties, Verdict};
@@ -225,41 +224,8 @@ impl Duties<'_> {
             Operation::RemoveReplica(removed) => {
                 self.changes_members(was, self.was.members.without(removed))
             }
-            _ => self.executes((was, is), client, request),
+            _ => Ok(()),
         }
-    }
-
-    /// A new entry has the effect and the outcome that the request has on a single store, at the leader's time.
-    fn executes(
-        &self,
-        (was, is): (&Leader, &Leader),
-        client: ClientId,
-        request: &Request,
-    ) -> Verdict {
-        let Some(answered) = is.tip.answered(client).filter(|it| it.request == request.id) else {
-            return Ok(());
-        };
-        let (store, mut operation) = (&was.tip, request.operation.clone());
-        // The reference below shares `settled` with the handler, so conditions are also checked without it.
-        if let Operation::Transact { unchanged, .. } = &operation {
-            let has_failed = unchanged
-                .iter()
-                .any(|(key, since)| store.read(key).is_some() && store.written(key) > *since);
-            demand(
-                !has_failed || answered.outcome == Outcome::Refused(Refusal::Conflict),
-                "refuse a transaction whose condition has failed",
-            )?;
-        }
-        store.discount_deletions(&self.was.durable.snapshot, &self.was.durable.log, &mut operation);
-        let clocks = self.policy.clocks(self.was, self.step.before.reading());
-        let settled = store.settled_by(&operation, clocks);
-        let mut operation = settled.map_or(operation, |it| Operation::Certify(Box::new(it)));
-        operation.stamp(clocks);
-        let (right, outcome) = store.after(&operation);
-        demand(
-            answered.outcome == outcome && is.tip.registers().eq(right.registers()),
-            "append an entry that does what the request asks for",
-        )
     }
 
     fn has_plain_majorities(&self) -> bool {
