@@ -66,6 +66,12 @@ impl Reference {
         }
     }
 
+    /// Whether its model is linearizability.
+    #[must_use]
+    pub const fn is_linearizable(&self) -> bool {
+        matches!(self.consistency, Consistency::LINEARIZABLE)
+    }
+
     /// Sets by how much the slowest and the fastest wall clock are ahead of the history's time.
     #[must_use]
     pub const fn with_wall_clocks(self, slowest: i64, fastest: i64) -> Self {

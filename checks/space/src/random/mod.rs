@@ -12,7 +12,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use holdfast_cluster::answers::ANSWERS_ARE_ALLOWED;
 use holdfast_cluster::calm::{FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER};
 use holdfast_cluster::diagnosis::Concern;
-use holdfast_cluster::{Crash, Judge, Kind, possible};
+use holdfast_cluster::{Address, Crash, Judge, Kind, possible};
 use holdfast_search::silence::{message, silently};
 
 use crate::action::next_state;
@@ -24,12 +24,13 @@ pub use shrink::Counterexample;
 /// Checking the invariants costs as much as dozens of steps, and a violation usually lasts. So they are checked at this interval.
 const INVARIANT_INTERVAL: usize = 64;
 
-/// The interval at which a copy of the cluster recovers and has all keys read. Every other time, all its replicas crash first, so that
-/// the reads show what is on the disks.
-const FINAL_READS_INTERVAL: usize = 96;
+/// After this many steps, a copy of the cluster has all keys read, as soon as a client gets an answer. An answer that came too early
+/// is then least likely to have been made good. Every other time, all replicas crash first, so that the reads show what is on the disks.
+const FINAL_READS_INTERVAL: usize = 80;
 
-/// Guarantees allow only a few disks to return to an older copy. So copies of the run try that fault at this interval.
-const PUT_BACK_INTERVAL: usize = 32;
+/// Guarantees allow only a few disks to return to an older copy. So a copy of the run tries that fault after this many steps, as soon
+/// as another replica receives a message that the disk could forget.
+const PUT_BACK_INTERVAL: usize = 24;
 
 /// A finished run.
 #[derive(Clone, Debug)]
@@ -84,7 +85,8 @@ fn quietly<T>(seed: u64, work: impl FnOnce() -> T) -> T {
 /// A run goes on after a violation, because a wrong step may harm clients only later. Also returns the steps to its failure.
 fn take(cluster: &Cluster, seed: u64, longest: usize) -> (Run, Vec<Action>) {
     let (mut schedule, mut state) = (Schedule::new(cluster, seed), cluster.initial_state());
-    let (mut actions, mut checks) = (Vec::new(), Checks { cluster, worst: None });
+    let (mut actions, mut checks) =
+        (Vec::new(), Checks { cluster, worst: None, copies: 0, copied_at: 0 });
     checks.after_step(&state, &actions);
     for _ in 0..longest {
         let Some(action) = schedule.next(&state) else { break };
@@ -107,59 +109,63 @@ struct Checks<'a> {
     cluster: &'a Cluster,
     /// The most serious failure so far, and the steps to it.
     worst: Option<(Failure, Vec<Action>)>,
+    /// How many copies of the run were checked, and the step of the last one.
+    copies: usize,
+    copied_at: usize,
 }
 
 impl Checks<'_> {
     fn after_step(&mut self, state: &State, actions: &[Action]) {
-        let is_due = |interval| actions.len() % interval == interval - 1;
         if state.broken != 0 {
             self.check(state, actions, |it| {
                 it.is_refinement() || matches!(it.judge, Judge::Transition(_))
             });
         }
-        if is_due(INVARIANT_INTERVAL) {
+        if (actions.len() + 1).is_multiple_of(INVARIANT_INTERVAL) {
             // A wrong answer stays in the history until the end.
             self.check(state, actions, |it| {
                 !it.needs_calm_period() && it.name != ANSWERS_ARE_ALLOWED
             });
         }
-        if state.places.iter().any(|it| it.disk.copied.is_some()) {
-            if is_due(PUT_BACK_INTERVAL) {
-                self.check_after(
-                    &[Crash::Forgetful],
-                    state,
-                    actions,
-                    &[FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER],
-                );
+        let Some(Action::Deliver(last)) = actions.last() else { return };
+        let since = actions.len() - self.copied_at;
+        match (last.from, last.to) {
+            (Address::Replica(from), Address::Replica(_))
+                if since >= PUT_BACK_INTERVAL
+                    && (state.place(from).disk.copied.is_some() || state.budget.forgets > 0) =>
+            {
+                // Without an earlier copy, the replica recovers from a current one, as after a move to another machine.
+                let faults = [
+                    Action::Copy { replica: from },
+                    Action::Crash { replica: from, crash: Crash::Forgetful },
+                ];
+                let properties = [FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER];
+                self.check_after(|it| faults.contains(it), state, actions, &properties);
             }
-        } else if is_due(2 * FINAL_READS_INTERVAL) {
-            self.check(state, actions, |it| it.name == FINAL_READS_ARE_ALLOWED);
-        } else if is_due(FINAL_READS_INTERVAL) {
-            self.check_after(
-                &[Crash::Clean, Crash::Unclean],
-                state,
-                actions,
-                &[FINAL_READS_ARE_ALLOWED],
-            );
+            (_, Address::Client(_)) if since >= FINAL_READS_INTERVAL => {
+                let crashes = [&[Crash::Clean, Crash::Unclean][..], &[]][self.copies % 2];
+                let is_crash = |it: &Action| matches!(it, Action::Crash { crash, .. } if crashes.contains(crash));
+                self.check_after(is_crash, state, actions, &[FINAL_READS_ARE_ALLOWED]);
+            }
+            (_, Address::Replica(_) | Address::Client(_)) => {}
         }
     }
 
-    /// Checks `properties` in a copy of the run, in which each replica has the worst of these `crashes` that the budget allows.
+    /// Checks `properties` in a copy of the run, after as many of these faults as the budget allows, the worst first.
     fn check_after(
         &mut self,
-        crashes: &[Crash],
+        is_fault: impl Fn(&Action) -> bool,
         state: &State,
         actions: &[Action],
         properties: &[&str],
     ) {
+        (self.copies, self.copied_at) = (self.copies + 1, actions.len());
         let (mut state, mut actions) = (state.clone(), actions.to_vec());
-        let is_crash =
-            |it: &Action| matches!(it, Action::Crash { crash, .. } if crashes.contains(crash));
-        while let Some(crash) = possible(self.cluster, &state).into_iter().rfind(is_crash)
-            && let Some(next) = next_state(self.cluster, &state, &crash)
+        while let Some(fault) = possible(self.cluster, &state).into_iter().rfind(&is_fault)
+            && let Some(next) = next_state(self.cluster, &state, &fault)
         {
             state = next;
-            actions.push(crash);
+            actions.push(fault);
         }
         self.check(&state, &actions, |it| properties.contains(&it.name));
     }

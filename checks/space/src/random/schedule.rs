@@ -130,7 +130,7 @@ impl<'a> Schedule<'a> {
             (Class::Loss, &[0, 0, 0, 20, 100]),
             (Class::Duplicate, &[50, 300]),
             (Class::PutBack, &[0, 0, 20]),
-            (Class::Accident, &[5, 20, 60]),
+            (Class::Accident, &[0, 5, 60]),
             (Class::Drop, &[0, WORK]),
         ] {
             weights[class as usize] = random.pick(choices);

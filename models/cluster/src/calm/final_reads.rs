@@ -1,13 +1,16 @@
 //! Reads every key once the cluster has recovered, and again whenever a TTL must have ended. The reference checks these reads
 //! together with the clients' history, so it detects a lost update or an endless TTL although no client has looked.
+//!
+//! Recovery repairs an update that too few replicas hold. So if reads are linearizable, they are first tried with each replica cut off.
 
 use std::collections::BTreeSet;
 
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Operation, Outcome, ReplicaId, Timed, Token};
+use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, RequestId, Timed, Token};
 use holdfast_reference::{Reference, ttls};
 
 use super::{Calm, recovery};
+use crate::orderly::is_success;
 use crate::{Ask, View, wrong_answer};
 
 /// The calm period does not wait for longer TTLs.
@@ -27,6 +30,9 @@ pub(super) fn check<P: Protocol>(
     let keys: BTreeSet<_> = keys.filter(|key| !key.is_reserved()).collect();
     let waits: BTreeSet<_> =
         operations().flat_map(ttls).filter(|it| *it <= LONGEST_TTL).chain([0]).collect();
+    if reference.is_linearizable() {
+        check_without_each_replica(view, &calm, &keys, reference)?;
+    }
     let Some(server) = calm.recovered_server().filter(|_| !keys.is_empty()) else { return Ok(()) };
 
     let (mut history, recovered) = (view.history().clone(), now(&calm));
@@ -53,12 +59,52 @@ pub(super) fn check<P: Protocol>(
     )
 }
 
+/// No timer fires, so a replica that cannot answer at once is passed over.
+fn check_without_each_replica<P: Protocol>(
+    view: &View<'_, P>,
+    calm: &Calm<'_, P>,
+    keys: &BTreeSet<Key>,
+    reference: Reference,
+) -> Result<(), String> {
+    let (now, mut checked) = (u64::from(view.ticks_passed()), vec![Vec::new()]);
+    for absent in calm.side.iter() {
+        let mut calm = Calm { side: calm.side.without(absent), ..calm.clone() };
+        if !(calm.rules.suffice)(&calm.run.view(), calm.side) {
+            continue;
+        }
+        calm.run.cut(|from, to| (from == absent) != (to == absent));
+        let reads = keys.iter().map(|key| Operation::Read { key: key.clone() });
+        let answers = Vec::from_iter(reads.map_while(|it| Some((calm.first_answer(&it)?, it))));
+        if checked.contains(&answers) {
+            continue;
+        }
+        let mut history = view.history().clone();
+        for (outcome, read) in answers.iter().cloned() {
+            let id = history.invoke_at(0, read, now);
+            // Linearizability does not depend on which replica has answered.
+            history.complete_at(id, outcome, now, ReplicaId(0), Token::default());
+        }
+        wrong_answer::check(reference, &history)
+            .map_err(|why| format!("{absent} is then cut off, and every key is read: {why}"))?;
+        checked.push(answers);
+    }
+    Ok(())
+}
+
 /// A write to a key that no script uses.
 fn barrier() -> Operation {
     Ask::Write("final", "reads").operation()
 }
 
 impl<P: Protocol> Calm<'_, P> {
+    /// The answer of the first replica at which `operation` succeeds.
+    fn first_answer(&mut self, operation: &Operation) -> Option<Outcome> {
+        self.side.iter().find_map(|replica| {
+            self.client.0 += 1;
+            self.run.ask((self.client, RequestId(1)), operation.clone(), replica).filter(is_success)
+        })
+    }
+
     /// A replica that has acknowledged a write after all replicas had caught up.
     fn recovered_server(&mut self) -> Option<ReplicaId> {
         (self.rules.suffice)(&self.run.view(), self.side).then_some(())?;

@@ -47,8 +47,8 @@ pub(super) struct Requests {
     ttls: Vec<u64>,
     /// Whether the run has values that are no numbers, sums that overflow, and absolute deadlines.
     has_edge_cases: bool,
-    /// The values so far. Each is different, so that a read shows which write it has seen.
-    values: Vec<&'static str>,
+    /// The keys and values written so far. Each value is different, so that a read shows which write it has seen.
+    values: Vec<(&'static str, &'static str)>,
 }
 
 impl Requests {
@@ -128,7 +128,7 @@ impl Requests {
             Operation::Read { key: _ } => {
                 Ask::Read(self.random.pick(&[key, key, counter, set, text]))
             }
-            Operation::Write { key: _, value: _ } => Ask::Write(key, self.value()),
+            Operation::Write { key: _, value: _ } => Ask::Write(key, self.value(key)),
             Operation::Delete { key: _ } => Ask::Delete(key),
             Operation::Take { key: _ } => Ask::Take(key),
             Operation::Clear => Ask::Clear,
@@ -139,13 +139,15 @@ impl Requests {
                 Ask::Add(counter, self.random.pick(&[1, 1, 7, -3]))
             }
             Operation::CompareAndSet { key: _, expected: _, value: _ } => {
-                let recent = self.values.iter().rev().nth(self.random.below(4)).copied();
-                Ask::CompareAndSet(key, recent.filter(|_| !self.random.one_in(4)), self.value())
+                // A comparison that has no chance to succeed would show nothing by failing.
+                let mut of_key = self.values.iter().rev().filter(|(written, _)| *written == key);
+                let recent = of_key.nth(self.random.pick(&[0, 0, 1, 2])).map(|(_, value)| *value);
+                Ask::CompareAndSet(key, recent.filter(|_| !self.random.one_in(4)), self.value(key))
             }
             Operation::Edit { key: _, edit } => match edit {
                 Edit::Include(_) => Ask::Include(set, element),
                 Edit::Exclude(_) => Ask::Exclude(set, element),
-                Edit::Insert { place: _, element: _ } => Ask::Insert(text, place, self.value()),
+                Edit::Insert { place: _, element: _ } => Ask::Insert(text, place, self.value(text)),
                 Edit::Erase { place: _ } => Ask::Erase(text, place),
             },
             Operation::AddReplica(_) => Ask::AddReplica(replica),
@@ -165,10 +167,10 @@ impl Requests {
         self.has_edge_cases && self.random.one_in(4)
     }
 
-    fn value(&mut self) -> &'static str {
+    fn value(&mut self, key: &'static str) -> &'static str {
         let prefix = if self.is_edge_case() { self.random.pick(&["v", "0", "-"]) } else { "" };
         let value = interned(&format!("{prefix}{}00", self.values.len() + 1));
-        self.values.push(value);
+        self.values.push((key, value));
         value
     }
 
@@ -182,7 +184,7 @@ impl Requests {
         let (mut reads, mut writes) = (self.some_keys(&[0, 1, 2]), Vec::new());
         for key in self.some_keys(&[0, 1, 2, 2, 3]) {
             reads.extend(self.random.one_in(2).then_some(key));
-            writes.push((key, (!self.random.one_in(3)).then(|| self.value())));
+            writes.push((key, (!self.random.one_in(3)).then(|| self.value(key))));
         }
         if !self.ttls.is_empty() {
             reads.extend(
@@ -221,7 +223,7 @@ impl Requests {
         let only = if self.random.one_in(3) { Only::Always } else { self.random.pick(&conditions) };
         Expiring::new(
             key,
-            (!self.random.one_in(3)).then(|| self.value()),
+            (!self.random.one_in(3)).then(|| self.value(key)),
             until,
             only,
             self.random.one_in(4),
