@@ -7,7 +7,7 @@
 use serde::{Deserialize, Serialize};
 
 /// The number of boots that are kept. For older boots, only the numbers of synced records are compared.
-const KEPT: usize = 32;
+pub(crate) const KEPT: usize = 1_024;
 
 /// A start of a replica, with a number of synced records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,22 +37,16 @@ impl Lineage {
         Self([kept, &[start]].concat())
     }
 
-    /// The number of the latest start.
-    pub(crate) fn last_count(&self) -> Option<u64> {
-        self.0.last().map(|last| last.count)
+    /// Whether the disk has the beginning of a start that was `heard`.
+    pub(crate) fn has(&self, heard: Start) -> bool {
+        self.0.iter().any(|own| (own.count, own.salt) == (heard.count, heard.salt))
     }
 
     /// Whether the disk lacks a start that was `heard`, or records of it.
     pub(crate) fn lacks(&self, heard: Start) -> bool {
-        let is_known = self.0.iter().any(|own| (own.count, own.salt) == (heard.count, heard.salt));
         let is_earlier = self.0.first().is_some_and(|first| heard.count < first.count);
         let next = self.0.iter().find(|own| own.count > heard.count);
-        !is_known && !is_earlier || next.is_some_and(|next| next.synced < heard.synced)
-    }
-
-    /// Whether the replica has run on this disk after the start that was `heard`, or in its place.
-    pub(crate) fn has_run_since(&self, heard: Start) -> bool {
-        self.0.last().is_some_and(|last| last.count >= heard.count && last.salt != heard.salt)
+        !self.has(heard) && !is_earlier || next.is_some_and(|next| next.synced < heard.synced)
     }
 }
 
@@ -80,8 +74,6 @@ mod tests {
     fn lost_records_are_noticed_although_more_were_written_since() {
         let lineage = of(&[start(3, 10), start(4, 20), start(5, 900)]);
         assert!(lineage.lacks(start(3, 21)));
-        assert!(lineage.has_run_since(start(3, 21)));
-        assert!(!of(&[start(3, 10)]).has_run_since(start(3, 21)));
     }
 
     #[test]
@@ -95,7 +87,7 @@ mod tests {
     fn a_disk_is_doubted_once_for_one_loss() {
         let lineage = Lineage::anew(start(7, 5));
         assert!(!lineage.lacks(start(6, 900)));
-        let later: Vec<_> = (8..100).map(|count| start(count, 1_000)).collect();
+        let later: Vec<_> = (8..2_000).map(|count| start(count, 1_000)).collect();
         let lineage = later.iter().fold(lineage, |lineage, start| lineage.with(*start));
         assert_eq!(lineage.0.len(), KEPT);
         assert!(!lineage.lacks(start(6, 900)));

@@ -71,6 +71,10 @@ impl Specified {
         let mut rules = Vec::new();
         for handler in Syntax::read(root, &format!("models/{}/src/machine", self.folder))?.functions
         {
+            // A vector is a sequence of steps. A node applies the rules for saved writes between steps, and scenarios check them.
+            if handler.file.iter().any(|folder| folder == "saved") {
+                continue;
+            }
             rules.extend(handler.rules().map(|(number, title)| Rule {
                 number: number.to_owned(),
                 title: title.to_owned(),

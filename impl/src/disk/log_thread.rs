@@ -7,6 +7,7 @@ use std::thread::{Builder, JoinHandle};
 
 use super::evidence::Witness;
 use super::files::{DiskIdentity, segment_name};
+use super::heard::Heard;
 use super::recovery::begin_segment;
 use super::{Disk, DiskError};
 
@@ -22,15 +23,15 @@ pub enum Writing {
 }
 
 /// Records that are synced together: those of a segment that are not synced yet.
-#[derive(Clone, Copy, Debug)]
+#[derive(Debug)]
 pub(super) struct Batch {
     pub(super) segment: u64,
     /// The length of the segment.
     pub(super) length: u64,
     /// The number of its last record.
     pub(super) last: u64,
-    /// Whether the next segment begins after it.
-    pub(super) ends_segment: bool,
+    /// If the next segment begins after it, what its head says about the peers.
+    pub(super) ends_segment: Option<Heard>,
 }
 
 /// A batch that is on stable storage.
@@ -108,7 +109,7 @@ impl<D: Disk> Syncer<D> {
     fn sync(&mut self, (batch, snapshot): Job) -> Result<Synced, DiskError> {
         let Self { disk, identity, witness } = self;
         let name = segment_name(batch.segment);
-        if batch.ends_segment {
+        if batch.ends_segment.is_some() {
             // What is reserved: all segments but the last have to be readable completely.
             disk.truncate(&name, batch.length).map_err(DiskError::failed("cutting", &name))?;
         }
@@ -116,7 +117,8 @@ impl<D: Disk> Syncer<D> {
         witness.say(disk, batch.last)?;
         let next = batch
             .ends_segment
-            .then(|| begin_segment(disk, *identity, batch.segment + 1, batch.last))
+            .as_ref()
+            .map(|heard| begin_segment(disk, *identity, batch.segment + 1, batch.last, heard))
             .transpose()?;
         Ok(Synced { batch, next, snapshot: snapshot.map(|write| write()).transpose()? })
     }

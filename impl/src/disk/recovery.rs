@@ -1,12 +1,16 @@
 //! Reads the durable state from disk when a node starts, and checks that no synced data is missing.
 
+use holdfast_models::encoding::last_field;
+use holdfast_models::multi_leader::convergent::Fork;
 use serde::{Deserialize, Serialize};
 
 use super::files::{
     BOOT, DiskIdentity, Head, IDENTITY, decode, encode, is_unfinished, numbered, payload, replace,
     segment_name, snapshot_name, unknown,
 };
+use super::heard::{self, Heard};
 use super::record::{Found, known_to_be_synced, write_record};
+use super::runs::Runs;
 use super::snapshot::{Checked, LENGTHS};
 use super::window::Window;
 use super::{Change, Disk, DiskError, Journal};
@@ -24,6 +28,7 @@ pub(super) struct Recovered<J> {
     pub(super) snapshot_length: u64,
     /// The length of a torn record that was cut off.
     pub(super) cut: u64,
+    pub(super) heard: Heard,
 }
 
 /// The content of the file `boot`.
@@ -33,8 +38,16 @@ pub(super) struct Starts {
     /// An offset that is added to the number of synced records before that number is reported to peers.
     pub(super) skipped: u64,
     pub(super) lineage: Lineage,
-    /// Whether the replica has run on this disk after the disk lost synced data, and has not started its recovery yet.
+    /// Whether a peer has shown that the disk has lost synced data, and the replica has not started its recovery yet.
     pub(super) is_outlived: bool,
+    #[serde(deserialize_with = "last_field")]
+    pub(super) runs: Runs,
+    /// Where the disk has left the history that this peer knows.
+    #[serde(deserialize_with = "last_field")]
+    pub(super) fork: Option<Fork>,
+    /// Whether the policies have ruled out that recovery, so that the replica may differ from its peers for good.
+    #[serde(deserialize_with = "last_field")]
+    pub(super) has_diverged: bool,
 }
 
 /// Whether no replica was ever started on the disk.
@@ -67,13 +80,15 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
     }
     let first = segment_name(FIRST_SEGMENT);
     for name in names.iter().filter(|name| is_content(name)) {
-        if *name != first || read(disk, name)? != beginning(identity, FIRST_SEGMENT, 0) {
+        if *name != first
+            || read(disk, name)? != beginning(identity, FIRST_SEGMENT, 0, &Heard::new())
+        {
             let reason = "it is missing, so other replicas could not distinguish new messages from those of earlier boots";
             return Err(DiskError::unreadable(BOOT, 0, reason));
         }
     }
     // Before the first start is counted: a counted start without a log then shows that data was lost.
-    begin_segment(disk, identity, FIRST_SEGMENT, 0)?;
+    begin_segment(disk, identity, FIRST_SEGMENT, 0, &Heard::new())?;
     Ok(Starts::default())
 }
 
@@ -140,6 +155,7 @@ fn latest_snapshot<D: Disk, J: Journal>(
             sequence: 0,
             snapshot_length: 0,
             cut: 0,
+            heard: Heard::new(),
         });
     };
     let name = snapshot_name(number);
@@ -151,6 +167,7 @@ fn latest_snapshot<D: Disk, J: Journal>(
         sequence: file.sequence,
         snapshot_length: file.length,
         cut: 0,
+        heard: Heard::new(),
     })
 }
 
@@ -171,9 +188,10 @@ impl<J: Journal> Recovered<J> {
             match window.find(offset)? {
                 Found::Record { header, payload, end } => {
                     if offset == 0 {
-                        let head: Head = postcard::from_bytes(&payload)
+                        let (head, rest) = postcard::take_from_bytes::<Head>(&payload)
                             .map_err(|error| DiskError::unreadable(&name, 0, error.to_string()))?;
                         head.check(identity, number, &name)?;
+                        self.heard.extend(heard::read(rest));
                         self.follows(header.sequence, self.sequence, &name, offset)?;
                     } else if header.length > 0 {
                         self.follows(header.sequence, self.sequence + 1, &name, offset)?;
@@ -216,7 +234,8 @@ impl<J: Journal> Recovered<J> {
     }
 
     fn apply(&mut self, payload: &[u8]) -> Result<(), String> {
-        let change = postcard::from_bytes(payload).map_err(unknown)?;
+        let (change, rest) = postcard::take_from_bytes(payload).map_err(unknown)?;
+        self.heard.extend(heard::read(rest));
         self.durable = Some(match (self.durable.take(), change) {
             (_, Change::Whole(durable)) => durable,
             (Some(durable), Change::Part(part)) => durable.changed(part)?,
@@ -269,9 +288,14 @@ fn refuse_unless_torn(
 }
 
 /// The content of a new segment: its head.
-fn beginning(identity: DiskIdentity, number: u64, sequence: u64) -> Vec<u8> {
+fn beginning(identity: DiskIdentity, number: u64, sequence: u64, heard: &Heard) -> Vec<u8> {
     let mut content = Vec::new();
-    write_record(&mut content, sequence, 0, &payload(&Head::new(identity, number)));
+    write_record(
+        &mut content,
+        sequence,
+        0,
+        &heard::append(payload(&Head::new(identity, number)), heard),
+    );
     content
 }
 
@@ -281,8 +305,9 @@ pub(super) fn begin_segment<D: Disk>(
     identity: DiskIdentity,
     number: u64,
     sequence: u64,
+    heard: &Heard,
 ) -> Result<u64, DiskError> {
-    let content = beginning(identity, number, sequence);
+    let content = beginning(identity, number, sequence, heard);
     replace(disk, &segment_name(number), &content)?;
     Ok(content.len() as u64)
 }

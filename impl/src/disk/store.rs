@@ -9,6 +9,7 @@ use std::thread::JoinHandle;
 
 use super::evidence::{self, Evidence, SYNCED, Witness};
 use super::files::{DiskIdentity, segment_name, with_payload};
+use super::heard::{self, Heard};
 use super::log_thread::{Syncer, Syncing, Wake, Writing};
 use super::record::{RECORD_HEADER_LENGTH, check_length, finish_record};
 use super::recovery::{Recovered, Starts, claim, count_start, list, recover};
@@ -48,6 +49,9 @@ pub struct Store<D, J> {
     disk: D,
     identity: DiskIdentity,
     starts: Starts,
+    /// How far the peers have got, and the part of that which no record has yet.
+    heard: Heard,
+    newly_heard: Heard,
     durable: Option<J>,
     segment: u64,
     /// Bytes of the segment: reserved, written, synced, and stated as synced in a record.
@@ -119,6 +123,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
             disk,
             identity,
             starts,
+            heard: recovered.heard,
+            newly_heard: Heard::new(),
             durable: recovered.durable,
             segment: recovered.segment,
             reserved: recovered.length,
@@ -179,6 +185,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
             Some(before) => with_payload(record, &Change::<&J, _>::Part(before.change(durable))),
             None => with_payload(record, &Change::<_, J::Change>::Whole(durable)),
         };
+        let record = heard::append(record, &std::mem::take(&mut self.newly_heard));
         self.append(record)?;
         self.durable = Some(durable.clone());
         Ok(())

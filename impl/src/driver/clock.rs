@@ -1,10 +1,9 @@
-//! The clock of a node. It follows the time of day, but never goes backwards.
+//! The clock by which a node measures durations.
 //!
-//! The clock keeps running while the machine is suspended, so that a lease from before the suspension has expired afterwards. When
-//! the machine's clock is corrected, this clock does not jump, because a jump could end leases too early. It runs up to 1 % faster
-//! or slower until the two agree.
+//! It begins at the time of day, and ignores all later corrections of the machine's wall clock, because a jump could end leases and
+//! TTLs early. It keeps running while the machine is suspended, so that a lease from before the suspension has expired afterwards.
 
-use std::cell::Cell;
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use holdfast_models::vocabulary::Timestamp;
@@ -20,46 +19,41 @@ const CLOCK: ClockId = ClockId::Boottime;
 #[cfg(not(target_os = "linux"))]
 const CLOCK: ClockId = ClockId::Monotonic;
 
-/// The greatest correction, as a part of the time that has passed.
-const CORRECTED: u32 = 100;
-
 /// A monotonic clock for one process.
 #[derive(Clone, Debug)]
 pub struct Clock {
-    last: Cell<Reading>,
-}
-
-#[derive(Clone, Copy, Debug)]
-struct Reading {
-    /// The time since the machine has booted.
-    at: Duration,
-    /// What the clock showed: time since 1970.
-    shown: Duration,
+    /// What the machine's clocks showed when this one began.
+    since_boot: Duration,
+    time_of_day: Duration,
 }
 
 impl Clock {
-    /// A clock that starts at the present time of day.
+    /// The clock of this process. It begins at the time of day of the first call.
     #[must_use]
     pub fn new() -> Self {
-        Self { last: Cell::new(Reading { at: since_boot(), shown: time::of_day() }) }
+        static OF_PROCESS: LazyLock<Clock> =
+            LazyLock::new(|| Clock::beginning(since_boot(), time::of_day()));
+        OF_PROCESS.clone()
+    }
+
+    /// The clock of a process that begins at these readings of its machine's clocks.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn beginning(since_boot: Duration, time_of_day: Duration) -> Self {
+        Self { since_boot, time_of_day }
     }
 
     /// The present reading.
     #[must_use]
     pub fn now(&self) -> Moment {
-        let reading = self.last.get().next(since_boot(), time::of_day());
-        self.last.set(reading);
-        Moment(0) + reading.shown
+        self.at(since_boot())
     }
-}
 
-impl Reading {
-    fn next(self, at: Duration, time_of_day: Duration) -> Self {
-        let passed = at.saturating_sub(self.at);
-        let (even, most) = (self.shown + passed, passed / CORRECTED);
-        let ahead = time_of_day.saturating_sub(even).min(most);
-        let behind = even.saturating_sub(time_of_day).min(most);
-        Self { at: self.at + passed, shown: even + ahead - behind }
+    /// The reading when the machine has been up for so long.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn at(&self, since_boot: Duration) -> Moment {
+        Moment(0) + self.time_of_day + since_boot.saturating_sub(self.since_boot)
     }
 }
 
@@ -76,36 +70,8 @@ impl Default for Clock {
 }
 
 /// Time since the machine has booted, suspended or not.
-fn since_boot() -> Duration {
+pub(super) fn since_boot() -> Duration {
     let time = clock_gettime(CLOCK);
     let seconds = u64::try_from(time.tv_sec).unwrap_or(0);
     Duration::new(seconds, u32::try_from(time.tv_nsec).unwrap_or(0))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_corrected_clock_is_followed_slowly_and_without_going_back() {
-        let second = Duration::from_secs(1);
-        let (at, shown) = (second * 10, second * 1_000);
-        for corrected in [second * 900, second * 1_003] {
-            let mut reading = Reading { at, shown };
-            for passed in 1..=20_000 {
-                let next = reading.next(at + second * passed, corrected + second * passed);
-                let step = next.shown - reading.shown;
-                assert!(step >= second * 99 / 100 && step <= second * 101 / 100, "{step:?}");
-                reading = next;
-            }
-            assert_eq!(reading.shown, corrected + second * 20_000);
-        }
-    }
-
-    #[test]
-    fn suspended_time_has_passed() {
-        let reading = Reading { at: Duration::ZERO, shown: Duration::from_secs(1_000) };
-        let hour = Duration::from_secs(3_600);
-        assert_eq!(reading.next(hour, reading.shown + hour).shown, reading.shown + hour);
-    }
 }

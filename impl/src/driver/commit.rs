@@ -66,6 +66,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let Unwritten { durable, sync: (strictest, laziest) } = unwritten;
         let shown = || self.machine.durable();
         let Some(durable) = durable.or_else(shown) else { return Ok(()) };
+        self.store.remember(self.wire.heard());
         if is_installed { self.store.replace(&durable) } else { self.store.write(&durable) }?;
         self.work.writes += 1;
         if laziest == SyncPolicy::Lazy

@@ -7,12 +7,13 @@
 
 use std::cell::RefCell;
 
-use holdfast_models::protocol::{Effects, Input};
-use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, Request, RequestId, Timestamp};
+use holdfast_models::multi_leader::convergent::{Repetitions, SavedWrite};
+use holdfast_models::protocol::{Effects, Input, Readings};
+use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, RequestId, Timestamp};
 
 use super::Driver;
 use crate::disk::Disk;
-use crate::hosted::{Contents, Hosted, Observation, Pace, SavedWrite};
+use crate::hosted::{Contents, Hosted, Observation, Pace};
 use crate::trace::Tracer;
 
 pub(super) struct Machine<P: Hosted> {
@@ -20,6 +21,8 @@ pub(super) struct Machine<P: Hosted> {
     me: ReplicaId,
     replica: P::Replica,
     observer: RefCell<P::Observer>,
+    /// The ticks by which the wall clock is ahead of the monotonic one.
+    pub(super) wall_ahead: i64,
 }
 
 impl<P: Hosted> Machine<P> {
@@ -34,7 +37,7 @@ impl<P: Hosted> Machine<P> {
         if let Some(tracer) = tracer {
             tracer.started(me, durable, time, &replica, &effects);
         }
-        (Self { protocol, me, replica, observer: RefCell::default() }, effects)
+        (Self { protocol, me, replica, observer: RefCell::default(), wall_ahead: 0 }, effects)
     }
 
     pub(super) fn step(
@@ -45,14 +48,15 @@ impl<P: Hosted> Machine<P> {
     ) -> Effects<P> {
         let traced = tracer.map(|tracer| (tracer, input.clone()));
         let mut effects = Effects::none();
-        self.protocol.clone().at_pace(pace).step(
+        self.protocol.clone().at_pace(pace).step_at(
             self.me,
             &mut self.replica,
-            time,
+            Readings::new(time, self.wall_ahead),
             input,
             &mut effects,
         );
         if let Some((tracer, input)) = traced {
+            tracer.wall_clock(self.wall_ahead);
             tracer.stepped((time, pace), &input, &self.replica, &effects);
         }
         effects
@@ -101,12 +105,8 @@ impl<P: Hosted> Machine<P> {
         P::last_request(&self.replica, client)
     }
 
-    pub(super) fn lacks(&self, write: &SavedWrite) -> bool {
-        self.protocol.lacks(&self.replica, write)
-    }
-
-    pub(super) fn repetition(&self, write: &SavedWrite) -> Option<(ClientId, Request)> {
-        P::repetition(&self.replica, write)
+    pub(super) fn repetitions(&self, saved: Vec<SavedWrite>) -> Repetitions {
+        self.protocol.repetitions(self.me, &self.replica, saved)
     }
 
     pub(super) fn farewell(&self) -> Option<P::Timer> {

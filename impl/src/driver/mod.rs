@@ -7,8 +7,7 @@
 //! The event loop never waits for the disk. A separate thread syncs the log, and one sync covers all inputs since the previous sync
 //! began (group commit).
 //!
-//! The event loop itself opens no socket and reads no clock. On a real node, [`run`] supplies the network and the time, and in tests a
-//! simulation supplies them. So nodes and tests run the same event loop.
+//! The driver opens no socket and reads no clock. `event_loop` feeds it from a real machine ([`run`]) or from a simulated one.
 
 mod admission;
 mod bulk;
@@ -16,6 +15,7 @@ mod caught_up;
 mod clock;
 mod commit;
 mod differences;
+mod event_loop;
 mod heartbeats;
 mod held;
 mod job;
@@ -50,6 +50,8 @@ use holdfast_models::protocol::{Effects, Input};
 use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply};
 
 pub use clock::Clock;
+#[doc(hidden)]
+pub use event_loop::{EventLoop, Host};
 pub use held::ALL;
 pub use messages::Messages;
 pub use observing::{Report, Stored, Work};
@@ -368,6 +370,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// If the disk fails.
     pub fn close(mut self) -> Result<(), DiskError> {
         self.tracer.iter_mut().for_each(Tracer::flush);
+        self.store.remember(self.wire.heard());
         self.store.close()
     }
 }

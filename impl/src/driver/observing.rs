@@ -105,6 +105,10 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             });
         if self.store.is_replacing() {
             Some("writing a snapshot of the leader")
+        } else if self.store.has_diverged() {
+            Some(
+                "the disk has lost writes, and these policies cannot recover them: replace it with `node restore`",
+            )
         } else if self.hangs {
             Some("the disk hangs")
         } else if status.facts().in_doubt() {

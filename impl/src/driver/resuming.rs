@@ -2,12 +2,13 @@
 //! already used, and repeats any writes that were saved before a recovery. If the replica is recovering from a lost or restored disk,
 //! this work waits until the recovery has ended.
 
+use holdfast_models::multi_leader::convergent::SavedWrite;
 use holdfast_models::protocol::Input;
 
 use super::Driver;
 use crate::disk::{Disk, DiskError};
 use crate::gateway::latest_start;
-use crate::hosted::{Hosted, SavedWrite};
+use crate::hosted::Hosted;
 use crate::moment::Moment;
 
 /// How far the node is.
@@ -34,7 +35,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 let saved = if P::NAMES_UPDATES { self.store.saved_writes()? } else { None };
                 self.resuming = match saved {
                     Some(writes) => {
-                        let has_written = self.repeat(writes, now);
+                        let has_written = self.repeat(writes, now)?;
                         Resuming::Syncing(self.store.last() + u64::from(has_written))
                     }
                     None => Resuming::Done,
@@ -51,9 +52,10 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Fails if another replica has heard more of this one than its disk holds. The node then restarts, and recovers.
     pub(super) fn check_disk(&mut self) -> Result<(), DiskError> {
-        let Some(heard) = self.wire.lacking() else { return Ok(()) };
-        self.store.was_outlived(heard.count)?;
-        Err(DiskError::forgotten())
+        if self.store.lacks(&self.wire.lacking())? {
+            return Err(DiskError::forgotten());
+        }
+        self.store.connect(self.wire.connected())
     }
 
     /// Whether clients have to wait, although the replica would serve them. No write of theirs may precede a saved one, not even if
@@ -74,17 +76,14 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     /// Repeats those of the saved `writes` that the replica lacks. Returns whether there were any.
-    fn repeat(&mut self, mut writes: Vec<SavedWrite>, now: Moment) -> bool {
-        let saved = writes.len();
-        writes.retain(|write| self.machine.lacks(write));
-        let mut repeated = 0;
-        for write in writes {
-            if let Some((from, request)) = self.machine.repetition(&write) {
-                self.step(Input::Request { from, request }, now);
-                repeated += 1;
-            }
+    fn repeat(&mut self, writes: Vec<SavedWrite>, now: Moment) -> Result<bool, DiskError> {
+        let (saved, plan) = (writes.len(), self.machine.repetitions(writes));
+        self.store.set_aside(&plan.set_aside)?;
+        let repeated = plan.requests.len();
+        for (from, request) in plan.requests {
+            self.step(Input::Request { from, request }, now);
         }
         tracing::info!(saved, repeated, "the saved writes that no other replica had were repeated");
-        repeated > 0
+        Ok(repeated > 0)
     }
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{Receiver, TryRecvError};
+use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -13,12 +13,14 @@ use holdfast_models::vocabulary::ReplicaId;
 use mio::net::UdpSocket;
 use mio::{Events, Interest, Poll, Token, Waker};
 
-use super::{Clock, Driver, Report};
+use super::clock::since_boot;
+use super::{Clock, Driver, EventLoop, Host, Report};
 use crate::disk::{Disk, DiskError};
 use crate::hosted::Hosted;
 use crate::moment::Moment;
 use crate::room::make_room;
 use crate::submission::{Submitted, Submitter};
+use crate::time;
 
 /// Why a node stopped.
 #[derive(Debug)]
@@ -57,9 +59,6 @@ const PUBLISHED_EVERY: Duration = Duration::from_millis(5);
 
 /// How long the node keeps answering waiting clients after it was asked to stop.
 const DRAINED_WITHIN: Duration = Duration::from_secs(2);
-
-/// The longest datagram.
-const LONGEST_DATAGRAM: usize = 65_536;
 
 /// The sockets of a node, and the wait for them.
 pub struct Sockets {
@@ -130,11 +129,11 @@ impl Sockets {
         Ok(())
     }
 
-    /// The next datagram, if one is there.
-    fn receive<'a>(&mut self, buffer: &'a mut [u8]) -> Option<&'a mut [u8]> {
+    /// The length of the next datagram, if one is there.
+    fn receive(&mut self, buffer: &mut [u8]) -> Option<usize> {
         loop {
             match self.peers.recv(buffer) {
-                Ok(length) => return Some(&mut buffer[..length]),
+                Ok(length) => return Some(length),
                 // A peer's port is closed: the reply to an earlier datagram.
                 Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {}
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
@@ -162,40 +161,28 @@ pub trait Audience {
 /// If the disk fails. Then nothing that depends on the failed write has left.
 pub fn run<P: Hosted, D: Disk>(
     mut driver: Driver<P, D>,
-    mut sockets: Sockets,
+    sockets: Sockets,
     submitter: &Submitter,
     submitted: &Receiver<Submitted>,
     audience: &dyn Audience,
     stop: &AtomicBool,
 ) -> Result<(), NodeError> {
-    let clock = Clock::new();
-    let batch = driver.settings.limits.batch;
-    let mut events = Events::with_capacity(16);
-    let mut buffer = vec![0; LONGEST_DATAGRAM];
-    let mut published = Moment(0);
-    let mut drain_until: Option<Moment> = None;
-    let mut has_more = false;
     let announcing = submitter.clone();
     driver.announce = Box::new(move || announcing.announce());
     driver.store.wake_by(sockets.waker());
     driver.workers.wake = Arc::new(sockets.waker());
-    commit(&mut driver, &mut sockets, clock.now())?;
+    let (clock, mut host) = (Clock::new(), RealHost { sockets, submitted });
+    let mut node = EventLoop::new(driver, clock.clone(), submitter.clone());
+    let mut events = Events::with_capacity(16);
+    let mut published = Moment(0);
+    let mut drain_until: Option<Moment> = None;
+    let mut has_more = true;
     loop {
-        let wait = driver.deadline().map_or(LONGEST_WAIT, |at| at - clock.now());
+        let wait = node.driver.deadline().map_or(LONGEST_WAIT, |at| at - clock.now());
         let wait = if has_more { Duration::ZERO } else { wait.min(LONGEST_WAIT) };
-        sockets.wait(&mut events, wait)?;
-        let steps = driver.work().steps;
-        let now = clock.now();
-        for _ in 0..batch {
-            let Some(datagram) = sockets.receive(&mut buffer) else { break };
-            driver.datagram(datagram, now);
-        }
-        has_more = driver.take_in(submitter, submitted, now);
-        commit(&mut driver, &mut sockets, clock.now())?;
-        driver.hand_out(submitter);
-        if driver.work().steps == steps && driver.waiting() == 0 {
-            driver.idle()?;
-        }
+        host.sockets.wait(&mut events, wait)?;
+        has_more = node.round(&mut host)?;
+        let (now, driver, sockets) = (clock.now(), &mut node.driver, &host.sockets);
         if now >= published + PUBLISHED_EVERY || audience.is_wanted() {
             published = now;
             audience.tell(driver.report(submitter, sockets.unsent));
@@ -212,64 +199,36 @@ pub fn run<P: Hosted, D: Disk>(
         }
         if drain_until.is_some_and(|until| now >= until || !has_more && !driver.has_more_to_say()) {
             audience.tell(driver.report(submitter, sockets.unsent));
-            driver.leave(clock.now());
-            transmitting(&mut sockets, |transmit| driver.commit_all(clock.now(), transmit))?;
-            return driver.close().map_err(NodeError::Disk);
+            return node.finish(&mut host).map_err(NodeError::Disk);
         }
     }
 }
 
-/// The two halves of a round, before and after its commit. A simulation takes them, too.
-#[doc(hidden)]
-impl<P: Hosted, D: Disk> Driver<P, D> {
-    /// Fires timers, and takes submissions of clients. Returns whether there may be more. Datagrams come first: a leader
-    /// that was heard while this replica was busy is not suspected.
-    pub fn take_in(
-        &mut self,
-        submitter: &Submitter,
-        submitted: &Receiver<Submitted>,
-        now: Moment,
-    ) -> bool {
-        self.fire(now);
-        for (client, reply) in submitter.take_forwarded() {
-            self.answer(client, reply);
-        }
-        for _ in 0..self.settings.limits.batch {
-            match submitted.try_recv() {
-                Ok(Submitted::Request(submission)) => self.submit(submission, now),
-                Ok(Submitted::Inspection(inspection)) => self.inspect(inspection),
-                Err(TryRecvError::Empty | TryRecvError::Disconnected) => return false,
-            }
-        }
-        true
-    }
-
-    /// Passes to the gateway the results that a commit has released.
-    pub fn hand_out(&mut self, submitter: &Submitter) {
-        for (client, reply) in self.take_strays() {
-            submitter.pass_on(client, reply);
-        }
-        submitter.announce();
-        submitter.set_waiting(self.waiting());
-    }
+struct RealHost<'a> {
+    sockets: Sockets,
+    submitted: &'a Receiver<Submitted>,
 }
 
-fn commit<P: Hosted, D: Disk>(
-    driver: &mut Driver<P, D>,
-    sockets: &mut Sockets,
-    now: Moment,
-) -> Result<(), NodeError> {
-    transmitting(sockets, |transmit| driver.commit(now, transmit))
-}
+impl Host for RealHost<'_> {
+    fn since_boot(&mut self) -> Duration {
+        since_boot()
+    }
 
-/// Runs `commit` with a function that sends its datagrams.
-fn transmitting(
-    sockets: &mut Sockets,
-    commit: impl FnOnce(&mut dyn FnMut(ReplicaId, &[u8])) -> Result<(), DiskError>,
-) -> Result<(), NodeError> {
-    let Sockets { peers, addresses, unsent, failed, .. } = sockets;
-    let addresses = addresses.lock().unwrap_or_else(PoisonError::into_inner);
-    commit(&mut |to, datagram| {
+    fn time_of_day(&mut self) -> Duration {
+        time::of_day()
+    }
+
+    fn receive(&mut self, buffer: &mut [u8]) -> Option<usize> {
+        self.sockets.receive(buffer)
+    }
+
+    fn submitted(&mut self) -> Option<Submitted> {
+        self.submitted.try_recv().ok()
+    }
+
+    fn send(&mut self, to: ReplicaId, datagram: &[u8]) {
+        let Sockets { peers, addresses, unsent, failed, .. } = &mut self.sockets;
+        let addresses = addresses.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(address) = addresses.get(usize::from(to.0)) else { return };
         let Err(error) = peers.send_to(datagram, *address) else { return };
         // A lost message, as any network may lose it.
@@ -284,6 +243,5 @@ fn transmitting(
                 );
             }
         }
-    })?;
-    Ok(())
+    }
 }

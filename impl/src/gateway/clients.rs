@@ -42,7 +42,7 @@ pub(crate) fn latest_start(replica: u8, last: impl Fn(ClientId) -> Option<Reques
 }
 
 /// The lowest request number of a start.
-pub(crate) const fn first_request(start: u64) -> RequestId {
+const fn first_request(start: u64) -> RequestId {
     RequestId(start << (TURN_BITS + COUNT_BITS))
 }
 

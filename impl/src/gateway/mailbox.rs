@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{ClientId, LogPosition, Reply};
+use holdfast_models::vocabulary::{ClientId, Key, LogPosition, Reply};
 
 use super::pipeline::Place;
 use crate::hosted::Contents;
@@ -25,6 +25,22 @@ pub(super) enum Letter {
     Store(Looking, Option<Contents>),
     /// The result of a script's thread.
     Ran(LaneId, Box<Ran>),
+    /// The result of a scan for expired keys.
+    Scanned(Scan),
+}
+
+/// What the [sweep](super::sweep) has found in the local store.
+#[derive(Default)]
+pub(super) struct Scan {
+    /// The deadlines of expired keys, and those that no longer count.
+    pub(super) expired: Vec<Key>,
+    /// The last deadline that was compared, if there are more after it.
+    pub(super) cursor: Option<Key>,
+    /// Whether it has found so many that more are likely to be waiting.
+    pub(super) is_full: bool,
+    pub(super) has_deadlines: bool,
+    /// The position of the last timestamp, or 0.
+    pub(super) stamped: LogPosition,
 }
 
 /// A command that waits for the local store.

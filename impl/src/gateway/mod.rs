@@ -15,12 +15,12 @@ mod latencies;
 mod looks;
 mod mailbox;
 mod native;
-mod overdue;
 mod pipeline;
 mod polling;
 mod requests;
 mod seals;
 mod server;
+mod sweep;
 mod wanted;
 mod work;
 
@@ -45,7 +45,7 @@ use crate::submission::Submitter;
 use crate::tls::Certificates;
 
 pub use crate::bounds::{CLIENTS_OF_A_REPLICA, is_given_out};
-pub(crate) use clients::{first_request, latest_start};
+pub(crate) use clients::latest_start;
 pub use counters::{Counter, Counters};
 pub use latencies::Latencies;
 #[doc(hidden)]

@@ -16,6 +16,7 @@ use super::counters::{Counter, Counters};
 use super::mailbox::{Letter, Mailbox};
 use super::native::{Datagrams, Native};
 use super::requests::Requests;
+use super::wanted::Owner;
 use super::work::Work;
 use super::{Config, GatewayError, is_near};
 use crate::native::{Attempts, Body, Failure, MAX_DATAGRAM, Next};
@@ -256,6 +257,7 @@ impl<S: Read + Write> Server<S> {
                         self.activate(id);
                     }
                 }
+                Letter::Scanned(scan) => self.work.on_scanned(scan, now),
                 Letter::Ran(lane, ran) => self.work.lanes.on_ran(lane, *ran, now),
             }
         }
@@ -310,7 +312,9 @@ impl<S: Read + Write> Server<S> {
             }
             for finished in finished {
                 let id = finished.owner.connection;
-                if finished.owner.is_lane() {
+                if finished.owner == Owner::SWEEP {
+                    self.work.sweep.on_finished(finished.answered.is_ok(), now);
+                } else if finished.owner.is_lane() {
                     self.work.lanes.on_finished(finished, now);
                 } else if let Some(connection) = self.connections.get_mut(&id) {
                     self.work.on_finished(connection, finished, now);

@@ -19,6 +19,9 @@ impl Owner {
     /// No connection has this number. The result is dropped.
     pub(super) const NONE: Self = Self { connection: 0, place: Place::NONE, index: 0 };
 
+    /// The owner of the operations of the [sweep](super::sweep).
+    pub(super) const SWEEP: Self = Self { index: 1, ..Self::NONE };
+
     /// The owner of the operations of a [lane](super::lanes). No connection has this number either.
     pub(super) const fn of_lane(index: usize) -> Self {
         Self { connection: u64::MAX, place: Place::NONE, index }

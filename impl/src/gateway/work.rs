@@ -16,11 +16,11 @@ use super::connection::Connection;
 use super::counters::{Counter, Counters};
 use super::lanes::{Done, Job, Lanes};
 use super::looks::Looks;
-use super::mailbox::{Letter, Looking, Mailbox};
+use super::mailbox::{Letter, Looking, Mailbox, Scan};
 use super::native::Native;
-use super::overdue::Overdue;
 use super::pipeline::{Place, Start};
 use super::requests::Requests;
+use super::sweep::Sweep;
 use super::wanted::{Finished, Owner, Wanted};
 use super::{Config, GatewayError};
 use crate::redis::commands::{
@@ -44,7 +44,7 @@ pub(super) struct Work {
     status: Status,
     /// The position of the latest update that this node has acknowledged in the present epoch.
     acknowledged: Token,
-    overdue: Overdue,
+    pub(super) sweep: Sweep,
     settings: Vec<(&'static str, String)>,
     port: u16,
     started: Instant,
@@ -80,6 +80,7 @@ impl Work {
             lanes: Lanes::new(claimant, Arc::clone(&mailbox)),
             looks: Looks::new(Arc::clone(&mailbox), submitter.clone(), Cursors::new(first)),
             acknowledged: Token::default(),
+            sweep: Sweep::new(config.longest_value, started),
             config,
             counters,
             mailbox,
@@ -88,7 +89,6 @@ impl Work {
             requests,
             submitter,
             status,
-            overdue: Overdue::new(started),
             settings,
             port,
             started,
@@ -117,25 +117,24 @@ impl Work {
     }
 
     pub(super) fn next_due(&self) -> Option<Instant> {
-        let overdue = self.deletes_expired().then(|| self.overdue.due());
-        let due =
-            [self.requests.next_due(), self.native.next_due(), self.looks.next_due(), overdue];
+        let sweep = self.sweep.due().filter(|_| self.config.expiry == Expiry::Possible);
+        let due = [self.requests.next_due(), self.native.next_due(), self.looks.next_due(), sweep];
         due.into_iter().flatten().min()
     }
 
     pub(super) fn on_time(&mut self, now: Instant) {
-        if self.deletes_expired()
-            && let Some(operation) = self.overdue.look(&self.submitter, now)
-        {
-            self.requests.ask(Wanted::by_no_client(operation), &self.ids, &self.native, now);
+        if self.config.expiry == Expiry::Possible {
+            self.sweep.on_time(&self.submitter, &self.mailbox, self.status.leads(), now);
         }
         self.looks.on_time(now);
         self.requests.on_time(&self.ids, &self.native, now);
     }
 
-    /// Whether this gateway looks for expired keys.
-    fn deletes_expired(&self) -> bool {
-        self.config.expiry == Expiry::Possible && self.status.leads()
+    pub(super) fn on_scanned(&mut self, scan: Scan, now: Instant) {
+        if let Some(operation) = self.sweep.on_scanned(scan, self.status.leads(), now) {
+            let wanted = Wanted { owner: Owner::SWEEP, ..Wanted::by_no_client(operation) };
+            self.requests.ask(wanted, &self.ids, &self.native, now);
+        }
     }
 
     /// Handles the answer of this node's replica to an operation of a connection.

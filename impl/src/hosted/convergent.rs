@@ -1,7 +1,8 @@
 //! Runs convergent multi-leader replication (CRDTs) on a node.
 
 use holdfast_models::multi_leader::convergent::{
-    Convergent, Durable, Message, Propagation, Replica, Timer, Told, bytes_of,
+    self, Convergent, Durable, Fork, Message, Propagation, Repetitions, Replica, Timer, Told,
+    bytes_of,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{ClientId, Context, Refusal, ReplicaId, Request, RequestId};
@@ -54,13 +55,46 @@ impl Hosted for Convergent {
         replica.durable.answered.get(&client).map(|last| last.request)
     }
 
+    fn saved_writes(
+        &self,
+        me: ReplicaId,
+        durable: &Durable,
+        fork: Fork,
+        baseline: Option<&Baseline>,
+    ) -> Vec<convergent::SavedWrite> {
+        if self.propagation == Propagation::States {
+            tracing::warn!(
+                "with propagation = \"states\", removals from sets on the old copy cannot be repeated or listed"
+            );
+        }
+        self.save(me, durable, fork, baseline.map(|it| &it.0))
+    }
+
+    fn repetitions(
+        &self,
+        me: ReplicaId,
+        replica: &Replica,
+        saved: Vec<convergent::SavedWrite>,
+    ) -> Repetitions {
+        self.repeat(me, replica, saved)
+    }
+
     fn unreplicated(
         durable: &Durable,
         me: ReplicaId,
         recent: RequestId,
         baseline: Option<&Baseline>,
     ) -> Vec<SavedWrite> {
-        SavedWrite::all_in(durable, me, recent, baseline)
+        let first = durable
+            .events
+            .iter()
+            .find(|(dot, it)| dot.replica == me && it.author.request >= recent);
+        let fork = Fork::new(0, first.map_or(durable.taken, |(dot, _)| dot.counter - 1), false);
+        Self::keeping_all(2)
+            .saved_writes(me, durable, fork, baseline)
+            .into_iter()
+            .map(SavedWrite)
+            .collect()
     }
 
     fn applied_updates(durable: &Durable, author: ReplicaId) -> Option<u64> {
@@ -72,16 +106,16 @@ impl Hosted for Convergent {
         me: ReplicaId,
         stored: Option<&Baseline>,
     ) -> Option<Baseline> {
-        let is_valid = stored.is_some_and(|it| it.reaches(durable, me));
-        (!is_valid).then(|| Baseline::of(durable, me))
+        let is_valid = stored.is_some_and(|it| it.0.reaches(durable, me));
+        (!is_valid).then(|| Baseline(convergent::Baseline::of(durable, me)))
     }
 
     fn repetition(replica: &Replica, write: &SavedWrite) -> Option<(ClientId, Request)> {
-        write.repetition(&replica.durable)
+        write.0.repetition(&replica.durable, &replica.durable)
     }
 
     fn lacks(&self, replica: &Replica, write: &SavedWrite) -> bool {
-        write.is_missing(self.register, &replica.durable)
+        write.0.is_missing(self.register, &replica.durable)
     }
 
     fn is_bulky(message: &Message) -> bool {

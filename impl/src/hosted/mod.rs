@@ -19,6 +19,7 @@ mod variants;
 #[cfg(test)]
 mod layout;
 
+use holdfast_models::multi_leader::convergent::{self as crdt, Fork, Repetitions};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
     ClientId, Epoch, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Request,
@@ -163,7 +164,28 @@ pub trait Hosted:
     }
 
     /// The writes that replica `me` has acknowledged and that some other replica may lack. The node saves them before it empties
-    /// its disk: see [`Self::NAMES_UPDATES`]. Its last run numbered requests from `recent` on.
+    /// its disk: see [`Self::NAMES_UPDATES`].
+    fn saved_writes(
+        &self,
+        _me: ReplicaId,
+        _durable: &Self::Durable,
+        _fork: Fork,
+        _baseline: Option<&Baseline>,
+    ) -> Vec<crdt::SavedWrite> {
+        Vec::new()
+    }
+
+    /// What a replica that has just recovered does with such writes.
+    fn repetitions(
+        &self,
+        _me: ReplicaId,
+        _replica: &Self::Replica,
+        _saved: Vec<crdt::SavedWrite>,
+    ) -> Repetitions {
+        Repetitions::default()
+    }
+
+    /// Such writes, if the replica has numbered its requests on the copy from `recent` on. Nodes call [`Self::saved_writes`] instead.
     fn unreplicated(
         _durable: &Self::Durable,
         _me: ReplicaId,
@@ -189,12 +211,12 @@ pub trait Hosted:
         None
     }
 
-    /// Whether a replica that has recovered lacks such a write.
+    /// Whether a replica that has recovered lacks such a write. Nodes call [`Self::repetitions`] instead.
     fn lacks(&self, _replica: &Self::Replica, _write: &SavedWrite) -> bool {
         false
     }
 
-    /// The request with which its client would make such a write again, unless that would change nothing.
+    /// The request with which its client would make such a write again, unless that would change nothing. Nodes do not call it.
     fn repetition(_replica: &Self::Replica, _write: &SavedWrite) -> Option<(ClientId, Request)> {
         None
     }

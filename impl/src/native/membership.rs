@@ -13,7 +13,7 @@ use holdfast_models::vocabulary::{
 
 use super::Client;
 use super::turn::Turn;
-use crate::config::{Cluster, Family};
+use crate::config::{Chosen, Cluster, Family};
 
 /// The time limit for one replica's answer.
 const PATIENCE: Duration = Duration::from_secs(1);
@@ -70,17 +70,23 @@ pub enum Procedure {
 }
 
 impl Procedure {
-    /// Refuses a replacement if the cluster file shows that the old replica cannot be removed. Call it before [`Self::execute`],
-    /// which would add the new replica first and fail only afterwards.
+    /// Refuses a replacement if the cluster file shows that the old replica cannot be removed, or that the other one is not new. Call it
+    /// before [`Self::execute`], which would add the new replica first and fail only afterwards.
     ///
     /// # Errors
     /// With the reason in words.
     pub fn check(self, cluster: &Cluster) -> Result<(), String> {
-        let Self::Replace { lost, .. } = self else { return Ok(()) };
+        let Self::Replace { lost, new } = self else { return Ok(()) };
+        let first_members = cluster.family.first_members(cluster.members.len() as u8);
         let reason = if cluster.member(lost).is_none() {
             "the cluster file does not list it"
         } else if has_fixed_leader(&cluster.family) && lost == FIRST_LEADER {
             "it is the leader, and with `election = \"never\"` no other replica can take over"
+        } else if matches!(cluster.family, Family::SingleLeader(_)) && first_members.contains(new) {
+            &format!(
+                "{new} is not new: by the cluster file, it is one of the first `members`. To add or remove a single member, use `kv join` or \
+                 `kv leave`"
+            )
         } else {
             return Ok(());
         };

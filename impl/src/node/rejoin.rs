@@ -3,12 +3,12 @@
 
 use std::time::Duration;
 
+use holdfast_models::multi_leader::convergent::SavedWrite;
 use holdfast_models::protocol::Effects;
 use holdfast_models::vocabulary::{ReplicaId, Timestamp};
 
 use crate::disk::{Disk, DiskError, Store};
-use crate::gateway::first_request;
-use crate::hosted::{Hosted, SavedWrite};
+use crate::hosted::Hosted;
 use crate::time;
 
 /// An empty file in a folder that `node restore` has made, until its first start.
@@ -29,24 +29,8 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     let Some(durable) = store.durable().or(first.as_ref()) else { return Ok(()) };
     let doubting = protocol.doubting(durable, evidence.is_some(), nonce(random));
     let doubting = doubting.filter(|doubting| !protocol.is_needed(me, doubting));
-    if store.is_outlived()
-        && P::NAMES_UPDATES
-        && let Some(blank) = blank_in_doubt(protocol, me)
-    {
-        tracing::error!(
-            "this disk has lost synced data, and the replica has run on it since. The replica now copies the forgotten writes from the \
-             other replicas, and repeats the updates that it has acknowledged meanwhile. It serves no client until it has finished"
-        );
-        let recent = first_request(store.lineage().last_count().unwrap_or_default());
-        let writes = P::unreplicated(durable, me, recent, store.baseline().as_ref());
-        store.save_writes(writes, SavedWrite::identity)?;
-        store.count_from(starts_before())?;
-        store.replace(&blank)?;
-        return store.sync();
-    }
-    if P::NAMES_UPDATES && store.has_saved_writes()? && !is_recovering(protocol, me, durable) {
-        // The recovery has ended, so these writes were repeated.
-        store.remove_saved_writes()?;
+    if P::NAMES_UPDATES && prepare_repetition(protocol, me, store)? {
+        return Ok(());
     }
     if evidence.is_some() || doubting.is_some() {
         store.count_from(starts_before())?;
@@ -70,6 +54,45 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     let Some(durable) = doubting.or(first) else { return Ok(()) };
     store.write(&durable)?;
     store.sync()
+}
+
+/// Saves the replica's own updates and empties its state, if it has made updates on an old copy. Returns whether it has done so.
+fn prepare_repetition<P: Hosted, D: Disk>(
+    protocol: &P,
+    me: ReplicaId,
+    store: &mut Store<D, P::Durable>,
+) -> Result<bool, DiskError> {
+    let Some(durable) = store.durable() else { return Ok(false) };
+    let is_recovering = is_recovering(protocol, me, durable);
+    if let Some(saved) =
+        store.saved_writes::<SavedWrite>()?.filter(|_| !is_recovering || store.evidence().is_some())
+    {
+        // After a recovery, these writes were repeated. During one, the original of this copy may have repeated them.
+        store.set_aside(if is_recovering { &saved[..] } else { &[] })?;
+        store.remove_saved_writes()?;
+    }
+    let Some(fork) = store.fork().filter(|_| !is_recovering) else { return Ok(false) };
+    let Some(blank) = blank_in_doubt(protocol, me) else {
+        store.diverge();
+        return Ok(false);
+    };
+    if !fork.precedes(P::applied_updates(durable, me).unwrap_or(u64::MAX)) {
+        return Ok(false);
+    }
+    tracing::error!(
+        "this disk has lost synced data, and the replica has run on it since. The replica now copies the forgotten writes from the \
+         other replicas, and repeats the updates that it has acknowledged meanwhile. It serves no client until it has finished"
+    );
+    if !fork.is_isolated() {
+        tracing::error!(
+            "a peer has received updates from this old copy, and they may have displaced forgotten ones. See \
+             spec-docs/runbook.md#an-old-copy-that-looks-intact"
+        );
+    }
+    store.save_writes(&protocol.saved_writes(me, durable, fork, store.baseline().as_ref()))?;
+    store.count_from(starts_before())?;
+    store.replace(&blank)?;
+    store.sync().map(|()| true)
 }
 
 /// Stores a baseline of the replica's counters, unless every peer has confirmed that the disk is up to date. A peer that answers

@@ -67,11 +67,13 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         let Origin { me, met, salt, version, .. } = origin;
         let (replicas, limits, keys) = (cluster.members.len(), cluster.limits, keys.clone());
         let (cluster, configuration) = (cluster.id(), cluster.configuration());
+        let heard = store.heard().clone();
         let wire_of = Box::new(move |count| {
             let boot = Boot { count, salt };
             let identity = Identity { me, replicas: replicas as u8, cluster, configuration, boot };
             let mut wire = Wire::new(identity, &keys, limits.datagram, limits.message);
             wire.remember(met);
+            heard.iter().for_each(|(peer, start)| wire.recall(*peer, *start));
             wire.forget_versions_after(version);
             wire
         });
@@ -127,7 +129,8 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
     ) -> Result<Option<Moment>, StartError> {
         let mut is_over = |greeting: &mut Greeting| !greeting.go_on(now, &mut transmit);
         while let Some(Greeting { question, wire, .. }) = self.greeting.take_if(&mut is_over) {
-            self.known = wire.latest_known_start().unwrap_or_default();
+            let lost = wire.lacking().into_iter().map(|(_, heard)| heard.count);
+            self.known = lost.chain(wire.latest_known_start()).fold(self.known, u64::max);
             self.heard = self.heard.max(wire.heard_synced());
             match question {
                 Question::IsNew if wire.is_outlived() => {
@@ -136,9 +139,9 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
                 Question::IsNew | Question::LatestStart => {}
                 Question::Synced { .. } => {
                     self.store.was_heard_at(self.heard);
-                    wire.lacking().into_iter().for_each(|heard| self.store.lacks(heard));
+                    let is_short = self.store.evidence().is_some() || !wire.lacking().is_empty();
                     self.greeted = Some(wire);
-                    if self.store.evidence().is_some() {
+                    if is_short {
                         self.ask(Question::LatestStart);
                     }
                 }
@@ -155,12 +158,19 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
     pub fn finish(self, protocol: &P, random: u64) -> Result<Started<P, D>, DiskError> {
         let Self { origin, mut store, wire_of, greeted, known, heard, .. } = self;
         let counted = store.boot();
+        store.lacks(&greeted.as_ref().map(Wire::lacking).unwrap_or_default())?;
         store.count_from(known + 1)?;
         rejoin::rejoin(protocol, origin.me, &mut store, random)?;
+        let is_anew = origin.is_restored || store.evidence().is_some();
+        // A new wire inquires about the new lineage. With the same count it would use the nonces of the greeting again.
+        store.count_from(counted + u64::from(is_anew && greeted.is_some()))?;
+        if P::NAMES_UPDATES {
+            store.begin_run(
+                store.durable().and_then(|it| P::applied_updates(it, origin.me)).unwrap_or(0),
+            );
+        }
         // This must wait until the recovery state is synced, because the peers' numbers may be the only evidence of the loss.
-        if origin.is_restored || store.evidence().is_some() {
-            // A new wire inquires about the new lineage. With the same count it would use the nonces of the greeting again.
-            store.count_from(counted + u64::from(greeted.is_some()))?;
+        if is_anew {
             store.enter_anew(origin.salt, rejoin::records_before().max(heard))?;
         } else {
             store.enter(origin.salt)?;

@@ -53,6 +53,8 @@ enum Entry<P: Hosted> {
     Replied { to: ClientId, digest: u64 },
     /// All writes but the last `unsynced` are on stable storage.
     Synced { unsynced: u64 },
+    /// In the following steps, the wall clock is so many ticks ahead of `now`.
+    WallClock { ahead: i64 },
 }
 
 /// An input in a trace.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use holdfast_models::protocol::{Effects, Input};
+use holdfast_models::protocol::{Effects, Input, Readings};
 use holdfast_models::vocabulary::{ReplicaId, Timestamp};
 
 use super::own_disk::OwnDisk;
@@ -79,7 +79,8 @@ pub(super) fn replayed<P: Hosted>(
 ) -> Result<(Replayed, u64), Divergence> {
     let (running, replayed) = (None, Replayed::default());
     let (replies, disk) = (Replies::default(), OwnDisk::default());
-    let mut player = Player { protocol, configuration, running, replies, disk, replayed };
+    let mut player =
+        Player { protocol, configuration, running, replies, disk, replayed, wall_ahead: 0 };
     let (mut offset, mut step) = (0, 0);
     loop {
         let diverges = |reason: String| Err(Divergence { step, reason });
@@ -116,6 +117,7 @@ struct Player<'a, P: Hosted> {
     replies: Replies,
     disk: OwnDisk<P>,
     replayed: Replayed,
+    wall_ahead: i64,
 }
 
 impl<P: Hosted> Player<'_, P> {
@@ -147,7 +149,8 @@ impl<P: Hosted> Player<'_, P> {
                 {
                     self.disk.tells(message)?;
                 }
-                let step = || protocol.step(*me, replica, now, input.clone(), &mut effects);
+                let readings = Readings::new(now, self.wall_ahead);
+                let step = || protocol.step_at(*me, replica, readings, input.clone(), &mut effects);
                 caught(step).ok_or(CONTRADICTION)?;
                 self.replayed.steps += 1;
                 (digests, now, Some(input))
@@ -160,6 +163,10 @@ impl<P: Hosted> Player<'_, P> {
             Entry::Synced { unsynced } => {
                 self.disk.synced(unsynced);
                 self.replies.synced(unsynced);
+                return Ok(None);
+            }
+            Entry::WallClock { ahead } => {
+                self.wall_ahead = ahead;
                 return Ok(None);
             }
             Entry::Replied { to, digest } => {

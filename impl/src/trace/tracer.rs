@@ -21,6 +21,7 @@ pub struct Tracer<P> {
     /// The number of starts and steps.
     steps: u64,
     records: u64,
+    wall_ahead: i64,
     pending: Vec<u8>,
     protocol: PhantomData<fn() -> P>,
 }
@@ -35,6 +36,7 @@ impl<P: Hosted> Tracer<P> {
             state_every: state_every.max(1),
             steps: 0,
             records: 0,
+            wall_ahead: 0,
             pending: Vec::new(),
             protocol: PhantomData,
         }
@@ -52,6 +54,12 @@ impl<P: Hosted> Tracer<P> {
         let (configuration, durable) = (self.configuration, durable.cloned());
         self.steps += 1;
         self.put(&Entry::Started { me, configuration, durable, now, digests });
+    }
+
+    pub(crate) fn wall_clock(&mut self, ahead: i64) {
+        if std::mem::replace(&mut self.wall_ahead, ahead) != ahead {
+            self.put(&Entry::WallClock { ahead });
+        }
     }
 
     pub(crate) fn stepped(

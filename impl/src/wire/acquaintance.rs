@@ -33,8 +33,9 @@ pub(super) struct Acquaintance {
     pub(super) updates: Updates,
 }
 
-/// Counts of updates, in a protocol whose replicas number their own updates. A peer loses [`Acquaintance::heard`] when it restarts,
-/// but it still has the updates that it has applied. If it has more of them than their author, the author's disk is an old copy.
+/// Counts of updates, in a protocol whose replicas number their own updates. If a peer has more of them than their author, the author's
+/// disk is an old copy. That matters where [`Acquaintance::heard`] is too low: a peer of release 0.3.0 loses it at a restart, and any
+/// peer may have got the updates from a third replica.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Updates {
     /// The number of the peer's updates that this replica has applied.
@@ -70,7 +71,8 @@ impl Acquaintance {
 
     /// Answers a greeting. `was_known`: the peer has run before it. `later`: a start of it that outdates this one.
     pub(super) fn answer_greeting(&mut self, was_known: bool, later: Option<u64>) {
-        let later = later.and_then(|start| start.try_into().ok());
+        let later =
+            later.max(self.heard.map(|heard| heard.count)).and_then(|start| start.try_into().ok());
         self.note =
             Some(if was_known { (OUTLIVED, later) } else { (UNDERSTOOD, Some(NEVER_HEARD)) });
     }
@@ -112,6 +114,9 @@ impl Acquaintance {
 
     pub(super) fn note_synced(&mut self, Boot { count, salt }: Boot, records: u64) {
         // Datagrams may overtake each other.
+        if self.heard.is_some_and(|heard| heard.count > count) {
+            return;
+        }
         let before = self.heard.filter(|heard| (heard.count, heard.salt) == (count, salt));
         let synced = before.map_or(records, |before| before.synced.max(records));
         self.heard = Some(Start { count, salt, synced });
@@ -156,7 +161,7 @@ impl Acquaintance {
         let later = later.filter(|count| *count >= me.count);
         let lacking = heard.filter(|heard| inquiry.lineage.lacks(*heard));
         let lacking = lacking.or(later.map(|count| Start { count, salt: 0, synced: 0 }));
-        // The boot that made those updates is unknown, so assume that the replica has run on the old copy since.
+        // The boot that made those updates is unknown.
         let is_behind = self.updates.own.is_some_and(|own| own < self.updates.own_at_peer);
         let lacking = lacking.or(is_behind.then_some(Start { count: 0, salt: 0, synced: 0 }));
         inquiry.lacking = inquiry.lacking.or(lacking);

@@ -52,7 +52,7 @@ use crate::config::Secret;
 use crate::config::{Keys, LONGEST_DATAGRAM};
 use crate::lineage::{Lineage, Start};
 use crate::moment::Moment;
-use acquaintance::Answer;
+use acquaintance::{Acquaintance, Answer};
 use frame::FRAME_OVERHEAD;
 pub(crate) use header::WITH_BINDING;
 use keys::Key;
@@ -183,10 +183,36 @@ impl Wire {
         links.for_each(|link| link.acquaintance.inquire(lineage.clone()));
     }
 
-    /// The latest start of this replica that another one has heard, and that its lineage lacks in whole or in part.
-    pub(crate) fn lacking(&self) -> Option<Start> {
-        let lacking = self.links.iter().flatten().filter_map(|link| link.acquaintance.lacking());
-        lacking.max_by_key(|start| start.count)
+    fn acquaintances(&self) -> impl Iterator<Item = (ReplicaId, &Acquaintance)> {
+        self.links
+            .iter()
+            .zip(0..)
+            .filter_map(|(link, id)| Some((ReplicaId(id), &link.as_ref()?.acquaintance)))
+    }
+
+    /// The starts of this replica that peers have heard, and that its lineage lacks in whole or in part.
+    pub(crate) fn lacking(&self) -> Vec<(ReplicaId, Start)> {
+        self.acquaintances().filter_map(|(peer, it)| Some((peer, it.lacking()?))).collect()
+    }
+
+    /// The peers that have found nothing missing on this replica's disk.
+    pub(crate) fn connected(&self) -> ReplicaSet {
+        self.acquaintances()
+            .filter(|(_, it)| it.inquires_at().is_none())
+            .map(|(peer, _)| peer)
+            .collect()
+    }
+
+    /// How far each peer has got.
+    pub(crate) fn heard(&self) -> impl Iterator<Item = (ReplicaId, Start)> {
+        self.acquaintances().filter_map(|(peer, it)| Some((peer, it.heard?)))
+    }
+
+    /// Notes how far a peer had got before this start.
+    pub(crate) fn recall(&mut self, peer: ReplicaId, heard: Start) {
+        if let Some(Some(link)) = self.links.get_mut(usize::from(peer.0)) {
+            (link.acquaintance.is_known, link.acquaintance.heard) = (true, Some(heard));
+        }
     }
 
     /// Whether some replica has not yet said what it knows of this one's disk.

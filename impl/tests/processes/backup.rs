@@ -2,8 +2,10 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use crate::processes::cluster::{Processes, node};
+use crate::processes::expiry::ttl;
 
 /// Copies the folder of a replica. Returns the copy, and what the command says about it.
 fn copied(processes: &Processes, replica: usize) -> (PathBuf, String) {
@@ -107,4 +109,29 @@ fn a_new_cluster_begins_with_the_copy_of_a_leader_that_runs() {
             assert_eq!(new.ask_again(replica, &["SET", "k0", "new"]), "+OK");
         }
     }
+}
+
+/// The outage puts the cluster time behind the time of day.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn ttls_keep_running_in_a_backup() {
+    let mut old = Processes::new("timed-backup", 1, "");
+    old.start_all();
+    assert_eq!(old.ask_again(0, &["SET", "session", "1", "EX", "1000"]), "+OK");
+    assert!(old.stop(0));
+    std::thread::sleep(Duration::from_secs(4));
+    old.start(0);
+    let since = Instant::now();
+    assert_eq!(old.ask_again(0, &["SET", "session", "1", "EX", "1000"]), "+OK");
+    assert_eq!(old.ask_again(0, &["SET", "token", "1", "EX", "3"]), "+OK");
+    let (copy, _) = copied(&old, 0);
+    std::thread::sleep(Duration::from_secs(6));
+
+    let mut new = Processes::new("timed-restore", 1, "");
+    new.edit("name = \"test\"", "name = \"begun\"");
+    assert_eq!(restored(&new, 0, &copy), Ok(()));
+    new.start_all();
+    assert_eq!(new.ask_again(0, &["TTL", "token"]), ":-2");
+    let left = ttl(&new, 0, "session");
+    assert!((999 - since.elapsed().as_secs() as i64..=997).contains(&left), "{left}");
 }

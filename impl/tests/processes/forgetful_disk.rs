@@ -132,6 +132,51 @@ fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers(
     }
 }
 
+/// The convergent replica also makes more updates on the copy than it has lost, so that counting them shows nothing.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn an_old_copy_is_detected_although_all_peers_have_crashed() {
+    for protocol in ["multi-leader/convergent", "multi-leader/home-region", "multi-leader/locking"]
+    {
+        let mut processes = Processes::of(protocol, "all-crash", 3, "");
+        processes.is_traced = false;
+        processes.start_all();
+        let (folder, copy) = (processes.data(1), processes.data(1).with_extension("copy"));
+        write(&processes, 1, 0..1);
+        copy_while_paused(&processes, 1, &copy);
+        write(&processes, 1, 1..6);
+        assert_all_have(&processes, 0..6);
+        (0..3).for_each(|replica| processes.kill(replica));
+        copy_files(&copy, &folder);
+        processes.start(1);
+        let end = if protocol.ends_with("convergent") { 16 } else { 6 };
+        write(&processes, 1, 6..end);
+        [0, 2].into_iter().for_each(|other| processes.start(other));
+        assert_all_have(&processes, 0..end);
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_replica_whose_policies_cannot_recover_an_old_copy_is_not_ready() {
+    let mut processes =
+        Processes::of("multi-leader/convergent", "diverged", 3, "register = \"last-arrived\"");
+    processes.is_traced = false;
+    processes.start_all();
+    let (folder, copy) = (processes.data(1), processes.data(1).with_extension("copy"));
+    write(&processes, 1, 0..1);
+    copy_while_paused(&processes, 1, &copy);
+    write(&processes, 1, 1..2);
+    assert_all_have(&processes, 0..2);
+    processes.kill(1);
+    copy_files(&copy, &folder);
+    for _ in 0..2 {
+        processes.start(1);
+        processes.wait("it says why", |of| of.readiness(1).1.contains("cannot recover"));
+        processes.kill(1);
+    }
+}
+
 /// An undetected copy would give its next update the id of the lost one, and the peer would drop that update as a duplicate.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]

@@ -20,9 +20,12 @@ fn a_replica_with_a_lost_disk_is_replaced_by_a_new_one_that_catches_up() {
 
     processes.start(3);
     processes.elected(&[0, 1]);
+    let (code, said) = processes.kv(&["replace", "2", "1"]);
+    assert!(code == Some(1) && said.contains("replica 1 is not new"), "{said}");
     processes.wait("it is replaced", |of| of.kv(&["replace", "2", "3"]).0 == Some(0));
     let (code, said) = processes.kv(&["replace", "2", "3"]);
     assert_eq!(code, Some(0), "once more changes nothing: {said}");
+    assert!(said.contains("If it was a member before"), "{said}");
     let applied = |of: &Processes, id: usize| of.state(id).map(|state| state["applied"].clone());
     processes.wait("it has caught up", |of| applied(of, 3) == applied(of, 0));
 

@@ -15,6 +15,9 @@ const IDLE: u64 = 10_000;
 /// The time after the last request from which on a cluster has to be idle.
 const IDLE_AFTER: Duration = Duration::from_secs(3);
 
+/// The round trips that a message of 512 KiB, which is already under way then, needs with a window of 32 KiB.
+const LAST_MESSAGE: u32 = 16;
+
 /// How many times the missing bytes a link may carry.
 const WASTE: u64 = 3;
 
@@ -65,7 +68,7 @@ impl Meter {
 
 /// Lets the cluster come to rest, and demands that its `members` then get little more than heartbeats.
 pub(crate) fn idle_is_quiet<P: Subject>(world: &mut World<P>, members: ReplicaSet) -> Outcome {
-    world.settle(IDLE_AFTER);
+    world.settle(IDLE_AFTER + world.plan.round_trip() * LAST_MESSAGE);
     let meter = Meter::start(world);
     world.settle(Duration::from_secs(1));
     members.iter().try_for_each(|id| {

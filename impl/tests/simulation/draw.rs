@@ -122,19 +122,78 @@ impl<P: Subject> Plan<P> {
         self.seed.is_multiple_of(3)
     }
 
-    /// Lets a copy that is put back look whole. Only the others can tell then, so they keep running and stay in reach.
+    /// Lets a copy that is put back look whole, so that only the other replicas can detect it.
     fn hide_a_copy(&mut self, random: &mut Random) {
-        let put_back = self.faults.iter().find_map(|(at, fault)| match *fault {
-            Fault::PutBack { replica, after } => Some((*at, replica, after)),
-            _ => None,
-        });
-        let Some((at, replica, after)) = put_back else { return };
+        let put_back = self.faults.iter_mut().find(|(_, it)| matches!(it, Fault::PutBack { .. }));
+        let Some((at, fault)) = put_back else { return };
+        let (at, Fault::PutBack { replica, after }) = (*at, *fault) else { return };
         let is_alone_for = millis(random, 4_000);
-        self.faults = vec![(at, Fault::WrittenOver { replica, after, is_alone_for })];
+        *fault = Fault::WrittenOver { replica, after, is_alone_for };
         if random.per_mille(500) {
             let (damage, down) = (CrashDamage::Lost, millis(random, 200));
             self.faults
                 .push((at + after + is_alone_for / 2, Fault::Crash { replica, damage, down }));
+        }
+    }
+
+    /// Adds locks, steps of clocks, more pauses and old copies, and an operator's slip. They have random numbers of their own, so that
+    /// the plans of earlier failures can still be drawn.
+    pub(crate) fn extended(mut self) -> Self {
+        let (random, members) =
+            (&mut Random::new(Random::new(self.seed ^ 0x71e).next()), self.policy.members());
+        let at = |random: &mut Random| millis(random, TROUBLE.as_millis() as u64);
+        if P::EXPIRES && random.per_mille(600) {
+            self.lockers = 4;
+            // It would free every lock.
+            self.sessions
+                .iter_mut()
+                .for_each(|it| it.commands.retain(|command| !command.name.starts_with("flush")));
+        }
+        for _ in 0..random.below(3) {
+            let replica = random.per_mille(500).then(|| any_of(random, members));
+            let ahead = millis(random, self.skew.as_millis() as u64);
+            self.faults.push((at(random), Fault::SetClock { replica, ahead }));
+        }
+        self.add_pauses(random);
+        if self.procedures.is_empty()
+            && self.policy.doubts()
+            && !self.is_upgraded()
+            && random.per_mille(400)
+        {
+            let (at, after, is_alone_for) =
+                (at(random) / 2, millis(random, 3_000), millis(random, 3_000));
+            self.faults.push((
+                at,
+                Fault::WrittenOver { replica: any_of(random, members), after, is_alone_for },
+            ));
+            let restart = Fault::CrashAll {
+                damage: any(random, &CrashDamage::ALL),
+                down: millis(random, 500),
+            };
+            self.faults.extend(random.per_mille(500).then_some((at + after, restart)));
+        }
+        let (lost, new) = (any_of(random, members), any_of(random, members));
+        if matches!(self.policy.family(), Family::SingleLeader(_))
+            && lost != new
+            && random.per_mille(100)
+        {
+            self.procedures.push((TROUBLE, Procedure::Replace { lost, new }));
+        }
+        self.faults.sort_by_key(|(at, _)| *at);
+        self
+    }
+
+    /// Adds a few long pauses, or the many short ones of overloaded machines.
+    fn add_pauses(&mut self, random: &mut Random) {
+        let members = self.policy.members();
+        let (count, longest) = any(random, &[(0, 1), (1, 4_000), (2, 4_000), (60, 400)]);
+        for _ in 0..count {
+            let (at, lasts) = (millis(random, TROUBLE.as_millis() as u64), millis(random, longest));
+            self.faults.push((at, Fault::Pause { replica: any_of(random, members), lasts }));
+            // A replica that resumes may have to take over at once.
+            let second =
+                Fault::Isolate { replica: any_of(random, members), lasts: millis(random, 4_000) };
+            self.faults.extend(random.per_mille(500 / count).then_some((at + lasts, second)));
         }
     }
 

@@ -28,6 +28,8 @@ pub(crate) enum Fault {
     Isolate { replica: ReplicaId, lasts: Duration },
     /// A replica that pauses, and continues without noticing.
     Pause { replica: ReplicaId, lasts: Duration },
+    /// A step of the wall clock of one replica, or of all, after which it is so far `ahead`.
+    SetClock { replica: Option<ReplicaId>, ahead: Duration },
     /// `node backup`, whose copy is put back later.
     PutBack { replica: ReplicaId, after: Duration },
     /// The same with a copy that looks whole, as of a virtual machine. The replica is cut off when it starts on it.
@@ -72,6 +74,12 @@ impl fmt::Display for Fault {
             }
             Self::Isolate { replica, lasts } => write!(f, "{replica} is cut off for {lasts:?}"),
             Self::Pause { replica, lasts } => write!(f, "{replica} pauses for {lasts:?}"),
+            Self::SetClock { replica: Some(replica), ahead } => {
+                write!(f, "the clock of {replica} is set {ahead:?} ahead")
+            }
+            Self::SetClock { replica: None, ahead } => {
+                write!(f, "all clocks are set {ahead:?} ahead")
+            }
             Self::PutBack { replica, after } => {
                 write!(f, "the folder of {replica} is copied, and put back after {after:?}")
             }

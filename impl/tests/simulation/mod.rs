@@ -23,6 +23,7 @@ mod cost;
 mod draw;
 mod fault;
 mod home_region;
+mod host;
 mod judge;
 mod leaderless;
 mod link;

@@ -25,8 +25,17 @@ enum Policies {
     Any,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mode {
+    Usual,
+    /// A failure is not shrunk.
+    Search,
+    /// The plan is not [extended](Plan::extended).
+    Regression,
+}
+
 /// The violation in the run of a seed, if there is one. Half of the seeds are for the single leader, whose members change.
-fn broken(seed: u64, policies: Policies, shrinks: bool) -> Option<String> {
+fn broken(seed: u64, policies: Policies, mode: Mode) -> Option<String> {
     let broken = match seed % 10 {
         0 => broken_with::<Leaderless>,
         2 => broken_with::<Convergent>,
@@ -35,16 +44,18 @@ fn broken(seed: u64, policies: Policies, shrinks: bool) -> Option<String> {
         8 => broken_with::<Locking>,
         _ => broken_with::<SingleLeader>,
     };
-    broken(seed, policies, shrinks)
+    broken(seed, policies, mode)
 }
 
-fn broken_with<P: Subject>(seed: u64, policies: Policies, shrinks: bool) -> Option<String> {
+fn broken_with<P: Subject>(seed: u64, policies: Policies, mode: Mode) -> Option<String> {
     let plan = match policies {
         Policies::Default => Plan::<P>::of_nodes(seed),
         Policies::Any => Plan::of_any_policy(seed),
     };
+    let plan = if mode == Mode::Regression { plan } else { plan.extended() };
     let Verdict::Broken(reason) = run(&plan, &[]) else { return None };
-    let (plan, reason) = if shrinks { shrunk(plan, &[], reason) } else { (plan, reason) };
+    let (plan, reason) =
+        if mode != Mode::Search { shrunk(plan, &[], reason) } else { (plan, reason) };
     Some(format!("{}, {reason}\n{}\nSEED={seed}", P::PROTOCOL, plan.told()))
 }
 
@@ -52,35 +63,42 @@ fn broken_with<P: Subject>(seed: u64, policies: Policies, shrinks: bool) -> Opti
 fn whole_nodes_keep_their_promises_and_make_progress() {
     let usual = if cfg!(feature = "long-tests") { 0..120 } else { 0..10 };
     let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
-    assert_each(seeds, |seed| broken(seed, Policies::Default, true));
+    assert_each(seeds, |seed| broken(seed, Policies::Default, Mode::Usual));
 }
 
 #[test]
 fn whole_nodes_make_progress_under_any_policy() {
     let usual = if cfg!(feature = "long-tests") { 0..60 } else { 0..10 };
     let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
-    assert_each(seeds, |seed| broken(seed, Policies::Any, true));
+    assert_each(seeds, |seed| broken(seed, Policies::Any, Mode::Usual));
 }
 
 /// Worlds in which a defect was found, and which the usual seeds lack: a store whose client id is never idle, a far learner of long
 /// values, early updates of a lost disk, a restart after a restore, a burst of long updates for a far convergent replica, a far follower
-/// whose link has a long queue, far learners of many short entries, and a recovery beside a stream of long updates. A change of what seeds draw needs new ones.
+/// whose link has a long queue, far learners of many short entries, and a recovery beside a stream of long updates.
+/// Then a backlog that outlasts convergence, and learners with the oldest wire version. A change of what seeds draw needs new ones.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_worlds_are_kept() {
-    let seeds = [101_252, 47_247, 48_431, 30_754, 20_492, 744, 1423, 1432, 2294];
-    assert_each(seeds.into_iter(), |seed| broken(seed, Policies::Default, true));
+    let seeds =
+        [101_252, 47_247, 48_431, 30_754, 20_492, 744, 1423, 1432, 2294, 70_082, 70_809, 71_223];
+    assert_each(seeds.into_iter(), |seed| broken(seed, Policies::Default, Mode::Regression));
 }
 
 /// The same with random policies: a recovering replica with a later epoch, a client of a controller under certification, a witness and an
 /// arbiter that join, and a convergent replica that goes on sending a backlog which the receiver already has. Then a star without
-/// its hub's disk, an inquiry that arrives late, the replacement of a fixed leader, and an asynchronous leader that leaves.
+/// its hub's disk, an inquiry that arrives late, the replacement of a fixed leader, and an asynchronous leader that leaves. Then a
+/// recovery in a ring, and four of the limits that `spec-docs/testing.md` lists.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_policies_are_kept() {
     assert_each(
-        [65, 324, 367, 599, 2532, 13_812, 14_753, 21_957, 34_775, 43_075].into_iter(),
-        |seed| broken(seed, Policies::Any, true),
+        [
+            65, 324, 367, 599, 2532, 13_812, 14_753, 21_957, 34_775, 43_075, 60_052, 60_727,
+            60_992, 62_451, 64_688,
+        ]
+        .into_iter(),
+        |seed| broken(seed, Policies::Any, Mode::Regression),
     );
 }
 
@@ -103,7 +121,7 @@ fn search(policies: Policies) {
     let found = Mutex::new((0, Duration::ZERO, BTreeMap::<String, Vec<u64>>::new()));
     let seeds = (first..).take_while(|_| started.elapsed() < limit);
     assert_each(seeds, |seed| {
-        let reason = broken(seed, policies, false);
+        let reason = broken(seed, policies, Mode::Search);
         let (runs, simulated, kinds) = &mut *found.lock().expect("a panic is a violation");
         (*runs, *simulated) = (*runs + 1, *simulated + SIMULATED.take());
         let (kind, _) = reason.as_ref()?.split_once(':')?;

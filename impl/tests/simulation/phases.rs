@@ -21,7 +21,7 @@ use super::fault::Fault;
 use super::operator::Desk;
 use super::plan::{TROUBLE, told};
 use super::reference::{is_open, is_refusal, shown};
-use super::site::differing;
+use super::site::{Site, differing};
 use super::subject::Subject;
 use super::world::World;
 
@@ -52,7 +52,11 @@ pub(crate) fn run<P: Subject>(world: &mut World<P>) {
     {
         empty(world, desk.members, random);
     }
+    // While locks have TTLs, the log grows. If a compaction keeps no entry, the slowest follower then needs a snapshot.
+    let sends_snapshots =
+        world.plan.lockers > 0 && world.plan.lines.contains(&("compact-keeping", "0"));
     if world.violation.is_none()
+        && !sends_snapshots
         && world.plan.policy.is_quiet_when_idle()
         && let Err(reason) = idle_is_quiet(world, desk.members)
     {
@@ -65,7 +69,8 @@ fn trouble<P: Subject>(world: &mut World<P>, desk: &mut Desk, random: &mut Rando
     for (at, procedure) in world.plan.procedures.clone() {
         world.settle(world.began + at - world.now);
         let has_lost_one = desk.members.iter().any(|id| world.sites[index(id)].is_gone);
-        if let Procedure::Replace { lost, .. } = procedure
+        if let Procedure::Replace { lost, new } = procedure
+            && !world.plan.policy.members().contains(new)
             && desk.members.len() >= 3
             && !has_lost_one
             && random.per_mille(500)
@@ -110,7 +115,10 @@ fn liveness<P: Subject>(
             "no recovery: a replica whose disk was replaced is not ready; {fates}"
         ));
     }
+    // The oldest wire version carries only eight long messages in a round trip, so a learner may never catch up with the clients.
+    world.clients_pause = world.sites.iter().any(Site::is_old_release);
     finish_procedures(world, desk, &fates)?;
+    world.clients_pause = false;
     // A store that may be full takes only deletions.
     let is_limited = world.plan.limits.store < Limits::default().store;
     let policy = world.plan.policy;
@@ -209,12 +217,18 @@ fn heal<P: Subject>(world: &mut World<P>, site: usize, fate: &str) {
 fn audit<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
     world.sessions.iter_mut().for_each(|session| session.is_stopped = true);
     (0..world.sites.len()).for_each(|site| heal(world, site, "is healed"));
-    if !world
-        .run_until(BOUND * 10, |world| world.sessions.iter().all(|session| session.sent.is_empty()))
-    {
+    if !world.run_until(BOUND * 10, |world| {
+        world.stop_lockers() && world.sessions.iter().all(|session| session.sent.is_empty())
+    }) {
         world.violate("no response: a client waits".to_owned());
     }
-    let deadline = world.now + BOUND;
+    // A replica catches up by one batch in a round trip.
+    let has_small_batches = world
+        .plan
+        .lines
+        .iter()
+        .any(|(name, value)| *name == "batch" && value.parse().is_ok_and(|it: u32| it <= 8));
+    let deadline = world.now + if has_small_batches { BOUND * 10 } else { BOUND };
     let differing = |world: &World<P>| {
         let hindered = members.iter().find(|id| !world.sites[index(*id)].is_ready());
         let hindered = hindered.map(|id| format!("not ready: {id}, long after the last fault"));
@@ -234,6 +248,9 @@ fn audit<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
     let mut reads: Vec<_> = world.reference.keys().iter().map(read).collect();
     reads.push(words(&format!("get {COUNTER}")));
     let Some(id) = members.iter().last() else { return };
+    if let Err(reason) = world.audit_locks(index(id)) {
+        return world.violate(reason);
+    }
     for reads in reads.chunks(16) {
         let since = world.now;
         let is_answer = |response: &Response| !is_refusal(response) && !is_open(response);

@@ -42,6 +42,8 @@ pub(crate) struct Plan<P> {
     pub(crate) clients: Vec<Vec<Asked>>,
     /// The Redis clients, in a plan without native ones.
     pub(crate) sessions: Vec<Habits>,
+    /// The number of further Redis clients, which compete for locks.
+    pub(crate) lockers: usize,
     /// What the operator does, with the earliest time of each.
     pub(crate) procedures: Vec<(Duration, Procedure)>,
     /// A replica that a second operator lets join during the first procedure.
@@ -105,6 +107,7 @@ impl<P: Subject> Plan<P> {
             timers: Timers::default(),
             clients,
             sessions: Vec::new(),
+            lockers: 0,
             procedures: Vec::new(),
             joins_meanwhile: None,
             lines: Lines::new(),
@@ -150,6 +153,9 @@ impl<P: Subject> Plan<P> {
             lines.push(format!("client {id}: {}", asked.join("; ")));
         }
         lines.extend(self.sessions.iter().map(ToString::to_string));
+        lines.extend(
+            (self.lockers > 0).then(|| format!("{} clients compete for locks", self.lockers)),
+        );
         let mut events: Vec<_> =
             self.faults.iter().map(|(at, fault)| (at, fault.to_string())).collect();
         events.extend(self.procedures.iter().map(|(at, procedure)| (at, told(*procedure))));

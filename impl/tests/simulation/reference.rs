@@ -105,6 +105,14 @@ impl Reference {
         self.keys.keys().cloned().collect()
     }
 
+    /// The keys that certainly hold one string, with that string.
+    pub(crate) fn values(&self) -> impl Iterator<Item = (&str, &str)> {
+        let certain = self.keys.iter().filter(|(_, known)| known.possible.len() == 1);
+        certain.filter_map(|(key, known)| {
+            Some((key.as_str(), known.possible.first()?.as_ref()?.text.as_str()))
+        })
+    }
+
     /// Judges the last response to a request that has no open outcome.
     ///
     /// # Errors

@@ -76,6 +76,9 @@ fn candidates<P: Subject>(plan: &Plan<P>) -> Vec<Plan<P>> {
     if !plan.procedures.is_empty() {
         with(&|plan| plan.procedures.truncate(plan.procedures.len() - 1));
     }
+    if plan.lockers > 0 {
+        with(&|plan| plan.lockers = 0);
+    }
     if plan.narrow.is_some() {
         with(&|plan| plan.narrow = None);
     }

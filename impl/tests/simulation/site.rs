@@ -2,6 +2,7 @@
 
 #![expect(clippy::disallowed_methods, reason = "tests look into replicas")]
 
+use std::collections::VecDeque;
 use std::io::Write;
 use std::sync::mpsc::Receiver;
 use std::sync::{Arc, Mutex};
@@ -12,7 +13,7 @@ use holdfast_node::config::{Cluster, Keys, Secret};
 use holdfast_node::disk::{
     CrashDamage, DiskError, DiskIdentity, Evidence, FaultyDisk, Injected, Store, Writing,
 };
-use holdfast_node::driver::{Driver, Settings};
+use holdfast_node::driver::{Clock, Driver, EventLoop, Settings};
 use holdfast_node::gateway::{Ready, Server, Surroundings};
 use holdfast_node::moment::Moment;
 use holdfast_node::node::{Origin, Started, Starting, gateway_config};
@@ -22,9 +23,12 @@ use holdfast_node::trace::Tracer;
 use holdfast_node::wire::{VERSION, VERSION_OLDEST};
 
 use super::chance::millis;
+use super::host::{Pause, Round};
 use super::link::Link;
 use super::plan::Plan;
-use super::sockets::{Address, Alarm, Connection, NativeSocket, Sent, instant, set_clock};
+use super::sockets::{
+    Address, Alarm, BEGINNING, Connection, NativeSocket, Sent, instant, set_clock,
+};
 use super::subject::Subject;
 
 pub(crate) struct Site<P: Subject> {
@@ -42,8 +46,10 @@ pub(crate) struct Site<P: Subject> {
     pub(crate) losses: u32,
     /// The replicas that it has ever heard, as in the label of a folder.
     pub(crate) met: Arc<Mutex<ReplicaSet>>,
-    /// The clock's skew.
+    /// How far the wall clock is ahead, and the clock of the process.
     pub(crate) ahead: Duration,
+    clock: Clock,
+    pause: Option<Pause>,
     pub(crate) link: Link,
     /// How often its process was started.
     pub(crate) runs: u64,
@@ -70,7 +76,7 @@ pub(crate) struct Site<P: Subject> {
     /// The step traces of all its starts.
     pub(crate) traces: Vec<Trace>,
     /// Datagrams of other replicas that it has not read yet.
-    arrived: Vec<Vec<u8>>,
+    arrived: VecDeque<Vec<u8>>,
     /// Whether it has something to do now.
     woken: Alarm,
     /// When it has something to do at the latest.
@@ -87,17 +93,21 @@ enum Process<P: Subject> {
 }
 
 struct Node<P: Subject> {
-    driver: Driver<P, FaultyDisk>,
+    main: EventLoop<P, FaultyDisk>,
     submitter: Submitter,
     submitted: Receiver<Submitted>,
-    gateway: Server<Connection>,
+    gateway: Gateway,
     native: NativeSocket,
-    /// Whether the gateway has something to do now, and when it has at the latest.
-    gateway_woken: Alarm,
-    gateway_due: Moment,
     reported_at: Moment,
     /// Why it cannot serve clients, as `/readyz` says.
     hindrance: Option<&'static str>,
+}
+
+struct Gateway {
+    server: Server<Connection>,
+    /// Whether it has something to do now, and when it has at the latest.
+    woken: Alarm,
+    due: Moment,
 }
 
 /// Why a process has ended.
@@ -154,6 +164,8 @@ impl<P: Subject> Site<P> {
             met: Arc::default(),
             ahead: millis(random, plan.skew.as_millis() as u64),
             link: Link::new(plan.narrow.filter(|(to, _)| to.0 == id).map(|(_, link)| link)),
+            clock: Clock::beginning(Duration::ZERO, Duration::ZERO),
+            pause: None,
             runs: 0,
             longest_step: 0,
             unsynced: 0,
@@ -171,7 +183,7 @@ impl<P: Subject> Site<P> {
             is_traced: plan.seed.is_multiple_of(16) && plan.sessions.is_empty(),
             is_upgraded: plan.is_upgraded() && id != 0,
             traces: Vec::new(),
-            arrived: Vec::new(),
+            arrived: VecDeque::new(),
             woken: Alarm::default(),
             due: None,
             is_sync_planned: false,
@@ -188,7 +200,9 @@ impl<P: Subject> Site<P> {
         if self.stays_down || self.has_refused || !matches!(self.process, Process::Down) {
             return Ok(());
         }
-        set_clock(now + self.ahead);
+        set_clock(now, self.ahead);
+        (self.clock, self.pause) =
+            (Clock::beginning(now - BEGINNING, now - Moment(0) + self.ahead), None);
         (self.is_sync_planned, self.is_sync_over) = (false, false);
         self.runs += 1;
         let limits = self.cluster.limits;
@@ -257,13 +271,11 @@ impl<P: Subject> Site<P> {
         let gateway = Server::new(config, submitter.clone(), surroundings);
         let gateway = gateway.map_err(|error| Stopped::Refused(error.to_string()))?;
         Ok(Node {
-            driver,
+            main: EventLoop::new(driver, self.clock.clone(), submitter.clone()),
             submitter,
             submitted,
-            gateway,
+            gateway: Gateway { server: gateway, woken: gateway_woken, due: Moment(0) },
             native,
-            gateway_woken,
-            gateway_due: own,
             reported_at: Moment(0),
             hindrance: Some("starting"),
         })
@@ -297,12 +309,12 @@ impl<P: Subject> Site<P> {
     pub(crate) fn receive(&mut self, Sent { from, to, bytes }: Sent) {
         match (&mut self.process, to) {
             (Process::Greeting(_) | Process::Running(_), Address::Replica(_)) => {
-                self.arrived.push(bytes)
+                self.arrived.push_back(bytes)
             }
             (Process::Running(node), Address::Gateway(_)) => {
                 node.native.arrive(from, bytes);
-                node.gateway.expect_datagrams();
-                node.gateway_woken.set();
+                node.gateway.server.expect_datagrams();
+                node.gateway.woken.set();
             }
             (Process::Down | Process::Greeting(_), _) | (_, Address::Operator) => return,
         }
@@ -320,7 +332,7 @@ impl<P: Subject> Site<P> {
         let Process::Running(node) = &mut self.process else { return None };
         let (connection, mut opened) = (Connection::default(), None);
         let peer = (Address::Operator.socket(), None);
-        node.gateway.open(connection.clone(), peer, instant(now + self.ahead), |id, _| {
+        node.gateway.server.open(connection.clone(), peer, instant(now), |id, _| {
             opened = Some(id);
             Ok(())
         });
@@ -331,8 +343,9 @@ impl<P: Subject> Site<P> {
     pub(crate) fn poke(&mut self, id: u64) {
         if let Process::Running(node) = &mut self.process {
             node.gateway
+                .server
                 .on_ready(id, Ready { is_readable: true, is_closed: true, is_writable: true });
-            node.gateway_woken.set();
+            node.gateway.woken.set();
             self.woken.set();
         }
     }
@@ -350,8 +363,8 @@ impl<P: Subject> Site<P> {
         random: &mut Random,
         sent: &mut Vec<Sent>,
     ) -> Result<(), Stopped> {
-        let (own, from) = (now + self.ahead, Address::Replica(self.me));
-        set_clock(own);
+        let (own, from) = (self.clock.at(now - BEGINNING), Address::Replica(self.me));
+        set_clock(now, self.ahead);
         self.woken.clear();
         let mut transmit = |to, bytes: &[u8]| {
             sent.push(Sent { from, to: Address::Replica(to), bytes: bytes.to_vec() })
@@ -359,6 +372,7 @@ impl<P: Subject> Site<P> {
         let (process, wait) = match std::mem::replace(&mut self.process, Process::Down) {
             Process::Down => return Ok(()),
             Process::Greeting(mut starting) => {
+                self.pause = None;
                 let heard = self
                     .arrived
                     .drain(..)
@@ -374,18 +388,65 @@ impl<P: Subject> Site<P> {
                 }
             }
             Process::Running(mut node) => {
-                let before = node.driver.bytes_handled();
-                self.arrived.drain(..).for_each(|mut bytes| node.driver.datagram(&mut bytes, own));
-                let ends_sync = std::mem::take(&mut self.is_sync_over);
-                self.is_sync_planned &= !ends_sync;
-                let wait = node.round(own, ends_sync, transmit).map_err(|_| Stopped::Failed)?;
+                let before = node.main.driver.bytes_handled();
+                let wait =
+                    self.round(&mut node, now, &mut transmit).map_err(|_| Stopped::Failed)?;
                 sent.append(&mut node.native.take_sent());
-                self.charge(before, node.driver.bytes_handled(), now);
+                self.charge(before, node.main.driver.bytes_handled(), now);
                 (Process::Running(node), wait)
             }
         };
         (self.process, self.due) = (process, Some(now + wait));
         Ok(())
+    }
+
+    /// A round of the driver's thread between two of the gateway's. Returns the time until the next.
+    fn round(
+        &mut self,
+        node: &mut Node<P>,
+        now: Moment,
+        transmit: &mut dyn FnMut(ReplicaId, &[u8]),
+    ) -> Result<Duration, DiskError> {
+        let Node { main, submitter, submitted, gateway, .. } = node;
+        let (pause, ahead, arrived) = (self.pause.take(), self.ahead, &mut self.arrived);
+        let serve_clients = &mut || gateway.serve_clients(now);
+        if pause.is_none() {
+            serve_clients();
+        }
+        if std::mem::take(&mut self.is_sync_over) {
+            self.is_sync_planned = false;
+            main.driver.end_sync()?;
+        }
+        let has_more = main.round(&mut Round {
+            now,
+            ahead,
+            pause,
+            serve_clients,
+            arrived,
+            submitted,
+            transmit,
+        })?;
+        if now >= node.reported_at + REPORTED_EVERY {
+            (node.hindrance, node.reported_at) = (main.driver.report(submitter, 0).hindrance, now);
+        }
+        gateway.serve_clients(now);
+        let wait =
+            main.driver.deadline().unwrap_or(Moment(u64::MAX)) - self.clock.at(now - BEGINNING);
+        Ok(if has_more || pause.is_some() { Duration::ZERO } else { wait.min(gateway.due - now) })
+    }
+
+    /// Pauses the process after so many `calls` of its next round.
+    pub(crate) fn pause(&mut self, now: Moment, calls: u64, lasts: Duration) {
+        self.pause.get_or_insert(Pause { since: now, calls, datagrams: self.arrived.len() });
+        self.paused_until = now + lasts;
+    }
+
+    /// Whether it runs on an old copy, and works with a peer that knows nothing of the lost data.
+    pub(crate) fn misleads_a_peer(&self) -> bool {
+        let has_received = |node: &Node<P>| {
+            node.main.driver.messages().received.iter().any(|(_, count)| *count > 0)
+        };
+        self.has_forgotten && self.node().is_some_and(has_received)
     }
 
     /// Keeps the loop busy for the bytes that its last round has decoded and written.
@@ -403,7 +464,7 @@ impl<P: Subject> Site<P> {
 
     /// Whether it has begun to sync its log since the last call.
     pub(crate) fn begins_sync(&mut self) -> bool {
-        let is_syncing = self.node().is_some_and(|node| node.driver.is_syncing());
+        let is_syncing = self.node().is_some_and(|node| node.main.driver.is_syncing());
         is_syncing && !std::mem::replace(&mut self.is_sync_planned, true)
     }
 
@@ -422,12 +483,17 @@ impl<P: Subject> Site<P> {
 
     /// The number of starts on its disk, if it runs.
     pub(crate) fn boot(&self) -> Option<u64> {
-        self.node().map(|node| node.driver.boot())
+        self.node().map(|node| node.main.driver.boot())
     }
 
     /// Its epoch, if it runs.
     pub(crate) fn epoch(&self) -> Option<Epoch> {
         self.node().map(|node| node.submitter.status().facts().epoch())
+    }
+
+    /// Whether it speaks only the oldest wire version.
+    pub(crate) const fn is_old_release(&self) -> bool {
+        self.is_upgraded && self.runs == 1
     }
 
     /// Whether `/readyz` answers 200.
@@ -445,14 +511,14 @@ impl<P: Subject> Site<P> {
 
     /// The state of the state machine, if it runs.
     pub(crate) fn replica(&self) -> Option<&P::Replica> {
-        self.node().map(|node| node.driver.replica())
+        self.node().map(|node| node.main.driver.replica())
     }
 
     /// What `/state` and `/readyz` say, and the messages that it has sent.
     pub(crate) fn told(&self) -> String {
         let told = |node: &Node<P>| {
             let state = serde_json::to_string(&node.submitter.status().observation);
-            let mut sent = node.driver.messages().sent;
+            let mut sent = node.main.driver.messages().sent;
             sent.retain(|(_, count)| *count > 0);
             let (hindrance, state) =
                 (node.hindrance.unwrap_or("ready"), state.expect("it is plain data"));
@@ -462,36 +528,12 @@ impl<P: Subject> Site<P> {
     }
 }
 
-impl<P: Subject> Node<P> {
-    /// A round of the driver's thread between two of the gateway's. Returns the time until the next.
-    fn round(
-        &mut self,
-        now: Moment,
-        ends_sync: bool,
-        transmit: impl FnMut(ReplicaId, &[u8]),
-    ) -> Result<Duration, DiskError> {
-        self.serve_clients(now);
-        let Self { driver, submitter, submitted, .. } = self;
-        let has_more = driver.take_in(submitter, submitted, now);
-        if ends_sync {
-            driver.end_sync()?;
-        }
-        driver.commit(now, transmit)?;
-        driver.hand_out(submitter);
-        driver.idle()?;
-        if now >= self.reported_at + REPORTED_EVERY {
-            (self.hindrance, self.reported_at) = (driver.report(submitter, 0).hindrance, now);
-        }
-        let due = driver.deadline().unwrap_or(Moment(u64::MAX));
-        self.serve_clients(now);
-        Ok(if has_more { Duration::ZERO } else { due.min(self.gateway_due) - now })
-    }
-
+impl Gateway {
     fn serve_clients(&mut self, now: Moment) {
-        if self.gateway_woken.is_set() || now >= self.gateway_due {
-            self.gateway_woken.clear();
-            let _ = self.gateway.round(instant(now));
-            self.gateway_due = now + self.gateway.timeout(instant(now));
+        if self.woken.is_set() || now >= self.due {
+            self.woken.clear();
+            let _ = self.server.round(instant(now));
+            self.due = now + self.server.timeout(instant(now));
         }
     }
 }

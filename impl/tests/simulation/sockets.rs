@@ -22,9 +22,9 @@ pub(crate) fn instant(at: Moment) -> Instant {
     *BASE + (at - BEGINNING)
 }
 
-/// Sets the clocks that the node's code reads.
-pub(crate) fn set_clock(now: Moment) {
-    time::simulate(Some((instant(now), Duration::from_nanos(now.0))));
+/// Sets the clocks that the node's code reads outside its event loop. The wall clock is so far `ahead`.
+pub(crate) fn set_clock(now: Moment, ahead: Duration) {
+    time::simulate(Some((instant(now), Duration::from_nanos(now.0) + ahead)));
 }
 
 /// A socket for datagrams. None is bound.

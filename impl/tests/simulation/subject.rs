@@ -11,7 +11,7 @@ use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::settings::{Deployed, Deployment};
 use holdfast_models::single_leader::{
-    AckRule, Election, Participant, Persistence, Rejoin, SingleLeader,
+    AckRule, Election, Participant, Persistence, Rejoin, SingleLeader, Truncation,
 };
 use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value, is_majority};
 use holdfast_node::config::{Chosen, Family};
@@ -29,6 +29,9 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
 
     /// Whether a write is acknowledged that only one disk has.
     const ACKNOWLEDGES_ALONE: bool = false;
+
+    /// Whether a linearizable read asks no peer, so that it is stale on an undetected old copy.
+    const READS_ALONE: bool = false;
 
     /// Whether a replica that has lost its disk returns under its id.
     const IS_RESTORED: bool = true;
@@ -105,6 +108,11 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
     /// What `node restore` writes for a lost replica, given the disks of all others, if it can now.
     fn restored(&self, lost: ReplicaId, _: Vec<Self::Durable>) -> Option<(Self::Durable, u64)> {
         Some((blank_in_doubt(self, lost)?, 0))
+    }
+
+    /// Whether a new connection to a replica certainly finds the write of this value.
+    fn shows(_: &Self::Replica, _key: &str, _value: &str) -> bool {
+        false
     }
 
     /// Whether two replicas have converged.
@@ -217,7 +225,9 @@ impl Subject for SingleLeader {
         let reuses_positions =
             self.election == Election::Never && self.persistence == Persistence::Lazy;
         let stalls = forgets.contains(&self.persistence) || splits.contains(&self.election);
-        !(stalls || is_misappointed || reuses_positions)
+        let undoes_changes =
+            self.truncation == Truncation::HighWatermark && self.changes().is_some();
+        !(stalls || undoes_changes || is_misappointed || reuses_positions)
     }
 
     fn tolerates_a_deaf_replica(&self) -> bool {
@@ -342,7 +352,15 @@ impl Subject for Convergent {
         self.gives_up().iter().all(|it| it.property != "equal-updates-mean-equal-stores")
     }
 
-    /// The keys whose content is on no other disk. Without events, a replica on an old copy saves only its writes to registers.
+    fn shows(replica: &Self::Replica, key: &str, value: &str) -> bool {
+        replica
+            .durable
+            .cells
+            .get(&key.into())
+            .is_some_and(|cell| cell.value() == Some(value.into()))
+    }
+
+    /// The keys whose content is on no other disk. Without events, a replica on an old copy cannot save its removals from sets.
     fn keys_at_stake(&self, lost: &Self::Durable, survivors: &[Self::Durable]) -> Option<Vec<Key>> {
         let is_copied =
             |key: &Key, cell| survivors.iter().any(|it| it.cells.get(key) == Some(cell));
@@ -473,6 +491,16 @@ impl Subject for HomeRegion {
         core.contains(self.first_home(key))
     }
 
+    /// A snapshot shows a write once all regions have closed its time.
+    fn shows(replica: &Self::Replica, key: &str, value: &str) -> bool {
+        let (durable, value) = (&replica.durable, Some(Value::from(value)));
+        let latest =
+            durable.records.get(&key.into()).and_then(|record| record.versions.last_key_value());
+        latest.is_some_and(|(stamp, held)| {
+            *held == value && durable.closed.values().all(|time| stamp.time <= *time)
+        })
+    }
+
     /// Compares visible values and home regions.
     fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {
         let (one, other) = (&one.durable, &other.durable);
@@ -494,6 +522,8 @@ impl Subject for HomeRegion {
 
 impl Subject for Locking {
     const POLICIES: &[Policies] = &[&[], &[("conflict", "die")]];
+
+    const READS_ALONE: bool = true;
 
     fn family(self) -> Family {
         Family::Locking(self)

@@ -156,6 +156,37 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     );
+
+    /// Handles one input as [`Self::step`] does, on a machine whose wall clock may have been corrected. Nodes call this method. By
+    /// default the protocol gets only the monotonic clock, so override it if you need the time of day.
+    fn step_at(
+        &self,
+        me: ReplicaId,
+        replica: &mut Self::Replica,
+        readings: Readings,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        self.step(me, replica, readings.monotonic, input, effects);
+    }
+}
+
+/// What a machine's two clocks show.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Readings {
+    /// The clock for durations. It begins at the time of day, and is never corrected.
+    pub monotonic: Timestamp,
+    /// The time of day, which may jump in either direction.
+    pub wall: Timestamp,
+}
+
+impl Readings {
+    /// The readings of a machine whose wall clock is `ahead` ticks ahead of its monotonic clock.
+    #[must_use]
+    pub const fn new(monotonic: Timestamp, ahead: i64) -> Self {
+        Self { monotonic, wall: Timestamp(monotonic.0.saturating_add_signed(ahead)) }
+    }
 }
 
 /// What a timer is for. This determines how often the model checker lets the timer fire.

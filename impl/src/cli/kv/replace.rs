@@ -3,11 +3,11 @@
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use holdfast_models::vocabulary::{Operation, ReplicaId};
+use holdfast_models::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Reply, Terms};
 
 use super::Problem;
 use crate::config::Cluster;
-use crate::native::{Client, Procedure};
+use crate::native::{Client, Operator, Procedure};
 
 /// Options of `kv replace`.
 #[derive(Args, Debug)]
@@ -32,7 +32,49 @@ impl Replace {
         let (lost, new) = (ReplicaId(self.lost), ReplicaId(self.new));
         let procedure = Procedure::Replace { lost, new };
         file.map_or(Ok(()), |cluster| procedure.check(cluster)).map_err(Problem::No)?;
-        execute(procedure, client, patience)
+        let mut watched = Watched { client, has_waited: false };
+        execute(procedure, &mut watched, patience)?;
+        if !watched.has_waited {
+            eprintln!(
+                "warning: {new} did not have to catch up. If it was a member before, the cluster now has one member fewer. \
+                 `GET /state` lists the members"
+            );
+        }
+        Ok(())
+    }
+}
+
+/// A client that notes whether an addition had to wait. A leader does not say whether the replica was a member already.
+struct Watched<'a> {
+    client: &'a mut dyn Operator,
+    has_waited: bool,
+}
+
+impl Operator for Watched<'_> {
+    fn replicas(&self) -> u8 {
+        self.client.replicas()
+    }
+
+    fn ask(
+        &mut self,
+        whom: ReplicaId,
+        asked: (&Operation, &Terms),
+        patience: Duration,
+    ) -> Option<Reply> {
+        let reply = self.client.ask(whom, asked, patience)?;
+        self.has_waited |= matches!(
+            (asked.0, &reply.outcome),
+            (Operation::AddReplica(_), Outcome::Refused(Refusal::ChangeUnderWay))
+        );
+        Some(reply)
+    }
+
+    fn now(&self) -> Instant {
+        self.client.now()
+    }
+
+    fn pause(&mut self, duration: Duration) {
+        self.client.pause(duration);
     }
 }
 
@@ -66,7 +108,11 @@ impl Leave {
     }
 }
 
-fn execute(procedure: Procedure, client: &mut Client, patience: Duration) -> Result<(), Problem> {
+fn execute(
+    procedure: Procedure,
+    client: &mut dyn Operator,
+    patience: Duration,
+) -> Result<(), Problem> {
     let is_leaving = matches!(procedure, Procedure::Leave { .. });
     let advice = if is_leaving { ": its node can be stopped" } else { "" };
     let mut tell = |step: &Operation| {

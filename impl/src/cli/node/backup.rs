@@ -10,13 +10,14 @@
 use std::fs::{self, File};
 use std::io;
 use std::path::Path;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_models::leaderless;
 use holdfast_models::multi_leader::{convergent, home_region, locking};
 use holdfast_models::single_leader::Remembered;
 
-use super::Failure;
 use super::files::say;
+use super::{Failure, lag};
 use crate::disk::{Directory, DiskError, Journal, Store, Writing, inspect, mark_as_copy};
 use crate::private::{self, rename_folder};
 
@@ -33,8 +34,8 @@ pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
         )));
     }
     let attempt = || match copy(from, &unfinished) {
-        Ok(()) => {
-            let told = read(&unfinished)?;
+        Ok(written) => {
+            let told = read(&unfinished, written)?;
             mark_as_copy(&Directory::open(&unfinished)?).map(|()| told)
         }
         Err(error) => {
@@ -57,8 +58,9 @@ pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
     say(&told)
 }
 
-/// Copies the files that a start reads. The file `synced` comes before the log, and so states no later record.
-fn copy(from: &Path, to: &Path) -> io::Result<()> {
+/// Copies the files that a start reads. The file `synced` comes before the log, and so states no later record. Returns when
+/// the log was last written.
+fn copy(from: &Path, to: &Path) -> io::Result<SystemTime> {
     let mut names = Vec::new();
     for entry in fs::read_dir(from)? {
         names.extend(entry?.file_name().into_string());
@@ -74,35 +76,47 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
     names.retain(is_needed);
     names.sort_unstable_by_key(|name| (number(name, "log-"), name.clone()));
     private::make_folder(to)?;
+    let mut written = UNIX_EPOCH;
     for name in names {
         fs::copy(from.join(&name), to.join(&name))?;
+        // The last name is that of the latest segment.
+        written = fs::metadata(from.join(&name))?.modified()?;
         File::open(to.join(&name))?.sync_all()?;
     }
-    File::open(to)?.sync_all()
+    File::open(to)?.sync_all().map(|()| written)
 }
 
 /// Reads a copy completely, and describes it.
-fn read(copy: &Path) -> Result<String, DiskError> {
+fn read(copy: &Path, written: SystemTime) -> Result<String, DiskError> {
     let label = fs::read_to_string(copy.join("protocol")).unwrap_or_default();
     match label.lines().next().unwrap_or_default() {
         "single-leader" | "multi-leader/certification" => open(copy, |durable: &Remembered| {
-            let durable = durable.durable()?;
+            let Some(durable) = durable.durable() else { return Ok(String::new()) };
+            lag::record(copy, durable, written)?;
             let (position, epoch) = (durable.log.last_position().0, durable.epoch.0);
-            Some(format!(", up to log position {position}, epoch {epoch}"))
+            Ok(format!(", up to log position {position}, epoch {epoch}"))
         }),
-        "leaderless" => open(copy, |_: &leaderless::Durable| None),
-        "multi-leader/convergent" => open(copy, |_: &convergent::Durable| None),
-        "multi-leader/home-region" => open(copy, |_: &home_region::Durable| None),
-        "multi-leader/locking" => open(copy, |_: &locking::Durable| None),
+        "leaderless" => open(copy, |_: &leaderless::Durable| Ok(String::new())),
+        "multi-leader/convergent" => open(copy, |_: &convergent::Durable| Ok(String::new())),
+        "multi-leader/home-region" => open(copy, |_: &home_region::Durable| Ok(String::new())),
+        "multi-leader/locking" => open(copy, |_: &locking::Durable| Ok(String::new())),
         // Only the program of a protocol from outside can read its folders.
         _ => Ok("copied\n".to_owned()),
     }
 }
 
-fn open<J: Journal>(copy: &Path, facts: fn(&J) -> Option<String>) -> Result<String, DiskError> {
+fn open<J: Journal>(
+    copy: &Path,
+    facts: impl FnOnce(&J) -> io::Result<String>,
+) -> Result<String, DiskError> {
     let directory = Directory::open(copy)?;
     let identity = inspect(&directory)?.identity.ok_or(DiskError::Empty)?;
     let store: Store<_, J> = Store::open(directory, identity, u64::MAX, Writing::AtOnce)?;
-    let facts = store.durable().and_then(facts).unwrap_or_default();
+    let facts = store.durable().map_or(Ok(String::new()), facts);
+    let facts = facts.map_err(|error| DiskError::Failed {
+        doing: "writing",
+        file: "its time".to_owned(),
+        error,
+    })?;
     Ok(format!("replica {}{facts}\n", identity.replica))
 }

@@ -3,6 +3,7 @@
 mod backup;
 mod demo;
 mod files;
+mod lag;
 mod logs;
 pub mod own;
 mod reenact;

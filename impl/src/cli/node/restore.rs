@@ -11,7 +11,7 @@ use holdfast_models::multi_leader::convergent;
 use holdfast_models::single_leader::{Durable, Remembered};
 use holdfast_models::vocabulary::{LogPosition, ReplicaId};
 
-use super::Failure;
+use super::{Failure, lag};
 use crate::config::{Cluster, Family};
 use crate::disk::{
     Directory, DiskError, DiskIdentity, Journal, Store, Writing, inspect, is_unused, label,
@@ -64,9 +64,11 @@ pub(super) fn restore(
                                its controller is not in the log";
                 return Err(Failure(problem.to_owned()));
             }
-            let beginning = beginning((lost, protocol), cluster.members.len(), from)?;
-            let mut store = beginning.snapshot.clone();
-            beginning.log.iter().for_each(|(_, entry)| store.apply(entry));
+            let mut beginning = beginning((lost, protocol), cluster.members.len(), from)?;
+            if !lag::make_up(from, &mut beginning) {
+                eprintln!("{}: {UNTIMED}", from.display());
+            }
+            let store = lag::latest(&beginning);
             let last = |client| store.answered(client).map(|last| last.request);
             let beginning = Remembered::Replica(beginning);
             make((lost, protocol), Some(&beginning), latest_start(replica, last), to)
@@ -95,6 +97,9 @@ fn return_in_doubt<P: Hosted>(
     };
     make((lost, protocol), Some(&durable), 0, to)
 }
+
+const UNTIMED: &str = "this copy does not record when it was taken, so its TTLs may end early. \
+     See spec-docs/runbook.md#ttls-in-a-backup";
 
 const FORGOTTEN: &str = "a replica that has lost its disk has lost its vote, and could vote twice in one epoch. Replace it by \
      a new replica with a new id, using `kv replace`: see spec-docs/runbook.md#a-disk-is-lost";

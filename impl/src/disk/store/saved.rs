@@ -2,7 +2,7 @@
 //! those writes after the recovery. A second file holds earlier values of the replica's counters (the baseline), from which the node
 //! computes how much each saved increment added.
 
-use std::collections::BTreeSet;
+use std::fmt::Display;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -13,32 +13,36 @@ use super::super::{Disk, DiskError, Journal};
 use super::Store;
 
 const SAVED: &str = "saved-writes";
+const SET_ASIDE: &str = "unrepeated-writes";
 const BASELINE: &str = "baseline";
 
 impl<D: Disk, J: Journal> Store<D, J> {
-    pub(crate) fn has_saved_writes(&self) -> Result<bool, DiskError> {
-        self.has_file(SAVED)
-    }
-
     /// The saved writes, oldest first, if their file exists.
     pub(crate) fn saved_writes<W: DeserializeOwned>(&self) -> Result<Option<Vec<W>>, DiskError> {
         self.read_file(SAVED)
     }
 
-    /// Adds writes to the saved ones, and syncs them. A write with the `identity` of a saved one is left out.
-    pub(crate) fn save_writes<W: Serialize + DeserializeOwned, I: Ord>(
-        &self,
-        mut writes: Vec<W>,
-        identity: impl Fn(&W) -> I,
-    ) -> Result<(), DiskError> {
-        let mut saved: Vec<W> = self.saved_writes()?.unwrap_or_default();
-        let known: BTreeSet<_> = saved.iter().map(&identity).collect();
-        writes.retain(|write| !known.contains(&identity(write)));
+    pub(crate) fn save_writes(&self, writes: &[impl Serialize]) -> Result<(), DiskError> {
+        self.write_file(SAVED, &writes)
+    }
+
+    /// Adds a line for each of these writes to a file for the operator. The node never reads or removes it otherwise.
+    pub(crate) fn set_aside(&self, writes: &[impl Display]) -> Result<(), DiskError> {
         if writes.is_empty() {
             return Ok(());
         }
-        saved.extend(writes);
-        self.write_file(SAVED, &saved)
+        let mut text =
+            if self.has_file(SET_ASIDE)? { read(&self.disk, SET_ASIDE)? } else { Vec::new() };
+        for write in writes {
+            text.extend(format!("boot {}, {write}\n", self.boot()).into_bytes());
+        }
+        tracing::error!(
+            count = writes.len(),
+            file = SET_ASIDE,
+            "acknowledged writes may be missing, and cannot be repeated safely. A file in the data folder lists them. See \
+             spec-docs/runbook.md#an-old-copy-that-looks-intact"
+        );
+        replace(&self.disk, SET_ASIDE, &text)
     }
 
     pub(crate) fn remove_saved_writes(&self) -> Result<(), DiskError> {

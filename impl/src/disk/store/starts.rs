@@ -1,5 +1,9 @@
 //! Counts how many times a replica has started (booted) on its disk, and collects evidence that the disk has lost synced data.
 
+use holdfast_models::multi_leader::convergent::Fork;
+use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+
+use super::super::heard::Heard;
 use super::super::recovery::count_start;
 use super::super::{Disk, DiskError, Evidence, Journal};
 use super::Store;
@@ -51,7 +55,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     pub(crate) fn enter_anew(&mut self, salt: u64, earlier: u64) -> Result<(), DiskError> {
         self.starts.skipped = self.starts.skipped.max(earlier);
         self.starts.lineage = Lineage::anew(self.start(salt));
-        self.starts.is_outlived = false;
+        (self.starts.is_outlived, self.starts.fork) = (false, None);
         count_start(&self.disk, self.identity, &self.starts)
     }
 
@@ -72,21 +76,54 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.evidence = self.evidence.or(evidence);
     }
 
-    /// Takes note that the lineage lacks a start that another replica has `heard`.
-    pub(crate) fn lacks(&mut self, heard: Start) {
+    /// Records on disk that the lineage lacks what these peers have heard. Returns whether there are any.
+    pub(crate) fn lacks(&mut self, lacking: &[(ReplicaId, Start)]) -> Result<bool, DiskError> {
+        let starts = &mut self.starts;
+        let forks = lacking.iter().map(|it| starts.runs.fork(&starts.lineage, *it, starts.count));
+        let Some(fork) = forks.min() else { return Ok(false) };
+        starts.count = lacking.iter().map(|(_, heard)| heard.count).fold(starts.count, u64::max);
+        (starts.is_outlived, starts.fork) = (true, Some(fork));
         self.evidence = self.evidence.or(Some(Evidence::Copied));
-        self.starts.is_outlived |= self.starts.lineage.has_run_since(heard);
+        count_start(&self.disk, self.identity, starts).map(|()| true)
     }
 
-    /// Records on disk that the replica has been running although the disk lost synced data, and that peers have seen its boot
-    /// number `count`.
-    pub(crate) fn was_outlived(&mut self, count: u64) -> Result<(), DiskError> {
-        (self.starts.count, self.starts.is_outlived) = (self.starts.count.max(count), true);
-        count_start(&self.disk, self.identity, &self.starts)
+    /// Where the disk has left the history that a peer knows, if it has. An earlier release has recorded only that it has.
+    pub(crate) fn fork(&self) -> Option<Fork> {
+        let unknown = Fork::new(0, u64::MAX, false);
+        self.starts.is_outlived.then(|| self.starts.fork.unwrap_or(unknown))
     }
 
-    /// Whether the replica has run on this disk after the disk lost synced data.
-    pub(crate) const fn is_outlived(&self) -> bool {
-        self.starts.is_outlived
+    /// Notes that the replica has made so many `updates` before this boot. It is written when the boot is [entered](Self::enter).
+    pub(crate) fn begin_run(&mut self, updates: u64) {
+        self.starts.runs.begin(self.starts.count, updates);
+    }
+
+    /// Records the `peers` that may receive updates in this boot. This has to happen before they do.
+    pub(crate) fn connect(&mut self, peers: ReplicaSet) -> Result<(), DiskError> {
+        if self.starts.runs.connect(peers) {
+            count_start(&self.disk, self.identity, &self.starts)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Notes that the replica cannot recover what its disk has lost. It is written when the boot is entered.
+    pub(crate) const fn diverge(&mut self) {
+        self.starts.has_diverged = true;
+    }
+
+    pub(crate) const fn has_diverged(&self) -> bool {
+        self.starts.has_diverged
+    }
+
+    /// How far each peer has got.
+    pub(crate) const fn heard(&self) -> &Heard {
+        &self.heard
+    }
+
+    /// Lets the next record say how far these peers have got.
+    pub(crate) fn remember(&mut self, heard: impl Iterator<Item = (ReplicaId, Start)>) {
+        self.newly_heard
+            .extend(heard.filter(|(peer, start)| self.heard.insert(*peer, *start) != Some(*start)));
     }
 }

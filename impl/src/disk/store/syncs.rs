@@ -61,6 +61,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     pub(super) fn begin(&mut self, ends_segment: bool, snapshot: Option<WriteSnapshot>) {
         let Self { segment, length, sequence: last, .. } = *self;
+        let ends_segment = ends_segment.then(|| self.heard.clone());
         self.syncing.begin((Batch { segment, length, last, ends_segment }, snapshot));
     }
 
@@ -115,6 +116,9 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// # Errors
     /// If writing fails.
     pub fn close(mut self) -> Result<(), DiskError> {
+        if let Some(durable) = self.durable.clone().filter(|_| !self.newly_heard.is_empty()) {
+            self.write(&durable)?;
+        }
         self.sync()?;
         self.mark()?;
         if self.reserved > self.length {

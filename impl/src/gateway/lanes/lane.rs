@@ -147,7 +147,10 @@ impl Lane {
                 return self.run(Snapshot::of(reads.into_iter().zip(found)), output, now);
             }
             (Phase::Reading(_), Err(Failure::Refused(Refusal::Conflict))) => {
-                self.end_all(&Response::NoArray, output);
+                // Without watched keys, the conflict was about the deletion of an expired key, so the jobs read again.
+                if self.batch.iter().any(|job| !job.scripted.watched.is_empty()) {
+                    self.end_all(&Response::NoArray, output);
+                }
             }
             (Phase::Writing(responses), Ok(_)) => self.answer(responses, updated, output),
             (Phase::Writing(_), Err(Failure::Refused(Refusal::Conflict))) => self.conflicts += 1,

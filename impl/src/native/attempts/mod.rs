@@ -173,7 +173,7 @@ impl Attempts {
             return Next::Wait;
         }
         self.unanswered = self.unanswered.saturating_sub(1);
-        self.refusal = Some(refusal);
+        let is_repeated = self.refusal.replace(refusal) == Some(refusal);
         match refusal {
             Refusal::NotLeader { leader: Some(leader) }
                 if leader != from && self.redirections < MOST_REDIRECTIONS =>
@@ -185,6 +185,13 @@ impl Attempts {
             }
             Refusal::Behind if self.coordination != Coordination::Leader => {
                 Next::Finish(Err(self.failure()))
+            }
+            // The replica may just have deleted expired keys for this read.
+            Refusal::Behind
+                if !self.is_update && !is_repeated && self.redirections < MOST_REDIRECTIONS =>
+            {
+                (self.redirections, self.due) = (self.redirections + 1, now);
+                Next::Ask
             }
             Refusal::NotLeader { .. } | Refusal::Behind | Refusal::Locked => {
                 self.pause(now);

@@ -63,7 +63,7 @@ fn a_late_inquiry_from_before_a_start_raised_its_count_is_no_evidence() {
     open(&mut one, &flush(&mut raised, 0)[0]).expect("it is a new start");
     assert_eq!(open(&mut one, &late[0]), Err(Dropped::OldBoot));
     open(&mut raised, &flush(&mut one, 0)[0]).expect("it is an answer");
-    assert_eq!(raised.lacking(), None);
+    assert_eq!(raised.lacking(), []);
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn replicas_exchange_messages_only_once_nothing_is_lacking() {
         again.send(ONE, vec![0], false, Moment(0));
         one.send(ZERO, vec![1], false, Moment(0));
         assert_eq!(round(&mut again, &mut one, 61).len(), if is_whole { 2 } else { 0 });
-        assert_eq!(again.lacking().map(|heard| heard.synced), (!is_whole).then_some(17));
+        assert_eq!(again.lacking().pop().map(|(_, heard)| heard.synced), (!is_whole).then_some(17));
     }
 }
 
@@ -88,7 +88,7 @@ fn a_start_whose_datagrams_are_dropped_as_old_is_told_so() {
     let (mut again, mut one) = (restarted(1, 8), knowing());
     again.inquire(&Lineage::default().with(Start { count: 1, salt: 8, synced: 900 }));
     round(&mut again, &mut one, 0);
-    assert_eq!(again.lacking().map(|heard| heard.count), Some(1));
+    assert_eq!(again.lacking().pop().map(|(_, heard)| heard.count), Some(1));
 }
 
 #[test]

@@ -3,6 +3,8 @@
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_node::bounds::MAX_KEY;
+use holdfast_node::moment::Moment;
 use holdfast_node::native::Procedure;
 use holdfast_node::redis::resp::Response;
 
@@ -51,10 +53,12 @@ pub(super) enum Drill {
     WrongClock,
     /// Two machines return to old copies of their disks, and accept writes before they hear the third.
     TwoCopies,
+    /// Many keys expire at once behind narrow links, while clients write and read.
+    Expiry,
 }
 
 impl Drill {
-    pub(super) const ALL: [Self; 8] = [
+    pub(super) const ALL: [Self; 9] = [
         Self::Burst,
         Self::Outage,
         Self::Move,
@@ -63,6 +67,7 @@ impl Drill {
         Self::Stall,
         Self::WrongClock,
         Self::TwoCopies,
+        Self::Expiry,
     ];
 }
 
@@ -89,6 +94,7 @@ impl<P: Subject> Run<P> {
             Drill::Stall => self.stall(),
             Drill::WrongClock => self.restore_with_a_wrong_clock(),
             Drill::TwoCopies => self.put_back_two_copies(),
+            Drill::Expiry => self.expire(),
         }?;
         budgets::steps_are_short(&self.world)?;
         budgets::idle_is_quiet(&mut self.world, self.members)
@@ -157,12 +163,46 @@ impl<P: Subject> Run<P> {
         failure.map_or(Ok(()), |reason| Err(format!("unfinished replace: {reason}")))?;
         self.members = desk.members;
         self.write(0, "last", 1, 1)?;
+        self.stop_writer(since)?;
+        self.converge()
+    }
+
+    fn expire(&mut self) -> Outcome {
+        let length = self.length.min(MAX_KEY);
+        let (count, due) = (1_200_000 / length, self.world.now + Duration::from_secs(3));
+        let key = |index| format!("expiring-{index:0width$}", width = length - 9);
+        let at = (due + self.world.sites[0].ahead).0 / 1_000_000;
+        let sets: Vec<_> =
+            (0..count).map(|index| words(&format!("set {} 1 pxat {at}", key(index)))).collect();
+        sets.chunks(50).try_for_each(|sets| self.insist(0, sets).map(drop))?;
+        self.world.settle(due - self.world.now);
+        self.world.sites.iter_mut().for_each(|site| site.link.capacity = Some(self.link));
+        let scan = [words("dbsize")];
+        // The writer adds a few keys of its own.
+        while matches!(self.insist(0, &scan)?[..], [Response::Integer(left)] if left > count as i64 / 2)
+        {
+            demand(self.world.now < due + BOUND, || "no expiry: most keys are left".to_owned())?;
+            self.world.settle(Duration::from_millis(500));
+        }
+        self.stop_writer(due)?;
+        self.world.sites.iter_mut().for_each(|site| site.link.capacity = None);
+        self.write(0, "long", 1, LONG)?;
+        self.world.settle(Duration::from_secs(20));
+        let meter = Meter::start(&self.world);
+        self.insist(0, &[words("set short 1 px 1")])?;
+        self.world.settle(Duration::from_millis(2));
+        self.insist(0, &[words("mget short long-0")])?;
+        self.converge()?;
+        meter.bytes_follow_work(&self.world, 1, 10 * METADATA as u64)
+    }
+
+    /// Demands that the steady writer was served throughout, from `since` until now.
+    fn stop_writer(&mut self, since: Moment) -> Outcome {
         let writer = &mut self.world.sessions[0];
         writer.is_stopped = true;
         writer.served_at.retain(|at| *at >= since);
         writer.served_at.push(self.world.now);
-        budgets::writes_go_on(&writer.served_at)?;
-        self.converge()
+        budgets::writes_go_on(&writer.served_at)
     }
 
     fn churn(&mut self) -> Outcome {

@@ -66,6 +66,7 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     let policy = match drill {
         Drill::Outage if !outlives_one => return None,
         Drill::WrongClock if !P::IS_RESTORED => return None,
+        Drill::Expiry if !P::EXPIRES => return None,
         Drill::TwoCopies if !P::NAMES_UPDATES => return None,
         Drill::Replace if P::PROTOCOL != SingleLeader::PROTOCOL => return None,
         Drill::Replace => deployed(4, &[&policies[..], &[("members", "0,1,2")]].concat()),
@@ -75,7 +76,8 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     let link = Capacity::any(random);
     let (length, distance) = (any(random, &[500, LONG]), any(random, &[0, 40]));
     let mut plan = calm(seed, policy, Duration::from_millis(distance));
-    plan.sessions.extend((drill == Drill::Replace).then(|| steady_writer(link)));
+    plan.sessions
+        .extend(matches!(drill, Drill::Replace | Drill::Expiry).then(|| steady_writer(link)));
     let (world, members) = (World::new(&plan), policy.members());
     let mut run = Run { world, link, length, outlives_one, members };
     if let Err(reason) = run.execute(drill) {
@@ -137,7 +139,7 @@ fn nodes_keep_within_their_budgets() {
     let seeds: Vec<u64> = match number("SEED") {
         Some(seed) => vec![seed],
         None if cfg!(feature = "long-tests") => (0..3 * ROUND).collect(),
-        None => vec![0, 8, 15, 18, 28, 31, 37, 44],
+        None => vec![0, 8, 15, 18, 28, 31, 37, 44, 48],
     };
     assert_each(seeds.into_iter(), exceeded);
 }

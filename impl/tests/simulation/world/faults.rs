@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_node::disk::{CrashDamage, FaultyDisk, Store, Writing, mark_as_copy};
+use holdfast_node::disk::{CrashDamage, Disk, FaultyDisk, Store, Writing, mark_as_copy};
 use holdfast_node::node::restoring::fill;
 use holdfast_node::random::Random;
 
@@ -52,7 +52,15 @@ impl<P: Subject> World<P> {
                 let site = &mut self.sites[at(replica)];
                 (site.mute_until, site.deaf_until) = (now + lasts, now + lasts);
             }
-            Fault::Pause { replica, lasts } => self.sites[at(replica)].paused_until = now + lasts,
+            Fault::Pause { replica, lasts } => {
+                self.sites[at(replica)].pause(now, self.random.below(8), lasts)
+            }
+            Fault::SetClock { replica, ahead } => {
+                let sites =
+                    self.sites.iter_mut().filter(|site| replica.is_none_or(|id| id == site.me));
+                sites.for_each(|site| site.ahead = ahead);
+                self.locks.note_clock(ahead);
+            }
             Fault::PutBack { .. } | Fault::WrittenOver { .. } | Fault::DiskLoss { .. }
                 if self.repair.is_some() => {}
             Fault::PutBack { replica, after } => {
@@ -108,10 +116,30 @@ impl<P: Subject> World<P> {
         *self.sites[site].met.lock().expect("there is one thread") = met;
     }
 
+    /// A replica on an old copy can be ready although its recovery is still to come.
+    fn is_repaired(&self, site: usize) -> bool {
+        let site = &self.sites[site];
+        site.is_ready() && (!site.has_forgotten || self.is_calm)
+    }
+
+    /// Stops judging what the runbook gives up after a site has run on an old copy.
+    pub(super) fn excuse_old_copy(&mut self, site: usize) {
+        let site = &self.sites[site];
+        self.reference.is_void |= site.misleads_a_peer();
+        if site.losses > 0
+            && let Ok(list) = site.disk.read("unrepeated-writes")
+        {
+            let list = String::from_utf8_lossy(&list);
+            self.reference
+                .excused
+                .extend(list.lines().filter_map(|it| it.split('"').nth(1)).map(str::to_owned));
+        }
+    }
+
     pub(crate) fn go_on_repairing(&mut self) {
         match self.repair.take() {
             None => return,
-            Some(Repair::AwaitReady(site)) if self.sites[site].is_ready() => return,
+            Some(Repair::AwaitReady(site)) if self.is_repaired(site) => return,
             Some(Repair::AwaitReady(site)) => self.repair = Some(Repair::AwaitReady(site)),
             Some(Repair::PutBack(site, copy, lasts)) => {
                 self.lose_disk(site, copy);
@@ -133,7 +161,7 @@ impl<P: Subject> World<P> {
 
     /// `node restore`, with copies of the other folders at hand.
     fn restore(&mut self, lost: usize) -> Option<()> {
-        set_clock(self.now + self.sites[lost].ahead);
+        set_clock(self.now, self.sites[lost].ahead);
         let me = self.sites[lost].me;
         let others = self.sites.iter().filter(|site| site.me != me);
         let others: Option<Vec<_>> = others.map(|site| durable(site, CrashDamage::Kept)).collect();

@@ -1,6 +1,7 @@
 //! The simulated cluster: machines, network and time.
 
 mod faults;
+mod locks;
 mod session;
 
 use std::cell::Cell;
@@ -25,6 +26,7 @@ use super::site::{Site, Stopped};
 use super::sockets::{Address, BEGINNING, Sent};
 use super::subject::Subject;
 use faults::Repair;
+use locks::Locks;
 use session::Session;
 
 pub(crate) struct World<P: Subject> {
@@ -41,12 +43,15 @@ pub(crate) struct World<P: Subject> {
     /// Redis clients, and what the store has to hold by their responses.
     pub(crate) sessions: Vec<Session>,
     pub(crate) reference: Reference,
+    locks: Locks,
     /// Datagrams that have arrived at the operator.
     pub(crate) for_operator: Vec<Vec<u8>>,
     /// The disk that is being put back or replaced: one at a time, as the manual says.
     pub(crate) repair: Option<Repair>,
     /// Whether faults have ended.
     pub(crate) is_calm: bool,
+    /// Whether the operator holds back the Redis clients.
+    pub(crate) clients_pause: bool,
     events: BinaryHeap<Reverse<Event>>,
     /// The number of events so far: it orders events at the same time.
     numbered: u64,
@@ -86,6 +91,7 @@ pub(crate) enum What {
     },
     Client(usize),
     Session(usize),
+    Locker(usize),
 }
 
 thread_local! {
@@ -130,9 +136,11 @@ impl<P: Subject> World<P> {
             history: History::new(plan.clients.len()),
             sessions: plan.sessions.iter().map(Session::new).collect(),
             reference: Reference::default(),
+            locks: Locks::new(plan),
             for_operator: Vec::new(),
             repair: None,
             is_calm: false,
+            clients_pause: false,
             events: BinaryHeap::new(),
             numbered: 0,
             violation: None,
@@ -149,6 +157,7 @@ impl<P: Subject> World<P> {
         }
         (0..plan.clients.len()).for_each(|client| world.after(SPAN, What::Client(client)));
         (0..plan.sessions.len()).for_each(|session| world.after(SPAN, What::Session(session)));
+        (0..plan.lockers).for_each(|locker| world.after(SPAN, What::Locker(locker)));
         world
     }
 
@@ -207,6 +216,7 @@ impl<P: Subject> World<P> {
             }
         }
         (0..self.sessions.len()).for_each(|session| self.read_responses(session));
+        (0..self.plan.lockers).for_each(|locker| self.read_lock(locker));
     }
 
     pub(crate) fn after(&mut self, duration: Duration, what: What) {
@@ -253,6 +263,7 @@ impl<P: Subject> World<P> {
             What::Synced { site, run } => self.sites[site].end_sync(run),
             What::Client(client) => self.go_on(client),
             What::Session(session) => self.send_commands(session),
+            What::Locker(locker) => self.use_lock(locker),
         }
     }
 
@@ -350,6 +361,7 @@ impl<P: Subject> World<P> {
         if let Err(stopped) = self.sites[site].work(self.now, &mut self.random, &mut sent) {
             self.on_stopped(site, stopped);
         }
+        self.excuse_old_copy(site);
         if self.sites[site].begins_sync() {
             let after = self.sync_time() + self.sites[site].take_writing_time();
             self.after(after, What::Synced { site, run: self.sites[site].runs });

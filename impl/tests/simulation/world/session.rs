@@ -39,10 +39,10 @@ pub(crate) struct Session {
 }
 
 /// A connection to a node.
-struct Link {
-    id: u64,
+pub(super) struct Link {
+    pub(super) id: u64,
     connection: Connection,
-    responses: Vec<Response>,
+    pub(super) responses: Vec<Response>,
 }
 
 impl Session {
@@ -88,7 +88,7 @@ impl Session {
 }
 
 impl Link {
-    fn send<'a>(&self, commands: impl Iterator<Item = &'a Words>) {
+    pub(super) fn send<'a>(&self, commands: impl Iterator<Item = &'a Words>) {
         let mut bytes = Vec::new();
         commands.for_each(|words| {
             Response::Array(words.iter().map(Response::bulk).collect())
@@ -98,7 +98,7 @@ impl Link {
     }
 
     /// Whether so many responses have arrived, or no more will.
-    fn has(&mut self, count: usize) -> bool {
+    pub(super) fn has(&mut self, count: usize) -> bool {
         let bytes = std::mem::take(&mut self.connection.buffers().responses);
         let mut rest = &bytes[..];
         while !rest.is_empty() {
@@ -129,7 +129,7 @@ fn parse(bytes: &mut &[u8]) -> Response {
 }
 
 impl<P: Subject> World<P> {
-    fn connect(&mut self, site: usize) -> Option<Link> {
+    pub(super) fn connect(&mut self, site: usize) -> Option<Link> {
         let (id, connection) = self.sites[site].connect(self.now)?;
         Some(Link { id, connection, responses: Vec::new() })
     }
@@ -161,15 +161,16 @@ impl<P: Subject> World<P> {
         if self.sessions[index].is_stopped {
             return;
         }
-        if P::ACKNOWLEDGES_ALONE && matches!(self.repair, Some(Repair::Restore(_))) {
-            // As the manual says, clients pause until the others agree.
+        // As the manual says, clients pause during a restore until the others agree.
+        if self.clients_pause
+            || P::ACKNOWLEDGES_ALONE && matches!(self.repair, Some(Repair::Restore(_)))
+        {
             return self.after(Duration::from_millis(100), What::Session(index));
         }
         let site = self.sessions[index].site;
         let known = self.sessions[index].link.take().filter(|link| !link.connection.is_closed());
         if known.is_none() && !P::IS_LINEARIZABLE {
-            // The guarantees of a session end with its connection.
-            self.sessions[index].keys.renew(|_| true);
+            self.keep_keys(index, site);
         }
         let Some(link) = known.or_else(|| self.connect(site)) else {
             self.sessions[index].site = (site + 1) % self.sites.len();
@@ -186,6 +187,20 @@ impl<P: Subject> World<P> {
         session.link = Some(link);
     }
 
+    /// The guarantees of a session end with its connection. So a client that connects to `site` goes on with those of its strings
+    /// whose last write has arrived there, and otherwise takes new keys.
+    fn keep_keys(&mut self, index: usize, site: usize) {
+        let Session { keys, habits, .. } = &mut self.sessions[index];
+        keys.renew(|_| true);
+        let Some(replica) = self.sites[site].replica() else { return };
+        let own = format!("text:{}.", habits.id);
+        let arrived = self
+            .reference
+            .values()
+            .filter(|(key, value)| key.starts_with(&own) && P::shows(replica, key, value));
+        keys.names[..2].iter_mut().zip(arrived).for_each(|(name, (key, _))| key.clone_into(name));
+    }
+
     /// Judges the responses of a client, once it has all.
     pub(crate) fn read_responses(&mut self, index: usize) {
         let session = &mut self.sessions[index];
@@ -198,12 +213,14 @@ impl<P: Subject> World<P> {
         if responses.iter().any(|response| !matches!(response, Response::Error(_))) {
             session.served_at.push(self.now);
         }
+        let may_be_stale = P::READS_ALONE && self.sites[session.site].has_forgotten;
         let (mut at, mut open, mut moves) =
             (0, BTreeSet::new(), session.random.per_mille(session.habits.moves));
         for request in std::mem::take(&mut session.sent) {
             at += request.len();
             let response =
                 responses.get(at - 1).filter(|response| !is_open(response) || is_invalid(&request));
+            let response = response.filter(|_| !may_be_stale);
             moves |= response.is_none() || request[0][0] == "reset";
             if let Err(reason) = self.judge_response(index, (&request, response), &mut open) {
                 self.violate(reason);

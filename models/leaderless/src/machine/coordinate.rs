@@ -126,7 +126,7 @@ impl Turn<'_> {
     /// Records the request as in progress (`pending`), with any quorum sizes and causal context that the client has set for it.
     pub(crate) fn take_on(&mut self, author: Author, request: &Request) {
         let (operation, terms) = (request.operation.clone(), request.terms.clone());
-        let since = self.policy.patience.map(|_| self.now);
+        let since = self.policy.patience.map(|_| self.now.monotonic);
         let stage = Stage::Asking { answers: BTreeMap::new() };
         self.replica.pending.insert(author, Pending { operation, terms, since, stage });
     }
@@ -315,6 +315,6 @@ impl Turn<'_> {
 
     /// Whether at least `given` ticks have passed since the time `since`. A request without a start time is always due.
     pub(crate) fn is_due(&self, since: Option<Timestamp>, given: u64) -> bool {
-        since.is_none_or(|since| since.0.saturating_add(given) <= self.now.0)
+        since.is_none_or(|since| since.0.saturating_add(given) <= self.now.monotonic.0)
     }
 }

@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::{AntiEntropy, Durable, Leaderless, Message, Recovery, Replica, Safeguard, Timer};
-use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::protocol::{
+    Effects, Input, Persist, Protocol, Purpose, Readings, SyncPolicy,
+};
 use holdfast_contract::vocabulary::{
     Author, Key, Outcome, Refusal, ReplicaId, ReplicaSet, Timestamp,
 };
@@ -68,7 +70,8 @@ impl Protocol for Leaderless {
             compared: None,
             recovery: Recovery::default(),
         };
-        let mut turn = Turn { policy: self, me, now, replica: &mut replica, effects };
+        let mut turn =
+            Turn { policy: self, me, now: Readings::new(now, 0), replica: &mut replica, effects };
         turn.persist();
         if self.anti_entropy == AntiEntropy::Ranges {
             turn.effects.arm.push(Timer::Compare);
@@ -95,7 +98,18 @@ impl Protocol for Leaderless {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        Turn { policy: self, me, now, replica, effects }.step(input);
+        self.step_at(me, replica, Readings::new(now, 0), input, effects);
+    }
+
+    fn step_at(
+        &self,
+        me: ReplicaId,
+        replica: &mut Replica,
+        readings: Readings,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        Turn { policy: self, me, now: readings, replica, effects }.step(input);
     }
 }
 
@@ -103,7 +117,7 @@ impl Protocol for Leaderless {
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Leaderless,
     pub(crate) me: ReplicaId,
-    pub(crate) now: Timestamp,
+    pub(crate) now: Readings,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<Leaderless>,
 }

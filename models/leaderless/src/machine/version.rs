@@ -41,7 +41,7 @@ impl Turn<'_> {
                 // counter (`incarnation`) keeps the versions of the two attempts distinct.
                 (highest.saturating_add(1), self.replica.durable.incarnation)
             }
-            Versions::WallClock | Versions::CommitWait { .. } => (self.now.0, 0),
+            Versions::WallClock | Versions::CommitWait { .. } => (self.now.wall.0, 0),
             Versions::HybridClock | Versions::HybridClockWithToken => self.hybrid_time(),
             Versions::Siblings => (self.next_dot(author, key), 0),
         };
@@ -52,7 +52,11 @@ impl Turn<'_> {
     /// counter.
     fn hybrid_time(&mut self) -> (u64, u64) {
         let (time, tick) = self.replica.durable.clock;
-        let next = if self.now.0 > time { (self.now.0, 0) } else { (time, tick.saturating_add(1)) };
+        let next = if self.now.wall.0 > time {
+            (self.now.wall.0, 0)
+        } else {
+            (time, tick.saturating_add(1))
+        };
         self.replica.durable.clock = next;
         self.persist();
         next

@@ -173,9 +173,9 @@ impl Turn<'_> {
     /// Whether commit wait must delay the reply, because some replica's clock may not have passed the write's timestamp yet.
     fn is_future(&self, register: &Register) -> bool {
         match self.policy.versions {
-            Versions::CommitWait { uncertainty } => register
-                .latest()
-                .is_some_and(|cell| self.now.0 <= cell.version.time.saturating_add(uncertainty)),
+            Versions::CommitWait { uncertainty } => register.latest().is_some_and(|cell| {
+                self.now.wall.0 <= cell.version.time.saturating_add(uncertainty)
+            }),
             Versions::SingleWriter
             | Versions::Query
             | Versions::WallClock

@@ -77,6 +77,7 @@ pub use machine::difference::CellDifference;
 pub use machine::event::{Between, Change, Event, Stamp};
 pub use machine::message::{Message, Told, Want};
 pub use machine::register::{Register, Version};
+pub use machine::saved::{Baseline, Fork, Repetitions, SavedWrite};
 pub use machine::set::Set;
 pub use machine::state::{Answered, Durable, Recovery, Replica, Timer};
 pub use machine::text::{Element, Text};

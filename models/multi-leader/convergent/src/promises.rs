@@ -109,8 +109,12 @@ pub const PROMISES: &[Promise<Convergent>] = &[
         |policy, under| policy.merges(under) && under.only_delays(),
     )
     .in_the_table(),
-    Promise::new(&[NO_INTERLEAVING_BACKWARDS], "only in the scenarios that claim it", |_, _| false)
-        .in_the_table(),
+    Promise::new(
+        &[NO_INTERLEAVING_BACKWARDS, OLD_COPY_KEEPS_ITS_UPDATES],
+        "only in the scenarios that claim it",
+        |_, _| false,
+    )
+    .in_the_table(),
     Promise::new(
         &[STEPS_ARE_RIGHT],
         "with two or more replicas, where no disk loses synced data undetected",

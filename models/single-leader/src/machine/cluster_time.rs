@@ -2,6 +2,7 @@
 
 use crate::machine::turn::Turn;
 use crate::{Replica, Role, Safeguard, SingleLeader};
+use holdfast_contract::protocol::Readings;
 use holdfast_contract::vocabulary::{Clocks, LogPosition, Timestamp};
 
 /// The offset between a replica's own clock and the cluster's shared clock for TTLs, and the log entry from which it was computed.
@@ -18,17 +19,25 @@ impl SingleLeader {
     /// The wall-clock time and the cluster time (the shared clock for TTLs) at `replica`, when its own clock shows `now`.
     #[must_use]
     pub fn clocks(&self, replica: &Replica, now: Timestamp) -> Clocks {
+        self.clocks_at(replica, Readings::new(now, 0))
+    }
+
+    /// The same for a machine whose wall clock may have been corrected.
+    #[must_use]
+    pub fn clocks_at(&self, replica: &Replica, now: Readings) -> Clocks {
         if !self.has(Safeguard::ExpiryLogged) {
-            return Clocks::only_wall(now);
+            return Clocks::only_wall(now.wall);
         }
-        let offset = replica.replayed.anchor.map_or(0, |anchor| anchor.offset);
-        Clocks::new(now, Timestamp(now.0.saturating_sub_signed(offset)))
+        let store = &replica.exposed;
+        let is_in_use = |it: &Anchor| it.position > store.applied.position || store.has_deadlines();
+        let cluster = |it: Anchor| Timestamp(now.monotonic.0.saturating_sub_signed(it.offset));
+        Clocks::new(now.wall, replica.replayed.anchor.filter(is_in_use).map_or(now.wall, cluster))
     }
 }
 
 impl<L> Turn<'_, L> {
     pub(crate) fn clocks(&self) -> Clocks {
-        self.policy.clocks(self.replica, self.now)
+        self.policy.clocks_at(self.replica, self.now)
     }
 }
 
@@ -40,10 +49,12 @@ impl Turn<'_> {
     /// # Rule 5.7: Track the cluster time, after every input and every start
     /// 1. The *timestamp* is the cluster time that a leader last wrote to the reserved key `\0expires;`. A leader reads that key from
     ///    the state with its whole log applied (`tip`). Any other replica reads it from its applied state (`exposed`). The replica
-    ///    remembers which log entry wrote the timestamp. Whenever that entry changes, set `offset := clock − timestamp`, where `clock`
-    ///    is this replica's own clock.
-    /// 2. The replica's *cluster time*, in which TTLs are measured, is its own clock minus the offset from step 1. Until a leader has
-    ///    logged a timestamp, the offset is 0.
+    ///    remembers which log entry wrote the timestamp. Whenever that entry changes, set `offset := arrival − timestamp`. Here `arrival` is
+    ///    the reading of the monotonic clock when the replica last started, or appended an entry with a timestamp. After installing a
+    ///    snapshot, it is the present reading until the next such entry. So time also counts while the cluster has no leader.
+    /// 2. The replica's *cluster time*, in which TTLs are measured, is its monotonic clock minus the offset from step 1. But it is the
+    ///    wall clock while no TTL depends on the offset: if there is no timestamp, or if `exposed` includes the timestamp's entry and
+    ///    has no TTL register.
     /// 3. Also recompute the offset between this replica's clock and the last logged timestamp in three cases: after a restart, after
     ///    installing a snapshot from the leader, and after truncating the entry that wrote the timestamp.
     pub(crate) fn follow_cluster_time(&mut self) {
@@ -52,8 +63,9 @@ impl Turn<'_> {
             Role::Follower | Role::Candidate(_) => &self.replica.exposed,
         };
         let known = self.replica.replayed.anchor;
+        let arrival = self.replica.replayed.stamped_by.unwrap_or(self.now.monotonic);
         self.replica.replayed.anchor = store.timestamp().map(|(position, timestamp)| {
-            let offset = self.now.0.wrapping_sub(timestamp.0).cast_signed();
+            let offset = arrival.0.wrapping_sub(timestamp.0).cast_signed();
             known.filter(|it| it.position == position).unwrap_or(Anchor { position, offset })
         });
     }

@@ -61,7 +61,7 @@ impl<L> Turn<'_, L> {
     /// The current time if leases are used, and otherwise 0.
     fn lease_clock(&self) -> Timestamp {
         match self.policy.read {
-            ReadRule::Lease { .. } => self.now,
+            ReadRule::Lease { .. } => self.now.monotonic,
             ReadRule::LeaderLocal
             | ReadRule::ReadIndex
             | ReadRule::FollowerLocal
@@ -217,7 +217,7 @@ impl Leading<'_> {
         let ReadRule::Lease { duration, .. } = self.policy.read else { return false };
         let promised = |of: &Progress| (of.round > 0).then_some(of.asked_at);
         let asked_at = self.confirmed(Some(Timestamp(u64::MAX)), promised);
-        asked_at.is_some_and(|asked_at| self.now < asked_at.plus(duration))
+        asked_at.is_some_and(|asked_at| self.now.monotonic < asked_at.plus(duration))
     }
 
     /// The greatest value that a majority has reached, for example the latest round of `Confirm` messages that a majority has
@@ -264,11 +264,7 @@ fn answer(
     operation: &Operation,
     clocks: Clocks,
 ) -> Reply {
-    let shown = store.shown_to(operation, clocks);
-    let store = shown.as_ref().unwrap_or(store);
-    // The leader has already checked for expired keys, against its whole log. But `store` may still contain a TTL that is no longer
-    // valid. Evaluating TTLs at time 0 hides such a TTL, and lets no key expire.
-    let settled = store.settled(operation, Timestamp(0));
-    let outcome = settled.map_or_else(|| store.after(operation).1, |executed| executed.outcome);
+    // The leader has already checked for expired keys, against its whole log.
+    let outcome = store.read_without_expiry(operation, clocks);
     Reply { request, outcome, token: Token(store.applied.position), context: None }
 }

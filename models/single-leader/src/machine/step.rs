@@ -4,7 +4,7 @@ use super::recovery::doubt::REMINDER;
 use super::state::{Controller, Durable, Replica, Role};
 use super::turn::Turn;
 use crate::{Message, Monitor, Participant, Registry, Rejoin, Remembered, SingleLeader, Timer};
-use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings, SyncPolicy};
 #[cfg(feature = "model-checking")]
 use holdfast_contract::renaming::Renamer;
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Request, Timestamp};
@@ -105,6 +105,17 @@ impl Protocol for SingleLeader {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
+        self.step_at(me, participant, Readings::new(now, 0), input, effects);
+    }
+
+    fn step_at(
+        &self,
+        me: ReplicaId,
+        participant: &mut Participant,
+        readings: Readings,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
         if matches!(input, Input::Message { from, .. } if from.0 >= self.replicas()) {
             // ignored: the message is from an id that is not in the cluster.
             return;
@@ -113,7 +124,7 @@ impl Protocol for SingleLeader {
             Participant::Controller(controller) => controller.step(self, input, effects),
             Participant::Monitor(monitor) => monitor.step(self, input, effects),
             Participant::Replica(replica) | Participant::Witness(replica) => {
-                Turn::new(self, me, now, replica, effects).step(input);
+                Turn { policy: self, me, now: readings, replica, effects, leader: () }.step(input);
             }
         }
     }

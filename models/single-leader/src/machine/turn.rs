@@ -10,7 +10,7 @@ use std::mem;
 use super::recovery::replay::apply_to;
 use super::state::{Contact, Durable, Replica, Role};
 use crate::{Election, Leader, Message, Persistence, Remembered, SingleLeader, Timer, Truncation};
-use holdfast_contract::protocol::{Effects, Persist, SyncPolicy};
+use holdfast_contract::protocol::{Effects, Persist, Readings, SyncPolicy};
 use holdfast_contract::vocabulary::{
     ClientId, Epoch, LogEntry, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply,
     RequestId, Timestamp, Token,
@@ -21,7 +21,7 @@ use holdfast_contract::vocabulary::{
 pub(crate) struct Turn<'a, L = ()> {
     pub(crate) policy: &'a SingleLeader,
     pub(crate) me: ReplicaId,
-    pub(crate) now: Timestamp,
+    pub(crate) now: Readings,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<SingleLeader>,
     pub(crate) leader: L,
@@ -39,7 +39,7 @@ impl<'a> Turn<'a> {
         replica: &'a mut Replica,
         effects: &'a mut Effects<SingleLeader>,
     ) -> Self {
-        Self { policy, me, now, replica, effects, leader: () }
+        Self { policy, me, now: Readings::new(now, 0), replica, effects, leader: () }
     }
 
     /// Becomes a follower, and restarts the election timeout.
@@ -265,6 +265,7 @@ impl<L> Turn<'_, L> {
     /// *Consensus*, 2014, §4.1).
     pub(crate) fn append_entry(&mut self, entry: LogEntry) -> LogPosition {
         self.replica.members = entry.command.members_after(self.replica.members);
+        self.replica.replayed.note_arrival(&entry, self.now.monotonic);
         self.replica.durable.log.append(entry)
     }
 

@@ -3,15 +3,30 @@
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use super::bench::{Bench, Roles};
-use super::messages::{append, asked, mark};
+use super::messages::{append, appended, asked, mark, value};
 use crate::SingleLeader;
-use holdfast_contract::vocabulary::{Deadline, Key, LogEntry, Operation, Timestamp};
+use holdfast_contract::bench::outcome;
+use holdfast_contract::protocol::Readings;
+use holdfast_contract::vocabulary::{
+    Deadline, Key, LogEntry, Operation, Outcome, Refusal, Timestamp,
+};
 
 const POLICY: SingleLeader = SingleLeader::majority(3);
 
-fn logging(time: u64) -> Operation {
-    let writes = vec![(Key::cluster_time(), Some(Deadline::Cluster(Timestamp(time)).value()))];
+fn writing(writes: &[(Key, Option<u64>)]) -> Operation {
+    let value = |time| Deadline::Cluster(Timestamp(time)).value();
+    let writes = writes.iter().map(|(key, time)| (key.clone(), time.map(value))).collect();
     Operation::Transact { reads: Vec::new(), writes, unchanged: Vec::new() }
+}
+
+/// Logs a timestamp, and a lock that expires at the cluster time 1,000.
+fn logging(time: u64) -> Operation {
+    let lock = Key::from("lock");
+    writing(&[
+        (lock.clone(), Some(1)),
+        (lock.deadline(), Some(1_000)),
+        (Key::cluster_time(), Some(time)),
+    ])
 }
 
 fn stamped(epoch: u64, request: u64, time: u64) -> LogEntry {
@@ -37,6 +52,55 @@ fn the_cluster_time_goes_on_while_no_timestamp_is_logged() {
     bench.now = Timestamp(105);
     bench.receive(0, append(1, mark(1, 1), &[], 1));
     assert_eq!(cluster_time(&bench, 107), Some(17));
+}
+
+#[test]
+fn the_cluster_time_counts_from_the_arrival_of_a_timestamp_that_is_committed_late() {
+    let mut bench = Bench::follower(POLICY, &[]);
+    bench.now = Timestamp(100);
+    bench.receive(0, append(1, mark(0, 0), &[stamped(1, 1, 10)], 0));
+    bench.now = Timestamp(150);
+    bench.receive(0, append(1, mark(1, 1), &[], 1));
+    assert_eq!(cluster_time(&bench, 150), Some(60));
+}
+
+#[test]
+fn the_cluster_time_counts_while_a_restarted_replica_has_no_leader() {
+    let mut bench = follower_since(100);
+    bench.now = Timestamp(200);
+    bench.restart();
+    bench.now = Timestamp(250);
+    bench.receive(0, append(1, mark(1, 1), &[], 1));
+    assert_eq!(cluster_time(&bench, 250), Some(60));
+}
+
+#[test]
+fn the_cluster_time_is_the_time_of_day_once_no_key_has_a_ttl() {
+    let mut bench = follower_since(100);
+    let deletion = writing(&[(Key::from("lock").deadline(), None)]);
+    bench.receive(0, append(1, mark(1, 1), &[asked(1, 2, 2, deletion)], 2));
+    assert_eq!(cluster_time(&bench, 107), Some(107));
+}
+
+#[test]
+fn a_step_of_the_wall_clock_affects_only_absolute_deadlines() {
+    let clocks =
+        POLICY.clocks_at(follower_since(100).replica(), Readings::new(Timestamp(100), 500));
+    assert_eq!(clocks.until(Deadline::Cluster(Timestamp(1_000))), 990);
+    assert_eq!(clocks.until(Deadline::Wall(Timestamp(1_000))), 400);
+}
+
+#[test]
+fn a_read_that_finds_an_expired_key_logs_no_value() {
+    let mut bench = Bench::leader(SingleLeader { read: crate::ReadRule::LeaderLocal, ..POLICY }, 1);
+    bench.ask(2, 1, logging(0));
+    bench.receive(1, appended(1, 2));
+    bench.now = Timestamp(2_000);
+    let reads = vec![Key::from("lock"), Key::from("x")];
+    let read = Operation::Transact { reads, writes: Vec::new(), unchanged: Vec::new() };
+    bench.ask(3, 1, read.clone());
+    assert_eq!(outcome(&bench.receive(1, appended(1, 3))), Outcome::Refused(Refusal::Behind));
+    assert_eq!(bench.outcome(3, 1, read), Outcome::Transacted(vec![None, Some(value(1))]));
 }
 
 /// A new leader's cluster time may be behind. A follower that stayed ahead of it would later let keys expire early.

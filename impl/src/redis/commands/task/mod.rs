@@ -238,6 +238,13 @@ impl Task {
             Form::Change { pending: Some(_), .. } if is_refused => {
                 vec![Ok(Outcome::Swapped(false))]
             }
+            // The read has found the key expired, and another replica has deleted it first.
+            Form::Change { tries, .. } if is_refused && *tries + 1 < MOST_TRIES => {
+                *tries += 1;
+                return self.read();
+            }
+            // It needs only the log position.
+            Form::Watch { .. } if is_refused => return Step::Answer(Response::OK),
             Form::Include { .. }
             | Form::Change { .. }
             | Form::Watch { .. }

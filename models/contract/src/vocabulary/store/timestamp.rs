@@ -40,6 +40,19 @@ impl StateMachine {
         store
     }
 
+    /// Makes the time of day the cluster time, where the cluster time was `lag` ticks behind it. Every key keeps its time of expiry.
+    pub fn reset_cluster_time(&mut self, lag: i64) {
+        let before = self.clone();
+        for (name, _) in before.deadlines_after(None, Timestamp(0)) {
+            if let Some(Deadline::Cluster(at)) = before.read(name).and_then(Deadline::of) {
+                let value = Deadline::Cluster(Timestamp(at.0.saturating_add_signed(lag))).value();
+                self.registers
+                    .insert(name.clone(), super::Content { value, written: before.written(name) });
+            }
+        }
+        self.registers.set(Key::cluster_time(), None);
+    }
+
     /// The store on which `operation` is executed, if it reads the cluster time and so that is not this one.
     #[must_use]
     pub fn shown_to(&self, operation: &Operation, clocks: Clocks) -> Option<Self> {
@@ -49,6 +62,14 @@ impl StateMachine {
 }
 
 impl Operation {
+    /// Whether this update, as a leader has logged it, writes the cluster time.
+    #[must_use]
+    pub fn is_stamped(&self) -> bool {
+        let has_stamp = |writes: &[(Key, _)]| writes.iter().any(|(key, _)| key.is_cluster_time());
+        matches!(self, Self::Transact { writes, .. } if has_stamp(writes))
+            || matches!(self, Self::Certify(executed) if has_stamp(&executed.writes))
+    }
+
     /// Completes an update that a leader is about to append: each TTL in it counts from the leader's cluster time, and that time is
     /// logged with it.
     ///

@@ -124,7 +124,8 @@ impl Turn<'_> {
     /// 1. Look up each request in progress (in `pending` or `asked`) in the client table of the applied state, `exposed`. That
     ///    table holds each client's last request and its outcome. If the table has the request, and the request's log entry is
     ///    committed, answer the client with the recorded outcome and session token (a log position), and remove the request. If the
-    ///    table has a later request of the same client, remove the request without an answer.
+    ///    table has a later request of the same client, remove the request without an answer. A read in `asked` whose recorded
+    ///    outcome is `Behind` counts as not in the table, because its entry has only deleted expired keys.
     /// 2. For each waiting request (in `asked`) that is not in the client table, check whether the applied state (`exposed`) has
     ///    reached the log position that the client has seen (`seen`). If so, remove the request from `asked`, and *execute* it.
     ///    This wait ensures that a client never reads an older state than it has already seen.
@@ -155,8 +156,11 @@ impl Turn<'_> {
     /// must not be executed again.
     fn is_recognised(&self, copy: &single_leader::Replica, author: Author) -> bool {
         let last = copy.exposed.answered(author.client);
+        let is_read =
+            || self.replica.asked.get(&author).is_some_and(|it| !it.operation.is_update());
         self.policy.log.has(single_leader::Safeguard::DuplicatesRecognised)
             && last.is_some_and(|last| last.request >= author.request)
+            && !(copy.exposed.has_deferred(author) && is_read())
     }
 
     /// Whether this replica has applied the log far enough to execute a request: up to the position that the client has seen (its

@@ -5,7 +5,9 @@ use std::collections::VecDeque;
 
 use super::state::Replica;
 use crate::{Certification, Message, Timer};
-use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::protocol::{
+    Effects, Input, Persist, Protocol, Purpose, Readings, SyncPolicy,
+};
 use holdfast_contract::vocabulary::{Author, Outcome, ReplicaId, Reply, Timestamp, Token};
 use holdfast_single_leader::{Remembered, SingleLeader};
 
@@ -43,7 +45,7 @@ impl Protocol for Certification {
         let log = self.log.start(me, remembered, now, &mut of_log);
         let (asked, pending, ends) = Default::default();
         let mut replica = Replica { log, asked, pending, ends };
-        let mut turn = Turn::new(self, me, now, &mut replica, effects);
+        let mut turn = Turn::new(self, me, Readings::new(now, 0), &mut replica, effects);
         turn.pass_on(of_log);
         turn.effects.arm.push(Timer::Repeat);
         replica
@@ -78,7 +80,18 @@ impl Protocol for Certification {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        Turn::new(self, me, now, replica, effects).step(input);
+        self.step_at(me, replica, Readings::new(now, 0), input, effects);
+    }
+
+    fn step_at(
+        &self,
+        me: ReplicaId,
+        replica: &mut Replica,
+        readings: Readings,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        Turn::new(self, me, readings, replica, effects).step(input);
     }
 }
 
@@ -86,7 +99,7 @@ impl Protocol for Certification {
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Certification,
     pub(crate) me: ReplicaId,
-    pub(crate) now: Timestamp,
+    pub(crate) now: Readings,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<Certification>,
     /// The messages that the replica has sent to itself. They bypass the network, and are handled before the replica finishes with
@@ -98,7 +111,7 @@ impl<'a> Turn<'a> {
     const fn new(
         policy: &'a Certification,
         me: ReplicaId,
-        now: Timestamp,
+        now: Readings,
         replica: &'a mut Replica,
         effects: &'a mut Effects<Certification>,
     ) -> Self {
@@ -157,7 +170,7 @@ impl<'a> Turn<'a> {
     /// - `replicas N`: the number of replicas, which is also the number of replicas of the log.
     pub(crate) fn step_log(&mut self, input: Input<SingleLeader>) {
         let mut effects = Effects::none();
-        self.policy.log.step(self.me, &mut self.replica.log, self.now, input, &mut effects);
+        self.policy.log.step_at(self.me, &mut self.replica.log, self.now, input, &mut effects);
         self.pass_on(effects);
         if !self.replica.leads() {
             // Only a leader can answer read barriers. The replicas that are waiting will resend `End` to the new leader.
@@ -213,7 +226,7 @@ mod tests {
         let mut effects = Effects::none();
         let mut replica = policy.start(me, None, now, &mut effects);
         let first = effects.persist.clone().expect("a new disk is synced");
-        let mut turn = Turn::new(&policy, me, now, &mut replica, &mut effects);
+        let mut turn = Turn::new(&policy, me, Readings::new(now, 0), &mut replica, &mut effects);
         turn.persist(Persist { sync: SyncPolicy::Lazy, ..first });
         assert_eq!(effects.persist.map(|it| it.sync), Some(SyncPolicy::BeforeRelease));
     }

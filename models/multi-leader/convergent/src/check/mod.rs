@@ -7,3 +7,4 @@ pub(crate) mod predicates;
 pub(crate) mod elements;
 pub(crate) mod narrate;
 mod restatements;
+mod old_copy;

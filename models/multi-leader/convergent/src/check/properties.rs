@@ -40,6 +40,9 @@ properties! { for Convergent;
         }
     );
 
+    /// A replica that runs alone on an old copy of its disk repeats each of its updates exactly once after its recovery.
+    pub const OLD_COPY_KEEPS_ITS_UPDATES = invariant("old-copy-keeps-its-updates", super::old_copy::keeps_its_updates);
+
     /// A write is replaced only by one whose replica had seen it.
     pub const NO_WRITE_GIVES_WAY_UNSEEN = invariant("no-write-gives-way-unseen", |view| {
         view.running().all(|(_, replica)| {

@@ -15,6 +15,8 @@ common_properties! { for Convergent;
 }
 
 properties! { for Convergent;
+    /// A peer has an update whose id a replica would use again on the old copy of its disk.
+    pub const A_COPY_WOULD_REUSE_AN_ID = witness("a-copy-would-reuse-an-id", super::old_copy::would_reuse_an_id);
 
     /// A replica refuses an update.
     pub const A_REPLICA_REFUSES = witness("a-replica-refuses", |view| {

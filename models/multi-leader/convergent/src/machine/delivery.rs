@@ -37,7 +37,8 @@ impl Turn<'_> {
     /// - `topology ring`, `topology star`: in a ring, each replica sends only to the replica with the next id. In a star, replica 0
     ///   sends to all others, and they send only to replica 0. A replica forwards each event that is new to it, except to the
     ///   sender and to the replica that created the event. It reports its applied updates (`Have`) to the replicas that send events
-    ///   to it. When it handles `Have` (rule 2.4), it considers only the replicas that it sends events to.
+    ///   to it. When it handles `Have` (rule 2.4), it considers only the replicas that it sends events to. If such a replica
+    ///   next needs an update that has arrived here within a state, it is sent this replica's state in a `Recover` with the nonce 0.
     /// - `batch N`: the maximum number of events in one message.
     /// - `replicas N`: the number of replicas.
     pub(crate) fn on_events(&mut self, from: ReplicaId, events: Vec<Event>) {

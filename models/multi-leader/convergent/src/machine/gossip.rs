@@ -1,8 +1,11 @@
 //! Gossip (anti-entropy): each replica periodically reports which updates it has applied, and its peers send it the missing ones.
 
 use super::step::Turn;
-use crate::{Delivery, Durable, Event, Message, Propagation, Timer};
+use crate::{Delivery, Durable, Event, Message, Propagation, Timer, Topology};
 use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
+
+/// The nonce of a `Recover` that only passes on a state. No recovery has it.
+const RELAY: u64 = 0;
 
 impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`
@@ -64,10 +67,25 @@ impl Turn<'_> {
         let known = self.replica.known.entry(from).or_default();
         known.merge(theirs);
         let known = known.clone();
+        self.relay_state(from, &known);
         let lacking = self.lacking(theirs, known);
         self.drop_what_all_have();
         if !lacking.is_empty() {
             self.send(from, Message::Events(lacking));
+        }
+    }
+
+    /// An update that has arrived within a state leaves no event to forward. In a ring or a star, no other replica sends it to the
+    /// neighbour `to` either, so this replica passes on its state. Part of rule 2.4.
+    fn relay_state(&mut self, to: ReplicaId, known: &Context) {
+        let durable = &self.replica.durable;
+        let has_no_event =
+            |dot| durable.delivered.contains(dot) && durable.events.get(&dot).is_none();
+        if self.policy.topology != Topology::AllToAll
+            && self.policy.can_recover()
+            && self.policy.ids().map(|maker| known.next(maker)).any(has_no_event)
+        {
+            self.send(to, Message::Recover { nonce: RELAY, told: Some(durable.told()) });
         }
     }
 

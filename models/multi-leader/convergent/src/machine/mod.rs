@@ -15,6 +15,7 @@ pub(crate) mod delivery;
 pub(crate) mod gossip;
 pub(crate) mod collection;
 pub(crate) mod doubt;
+pub(crate) mod saved;
 pub(crate) mod topology;
 pub(crate) mod cell;
 pub(crate) mod register;

@@ -75,7 +75,8 @@ impl Register {
         self.0.iter().rev().find_map(|version| version.value.as_ref())
     }
 
-    /// Applies a write, which may be a duplicate.
+    /// Applies a write, which may be a duplicate. Whole versions are compared, beginning with their ids, because a replica on an old
+    /// copy of its disk can give two writes the same id.
     ///
     /// # Rule 3.1: Registers
     /// 1. The operations `Write` and `Delete` have the outcome `Done`, and normally create the change `Write`. But if the request's
@@ -116,11 +117,11 @@ impl Register {
     }
 
     fn keep_all(&mut self, new: Version) {
-        if self.0.iter().any(|old| old.dot == new.dot || old.knows(new.dot)) {
+        if self.0.iter().any(|old| *old == new || old.knows(new.dot)) {
             return;
         }
         self.0.retain(|old| !new.knows(old.dot));
-        let place = self.0.partition_point(|old| old.dot < new.dot);
+        let place = self.0.partition_point(|old| *old < new);
         self.0.insert(place, new);
     }
 }
@@ -133,9 +134,9 @@ fn wins(rule: RegisterRule, new: &Version, old: &Version) -> bool {
             new.stamp.time >= old.stamp.time
         }
         RegisterRule::LastWriter { ties: Ties::HigherReplica, .. } => {
-            (new.stamp, new.dot) > (old.stamp, old.dot)
+            (new.stamp, new) > (old.stamp, old)
         }
-        RegisterRule::HighestReplica => new.dot > old.dot,
+        RegisterRule::HighestReplica => new > old,
         RegisterRule::KeepWinner | RegisterRule::KeepAll => {
             new.past.contains(old.dot) || !old.past.contains(new.dot) && new.dot > old.dot
         }

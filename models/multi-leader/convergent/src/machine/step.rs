@@ -2,7 +2,9 @@
 
 use super::state::{Durable, Replica};
 use crate::{Convergent, Message, Propagation, Timer};
-use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+use holdfast_contract::protocol::{
+    Effects, Input, Persist, Protocol, Purpose, Readings, SyncPolicy,
+};
 use holdfast_contract::vocabulary::{
     ClientId, Context, Outcome, Refusal, ReplicaId, Reply, RequestId, Timestamp, Token,
 };
@@ -63,6 +65,18 @@ impl Protocol for Convergent {
         effects: &mut Effects<Self>,
     ) {
         Turn { policy: self, me, now, replica, effects }.step(input);
+    }
+
+    /// This protocol measures no durations.
+    fn step_at(
+        &self,
+        me: ReplicaId,
+        replica: &mut Replica,
+        readings: Readings,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        self.step(me, replica, readings.wall, input, effects);
     }
 }
 

@@ -5,7 +5,7 @@
 //! inserting replica has seen. An erased element stays in the sequence as a tombstone, because other insertions may refer to it as
 //! a neighbour.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -146,13 +146,25 @@ impl Text {
     pub(crate) fn merge(&mut self, policy: &Convergent, other: &Self) {
         // An element's id is higher than the ids of its neighbours, so sorting by id inserts the neighbours first.
         let mut theirs: Vec<_> = other.0.iter().collect();
-        theirs.sort_by_key(|element| element.name);
+        // Of two elements with one id, all replicas have to keep the same. That can move other elements, so the text is built anew.
+        let own = if self.reuses_an_id_of(other) { std::mem::take(self) } else { Self::default() };
+        theirs.extend(own.0.iter());
+        theirs.sort();
         for element in theirs {
             for by in &element.erased_by {
                 self.erase(policy, element.name, *by);
             }
             self.insert(policy, element.clone());
         }
+    }
+
+    /// Whether the texts have different elements with the same id, which a replica on an old copy of its disk can cause.
+    fn reuses_an_id_of(&self, other: &Self) -> bool {
+        let own: BTreeMap<_, _> = self.0.iter().map(|it| (it.name, it)).collect();
+        other.0.iter().filter_map(|it| Some((it, own.get(&it.name)?))).any(|(one, two)| {
+            let values = one.value.as_ref().zip(two.value.as_ref());
+            (one.dot, one.between) != (two.dot, two.between) || values.is_some_and(|(a, b)| a != b)
+        })
     }
 
     /// The index at which the RGA (replicated growable array) algorithm inserts `new` (Roh et al. 2011). `start` is the index

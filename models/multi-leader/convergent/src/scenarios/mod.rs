@@ -8,6 +8,7 @@ mod comparing;
 mod contexts;
 mod counters;
 mod jumps;
+mod old_copies;
 mod order;
 mod registers;
 mod reads;
@@ -42,6 +43,7 @@ pub static SECTIONS: &[Section<Convergent>] = &[
     typing::SECTION,
     order::SECTION,
     reads::SECTION,
+    old_copies::SECTION,
 ];
 
 /// Known facts about multi-leader replication that no scenario decides, and why.

@@ -13,6 +13,7 @@ mod gossip;
 mod knowing;
 mod laws;
 mod registers;
+mod saved;
 mod sets;
 mod texts;
 mod totality;

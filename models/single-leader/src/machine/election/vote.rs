@@ -358,7 +358,7 @@ impl Turn<'_> {
         match self.policy.read {
             ReadRule::Lease { promise, .. } => {
                 self.policy.has(Safeguard::LeaseHonoured)
-                    && self.now < self.replica.promised_at.plus(promise)
+                    && self.now.monotonic < self.replica.promised_at.plus(promise)
             }
             ReadRule::LeaderLocal
             | ReadRule::ReadIndex

@@ -4,7 +4,7 @@
 use std::hash::{Hash, Hasher};
 
 use crate::machine::cluster_time::Anchor;
-use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine};
+use holdfast_contract::vocabulary::{Command, Log, LogEntry, LogPosition, StateMachine, Timestamp};
 
 /// Values that a replica has derived from its log since it started. They are not saved to disk.
 #[derive(Clone, Debug, Default)]
@@ -14,11 +14,13 @@ pub struct Replayed {
     store: Option<StateMachine>,
     /// The offset between the replica's clock and the cluster's shared clock for TTLs.
     pub(crate) anchor: Option<Anchor>,
+    /// The time by the replica's own clock since which its log has held all its timestamps.
+    pub(crate) stamped_by: Option<Timestamp>,
 }
 
 impl PartialEq for Replayed {
     fn eq(&self, other: &Self) -> bool {
-        self.anchor == other.anchor
+        (self.anchor, self.stamped_by) == (other.anchor, other.stamped_by)
     }
 }
 
@@ -27,25 +29,32 @@ impl Eq for Replayed {}
 impl Hash for Replayed {
     fn hash<H: Hasher>(&self, hasher: &mut H) {
         self.anchor.iter().for_each(|anchor| anchor.hash(hasher));
+        self.stamped_by.iter().for_each(|time| time.hash(hasher));
     }
 }
 
 #[cfg(feature = "model-checking")]
 impl holdfast_contract::renaming::Rename for Replayed {
     fn renamed(&self, _: &holdfast_contract::renaming::Renaming) -> Self {
-        Self { store: None, anchor: self.anchor }
+        Self { store: None, ..*self }
     }
 }
 
 impl Replayed {
     /// Replays the whole log after `snapshot`, if the replica keeps data.
-    pub(crate) fn of(snapshot: &StateMachine, log: &Log) -> Self {
+    pub(crate) fn of(snapshot: &StateMachine, log: &Log, now: Timestamp) -> Self {
         if snapshot.applied != log.base() {
             return Self::default();
         }
         let mut store = snapshot.clone();
         apply_to(&mut store, log, log.last_position());
-        Self { store: Some(store), anchor: None }
+        Self { stamped_by: store.timestamp().map(|_| now), store: Some(store), anchor: None }
+    }
+
+    pub(crate) fn note_arrival(&mut self, entry: &LogEntry, now: Timestamp) {
+        if matches!(&entry.command, Command::Update { operation, .. } if operation.is_stamped()) {
+            self.stamped_by = Some(now);
+        }
     }
 
     /// The key-value state that was replayed at the restart, if its position is after `from` and at most `target`. The caller can then

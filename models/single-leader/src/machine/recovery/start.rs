@@ -113,7 +113,7 @@ impl Replica {
             members: durable.members(),
             commit_position: durable.log.base().position.max(durable.checkpoint),
             exposed: durable.snapshot.clone(),
-            replayed: Replayed::of(&durable.snapshot, &durable.log),
+            replayed: Replayed::of(&durable.snapshot, &durable.log, now),
             compacts_to: None,
             leader: None,
             contact: Contact::None,

@@ -137,9 +137,11 @@ impl Exec {
             (Some(Ok(Outcome::Transacted(_))), Some(responses)) => {
                 Step::Answer(Response::Array(responses))
             }
-            // Without responses, only watched keys can conflict.
-            (Some(Err(failure)), None) if failure == conflict => Step::Answer(Response::NoArray),
-            (Some(Err(failure)), Some(_)) if failure == conflict && self.tries < MOST_OVERTAKEN => {
+            // Under certification, a read without conditions can conflict too, because it deletes the expired keys that it finds.
+            (Some(Err(failure)), None) if failure == conflict && !self.watched.is_empty() => {
+                Step::Answer(Response::NoArray)
+            }
+            (Some(Err(failure)), _) if failure == conflict && self.tries < MOST_OVERTAKEN => {
                 self.tries += 1;
                 self.begin()
             }

@@ -3,8 +3,8 @@
 use holdfast_models::multi_leader::certification::{Certification, Replica};
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::vocabulary::{
-    ClientId, LogPosition, Operation, Outcome, ReplicaId, Request, RequestId, Terms, Timestamp,
-    Token,
+    ClientId, LogPosition, Operation, Outcome, Refusal, ReplicaId, Request, RequestId, Terms,
+    Timestamp, Token,
 };
 
 use super::Watched;
@@ -243,7 +243,7 @@ fn a_command_on_one_key_is_retried_after_a_conflict() {
         Plan::Task(task) => task,
         other => panic!("{other:?}"),
     };
-    let conflict = || Err(Failure::Refused(holdfast_models::vocabulary::Refusal::Conflict));
+    let conflict = || Err(Failure::Refused(Refusal::Conflict));
     let Step::Ask(asked) = task.begin() else { panic!("it asks") };
     for _ in 0..MOST_OVERTAKEN {
         assert_eq!(task.resume(vec![conflict()]), Step::Ask(asked.clone()));
@@ -253,4 +253,19 @@ fn a_command_on_one_key_is_retried_after_a_conflict() {
     };
     assert!(text.starts_with("TRYAGAIN "), "{text}");
     assert_eq!(one.say(&mut store, "GET x"), Response::Nil);
+}
+
+/// Under certification, the deletion of an expired key can make a read conflict.
+#[test]
+fn a_read_without_watched_keys_is_repeated_after_a_conflict() {
+    for (before, last) in [(&["MULTI", "GET x"][..], "EXEC"), (&[], "APPEND x 1")] {
+        let (mut store, mut one) = (Store::new(), Connection::new());
+        before.iter().for_each(|command| drop(one.say(&mut store, command)));
+        let Plan::Task(mut task) = one.planner.plan(last.split(' ').map(Vec::from).collect())
+        else {
+            panic!("{last} needs the store")
+        };
+        let read = task.begin();
+        assert_eq!(task.resume(vec![Err(Failure::Refused(Refusal::Conflict))]), read);
+    }
 }

@@ -7,8 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_models::multi_leader::convergent::{Durable, Event, Sum};
-use holdfast_models::vocabulary::{Key, ReplicaId};
+use crate::{Durable, Event, Sum};
+use holdfast_contract::vocabulary::{Key, ReplicaId};
 use serde::{Deserialize, Serialize};
 
 /// A replica's share of each counter when it booted. It is stored until every peer has confirmed, during a boot, that the disk is
@@ -16,12 +16,14 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Baseline {
     /// The number of updates that the replica had made.
-    taken: u64,
+    pub(super) taken: u64,
     shares: BTreeMap<Key, Sum>,
 }
 
 impl Baseline {
-    pub(crate) fn of(durable: &Durable, me: ReplicaId) -> Self {
+    /// The present shares of replica `me`.
+    #[must_use]
+    pub fn of(durable: &Durable, me: ReplicaId) -> Self {
         let shares = durable.cells.iter().map(|(key, cell)| (key, cell.counter.of(me)));
         let shares = shares.filter(|(_, share)| *share != Sum::default());
         let shares = shares.map(|(key, share)| (key.clone(), share)).collect();
@@ -30,7 +32,8 @@ impl Baseline {
 
     /// Whether `durable` still has the event of every update that the replica has made since. Otherwise the amount of a dropped
     /// addition would be counted as part of the next one.
-    pub(crate) fn reaches(&self, durable: &Durable, me: ReplicaId) -> bool {
+    #[must_use]
+    pub fn reaches(&self, durable: &Durable, me: ReplicaId) -> bool {
         let since =
             durable.events.iter().filter(|(dot, _)| dot.replica == me && dot.counter > self.taken);
         self.taken.checked_add(since.count() as u64) == Some(durable.taken)
@@ -39,7 +42,10 @@ impl Baseline {
     /// The replica's share before `event`, which is its oldest kept addition to that counter. Returns `None` if the event is older
     /// than this baseline.
     pub(super) fn share_before(&self, event: &Event) -> Option<Sum> {
-        let share = self.shares.get(&event.key).copied().unwrap_or_default();
-        (event.dot.counter > self.taken).then_some(share)
+        (event.dot.counter > self.taken).then(|| self.share(&event.key))
+    }
+
+    pub(super) fn share(&self, key: &Key) -> Sum {
+        self.shares.get(key).copied().unwrap_or_default()
     }
 }

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_models::multi_leader::convergent::{Cell, Change, Element, Event, Stamp, Sum, Text};
-use holdfast_models::vocabulary::{Dot, Edit, Key, Operation, Place, ReplicaId, Value};
+use crate::{Cell, Change, Element, Event, Stamp, Sum, Text};
+use holdfast_contract::vocabulary::{Dot, Edit, Key, Operation, Place, ReplicaId, Value};
 use serde::{Deserialize, Serialize};
 
 use super::baseline::Baseline;
@@ -74,11 +74,24 @@ impl Update {
         updates
     }
 
+    /// The same update without its references to updates that `is_gone` selects, whose ids may now mean other updates.
+    pub(super) fn without(mut self, is_gone: impl Fn(Dot) -> bool) -> Option<Self> {
+        match &mut self {
+            Self::Exclude(_, seen) => seen.retain(|dot| !is_gone(*dot)),
+            Self::Erase((_, dot)) if is_gone(*dot) => return None,
+            Self::Erase(_)
+            | Self::Add(_)
+            | Self::Reach(_)
+            | Self::Include(_)
+            | Self::Insert { .. } => {}
+        }
+        Some(self)
+    }
+
     /// The operation that has its effect on a `cell` of replica `me`, unless nothing is left to do.
     pub(super) fn operation(&self, key: Key, cell: &Cell, me: ReplicaId) -> Option<Operation> {
         let edit = match self {
             Self::Add(amount) => return Some(Operation::Add { key, amount: *amount }),
-            // The lost disk may have added to the same counter. That hides a part of this addition, and never adds too much.
             Self::Reach(sum) => {
                 let own = cell.counter.of(me);
                 let (plus, minus) =

@@ -1,8 +1,14 @@
-use holdfast_models::multi_leader::convergent::{Clock, Convergent, Propagation, Replica, Ties};
-use holdfast_models::protocol::{Effects, Input, Protocol};
-use holdfast_models::vocabulary::{Edit, Outcome, Place, Timestamp, Value};
+//! Tests how the updates on an old copy of a disk are saved and repeated.
 
-use super::*;
+use crate::{
+    Baseline, Clock, Convergent, Fork, Message, Propagation, RegisterRule, Replica, SavedWrite,
+    Ties,
+};
+use holdfast_contract::protocol::{Effects, Input, Protocol};
+use holdfast_contract::vocabulary::{
+    ClientId, Context, Edit, Key, Operation, Outcome, Place, ReplicaId, Request, RequestId, Terms,
+    Timestamp, Token, Value,
+};
 
 const ME: ReplicaId = ReplicaId(1);
 
@@ -51,20 +57,24 @@ fn replicated(operations: &[Operation]) -> Replica {
     replica
 }
 
-/// The values at x after the updates on the `copy`, which last ran as boot 2, are repeated on the `recovered` state.
+/// The values at x after the updates that the `copy` has made alone since its `start` are repeated on the `recovered` state.
 fn repeated(
     policy: Convergent,
-    (at_start, copy): (Option<&Replica>, &Replica),
-    mut recovered: Replica,
+    (start, copy): (Option<&Replica>, &Replica),
+    recovered: Replica,
 ) -> Vec<String> {
-    let baseline = at_start.map(|replica| Baseline::of(&replica.durable, ME));
-    let mut saved = SavedWrite::all_in(&copy.durable, ME, RequestId(2 << 44), baseline.as_ref());
-    saved.retain(|write| write.is_missing(policy.register, &recovered.durable));
-    for write in saved {
-        if let Some((from, request)) = write.repetition(&recovered.durable) {
-            let input = Input::Request { from, request };
-            policy.step(ME, &mut recovered, Timestamp(9), input, &mut Effects::none());
-        }
+    let baseline = start.map(|replica| Baseline::of(&replica.durable, ME));
+    let taken = start.map_or(0, |replica| replica.durable.taken);
+    let saved = policy.save(ME, &copy.durable, Fork::new(taken, taken, true), baseline.as_ref());
+    result(policy, saved, recovered)
+}
+
+/// The values at x after the repetitions, followed by the updates that are set aside.
+fn result(policy: Convergent, saved: Vec<SavedWrite>, mut recovered: Replica) -> Vec<String> {
+    let plan = policy.repeat(ME, &recovered, saved);
+    for (from, request) in plan.requests {
+        let input = Input::Request { from, request };
+        policy.step(ME, &mut recovered, Timestamp(9), input, &mut Effects::none());
     }
     let cell = recovered.durable.cells.get(&x()).expect("it was written");
     let values = match cell.shown_whole(&policy, &Context::default()).0 {
@@ -72,7 +82,8 @@ fn repeated(
         Outcome::Siblings(values) | Outcome::Elements(values) => values.into_iter().collect(),
         other => panic!("a read is not answered with {other}"),
     };
-    values.iter().map(|it| String::from_utf8_lossy(it.as_bytes()).into_owned()).collect()
+    let values = values.iter().map(|it| String::from_utf8_lossy(it.as_bytes()).into_owned());
+    values.chain(plan.set_aside.iter().map(ToString::to_string)).collect()
 }
 
 /// The values at x if a copy was taken after the operations `before`, and both the lost disk and the copy went on from there.
@@ -96,10 +107,16 @@ fn a_write_is_saved_where_replicas_keep_no_events() {
 
 #[test]
 fn an_update_that_another_replica_has_received_is_not_repeated() {
-    for (operation, expected) in [(write("a"), "a"), (add(3), "3"), (insert(0, "a"), "a")] {
+    for (operation, expected) in [
+        (write("a"), &["a"][..]),
+        (add(3), &["3", "update 1 of the key \"x\": add 3"]),
+        (insert(0, "a"), &["a"]),
+    ] {
         let (start, policy) = (new(KEEPING_ALL), KEEPING_ALL);
         let copy = after(policy, &start, 2, &[operation]);
-        assert_eq!(repeated(policy, (Some(&start), &copy), copy.clone()), [expected]);
+        let baseline = Baseline::of(&start.durable, ME);
+        let saved = policy.save(ME, &copy.durable, Fork::new(0, 0, false), Some(&baseline));
+        assert_eq!(result(policy, saved, copy), expected);
     }
 }
 
@@ -128,12 +145,47 @@ fn a_counter_has_the_additions_of_the_lost_disk_and_of_the_copy() {
 }
 
 #[test]
-fn an_addition_of_unknown_amount_is_repeated_as_far_as_it_is_certain() {
+fn an_addition_of_unknown_amount_is_set_aside() {
     let start = replicated(&[add(100)]);
     let copy = after(KEEPING_ALL, &start, 2, &[add(5), add(1)]);
-    assert_eq!(repeated(KEEPING_ALL, (None, &copy), start.clone()), ["106"]);
     let lost = after(KEEPING_ALL, &start, 3, &[add(20)]);
-    assert_eq!(repeated(KEEPING_ALL, (None, &copy), lost), ["121"]);
+    let unknown = "update 2 of the key \"x\": bring this replica's additions to 105 in all";
+    assert_eq!(repeated(KEEPING_ALL, (None, &copy), lost), ["121", unknown]);
+}
+
+#[test]
+fn an_update_that_the_recovered_state_refuses_is_set_aside() {
+    assert_eq!(
+        merged(&[], &[add(1)], &[write("a\n")]),
+        ["1", "update 1 of the key \"x\": write \"a\\n\""]
+    );
+}
+
+#[test]
+fn a_write_replaces_what_the_copy_had() {
+    assert_eq!(merged(&[write("old")], &[], &[write("new")]), ["new"]);
+    assert!(merged(&[write("old")], &[], &[Operation::Delete { key: x() }]).is_empty());
+}
+
+#[test]
+fn states_in_which_one_id_means_two_updates_merge_to_the_same() {
+    let lamport = RegisterRule::LastWriter { clock: Clock::Lamport, ties: Ties::HigherReplica };
+    for register in [RegisterRule::KeepAll, RegisterRule::HighestReplica, lamport] {
+        let policy = Convergent { register, ..KEEPING_ALL };
+        for scripts in [
+            [[write("a"), write("b")], [write("c"), write("d")]],
+            [[insert(0, "a"), insert(0, "b")], [insert(0, "c"), insert(1, "d")]],
+        ] {
+            let [one, two] = scripts.map(|script| after(policy, &new(policy), 1, &script));
+            let merge = |mut own: Replica, other: &Replica| {
+                let message = Message::Recover { nonce: 1, told: Some(other.durable.told()) };
+                let input = Input::Message { from: ME, message };
+                policy.step(ReplicaId(0), &mut own, Timestamp(0), input, &mut Effects::none());
+                own.durable.cells
+            };
+            assert_eq!(merge(one.clone(), &two), merge(two, &one));
+        }
+    }
 }
 
 #[test]
@@ -149,7 +201,8 @@ fn an_addition_is_repeated_although_the_copy_has_restarted_since() {
 fn a_baseline_is_ignored_once_a_later_event_was_dropped() {
     let (outdated, start) = (replicated(&[add(100)]), replicated(&[add(100), add(30)]));
     let copy = after(KEEPING_ALL, &start, 2, &[add(5)]);
-    assert_eq!(repeated(KEEPING_ALL, (Some(&outdated), &copy), start), ["135"]);
+    let unknown = "update 3 of the key \"x\": bring this replica's additions to 135 in all";
+    assert_eq!(repeated(KEEPING_ALL, (Some(&outdated), &copy), start), ["130", unknown]);
 }
 
 #[test]
@@ -166,14 +219,4 @@ fn edits_of_a_text_keep_their_places() {
     let before = [insert(0, "a"), insert(1, "b"), insert(2, "c")];
     let on_copy = [insert(2, "2"), insert(2, "1"), insert(4, "typo"), erase(4), erase(0)];
     assert_eq!(merged(&before, &[insert(0, "<")], &on_copy), ["<", "b", "1", "2", "c"]);
-}
-
-#[test]
-fn writes_that_an_earlier_release_has_saved_are_read() {
-    let copy = after(KEEPING_ALL, &new(KEEPING_ALL), 2, &[write("a")]);
-    for (recent, is_recent) in [(2, true), (3, false)] {
-        let saved = SavedWrite::all_in(&copy.durable, ME, RequestId(recent << 44), None);
-        let earlier = postcard::to_stdvec(&vec![(x(), &saved[0].version, is_recent)]);
-        assert_eq!(postcard::from_bytes(&earlier.expect("it is plain data")), Ok(saved));
-    }
 }

@@ -1,0 +1,216 @@
+//! Removes expired keys that no client reads, and keeps the cluster time in the log recent.
+//!
+//! A leader deletes an expired key when its TTL is read, so the leader's node scans for such TTLs and reads them. This is background
+//! work: only one batch is under way, and after its commit the sweep pauses for as long as the commit has taken.
+//!
+//! A restarted replica resumes the cluster time from the last timestamp in its log. So while any key has a TTL, the sweep asks for a new
+//! timestamp whenever the last one is old.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use holdfast_models::vocabulary::{Key, LogPosition, Operation};
+
+use super::mailbox::{Letter, Mailbox, Scan};
+use crate::hosted::Contents;
+use crate::redis::commands::clocks;
+use crate::submission::Submitter;
+
+/// The number of deadlines that one scan compares. Requests wait meanwhile.
+const SCANNED: usize = 4_096;
+
+/// The least and the greatest size of a batch, in bytes. The least has room for the longest key.
+const BATCH: (usize, usize) = (8 << 10, 256 << 10);
+
+/// What a key adds to a batch beside its own bytes.
+const OVERHEAD: usize = 32;
+
+/// The pause between two scans of a leader that has TTLs, and between other scans.
+const BUSY_PAUSE: Duration = Duration::from_millis(100);
+const IDLE_PAUSE: Duration = Duration::from_secs(1);
+
+/// The pause after a scan was dropped because the replica is catching up.
+const RETRY_PAUSE: Duration = Duration::from_millis(20);
+
+/// The age of the timestamp at which a leader renews it, and at which any other node asks for that.
+const STAMPED_EVERY: Duration = Duration::from_secs(1);
+const STAMP_OVERDUE: Duration = Duration::from_secs(3);
+
+pub(super) struct Sweep {
+    phase: Phase,
+    /// The deadline after which the next scan begins.
+    cursor: Option<Key>,
+    /// The size of the next batch, and the limit for a transaction, in bytes.
+    batch: usize,
+    longest: usize,
+    /// The time of the fastest commit since the sweep last had nothing to do.
+    fastest: Duration,
+    /// The position of the last timestamp, and when that was first seen or a new one was asked for.
+    stamp: Option<(LogPosition, Instant)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Phase {
+    Pausing { until: Instant },
+    Scanning { retry: Instant },
+    Committing { since: Instant, is_full: bool },
+}
+
+impl Sweep {
+    pub(super) fn new(longest: usize, now: Instant) -> Self {
+        let (phase, longest) = (Phase::Pausing { until: now }, longest.clamp(BATCH.0, BATCH.1));
+        Self { phase, cursor: None, batch: BATCH.0, longest, fastest: Duration::MAX, stamp: None }
+    }
+
+    pub(super) const fn due(&self) -> Option<Instant> {
+        match self.phase {
+            Phase::Pausing { until: due } | Phase::Scanning { retry: due } => Some(due),
+            Phase::Committing { .. } => None,
+        }
+    }
+
+    /// Starts the next scan if it is due. Its result arrives in the `mailbox`.
+    pub(super) fn on_time(
+        &mut self,
+        submitter: &Submitter,
+        mailbox: &Arc<Mailbox>,
+        leads: bool,
+        now: Instant,
+    ) {
+        if self.due().is_none_or(|due| now < due) {
+            return;
+        }
+        self.phase = Phase::Scanning {
+            retry: now + if self.stamp.is_none() { RETRY_PAUSE } else { IDLE_PAUSE },
+        };
+        let (mailbox, cursor, batch) =
+            (Arc::downgrade(mailbox), self.cursor.clone(), leads.then_some(self.batch));
+        let scan = move |store| {
+            if let Some(mailbox) = mailbox.upgrade() {
+                mailbox.put(Letter::Scanned(scan(&store, cursor.as_ref(), batch)));
+            }
+        };
+        // If the node is busy, the scan is retried.
+        let _ = submitter.inspect(Box::new(scan));
+    }
+
+    /// Returns the transaction that the result of a scan calls for.
+    pub(super) fn on_scanned(
+        &mut self,
+        scan: Scan,
+        leads: bool,
+        now: Instant,
+    ) -> Option<Operation> {
+        let Phase::Scanning { .. } = self.phase else { return None };
+        let (mut reads, mut writes) = (Vec::new(), Vec::new());
+        if self.needs_stamp(&scan, leads, now) {
+            // A leader logs its time whatever the value is, and a full store accepts a deletion. A leader of release 0.2.0 really
+            // deletes the timestamp. That is right, too, because it measures TTLs by the time of day.
+            writes.push((Key::cluster_time(), None));
+        } else {
+            (reads, self.cursor) = (scan.expired, scan.cursor);
+        }
+        if reads.is_empty() && writes.is_empty() {
+            let pause = if leads && scan.has_deadlines { BUSY_PAUSE } else { IDLE_PAUSE };
+            (self.phase, self.batch, self.fastest) =
+                (Phase::Pausing { until: now + pause }, BATCH.0, Duration::MAX);
+            return None;
+        }
+        self.phase = Phase::Committing { since: now, is_full: scan.is_full };
+        Some(Operation::Transact { reads, writes, unchanged: Vec::new() })
+    }
+
+    /// The age of the first timestamp that a node sees is unknown, so it is renewed at once.
+    fn needs_stamp(&mut self, scan: &Scan, leads: bool, now: Instant) -> bool {
+        let interval = if leads { STAMPED_EVERY } else { STAMP_OVERDUE };
+        let is_old = self
+            .stamp
+            .is_none_or(|(position, since)| position == scan.stamped && now >= since + interval);
+        let is_needed = is_old && scan.has_deadlines && (leads || scan.stamped > LogPosition::ZERO);
+        if is_needed || self.stamp.is_none_or(|(position, _)| position != scan.stamped) {
+            self.stamp = Some((scan.stamped, now));
+        }
+        is_needed
+    }
+
+    /// Batches grow as long as that hardly delays their commits, so that the sweep also keeps up in a distant cluster.
+    pub(super) fn on_finished(&mut self, has_succeeded: bool, now: Instant) {
+        let Phase::Committing { since, is_full } = self.phase else { return };
+        let took = now.saturating_duration_since(since);
+        if has_succeeded {
+            self.fastest = self.fastest.min(took);
+        }
+        let may_grow = has_succeeded && is_full && took / 2 <= self.fastest;
+        self.batch =
+            if may_grow { self.batch * 2 } else { self.batch / 2 }.clamp(BATCH.0, self.longest);
+        let least = if has_succeeded && is_full { Duration::ZERO } else { BUSY_PAUSE };
+        self.phase = Phase::Pausing { until: now + took.clamp(least, IDLE_PAUSE) };
+    }
+}
+
+/// Looks for up to `batch` bytes of expired deadlines after `cursor`. Without a batch, it only looks at the timestamp.
+fn scan(store: &Contents, cursor: Option<&Key>, batch: Option<usize>) -> Scan {
+    let Contents::Log(store) = store else { return Scan::default() };
+    let stamped = store.timestamp().map_or(LogPosition::ZERO, |(position, _)| position);
+    let mut scan = Scan { stamped, has_deadlines: store.has_deadlines(), ..Scan::default() };
+    let Some(mut room) = batch else { return scan };
+    let deadlines = store.deadlines_by(cursor, clocks(store.read(&Key::cluster_time())));
+    let mut last: Option<&Key> = None;
+    for (count, (name, is_useless)) in deadlines.enumerate() {
+        let size = if is_useless { name.as_bytes().len() + OVERHEAD } else { 0 };
+        if size > room || count == SCANNED {
+            let is_full = size > room || scan.expired.len() > SCANNED / 4;
+            return Scan { cursor: last.cloned(), is_full, ..scan };
+        }
+        (room, last) = (room - size, Some(name));
+        scan.expired.extend(is_useless.then(|| name.clone()));
+    }
+    scan
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_models::vocabulary::{Clocks, StateMachine, Timestamp, Value};
+
+    use super::*;
+    use crate::bounds::{LEAST_VALUE, MAX_KEY};
+    use crate::native::fits_within;
+
+    #[test]
+    fn scans_find_each_expired_key_in_batches_that_a_transaction_can_hold() {
+        for (keys, length, every) in [(2 * SCANNED, 5, 16), (64, MAX_KEY, 1)] {
+            let key = |of: usize| Key::from(format!("{of:0length$}").as_str());
+            let deadline = |of: usize| Value::from(if of.is_multiple_of(every) { 5 } else { 10 });
+            let writes = (0..keys).flat_map(|of| {
+                [(key(of), Some(Value::from("1"))), (key(of).deadline(), Some(deadline(of)))]
+            });
+            let transaction =
+                |reads, writes| Operation::Transact { reads, writes, unchanged: Vec::new() };
+            let (store, _) =
+                StateMachine::default().after(&transaction(Vec::new(), writes.collect()));
+            let store = Contents::Log(store.showing(Clocks::new(Timestamp(0), Timestamp(7))));
+            let next =
+                |last: &Scan| Some(scan(&store, Some(last.cursor.as_ref()?), Some(LEAST_VALUE)));
+            let scans: Vec<_> =
+                std::iter::successors(Some(scan(&store, None, Some(LEAST_VALUE))), next).collect();
+            assert!(scans.len() > 1);
+            assert_eq!(scans.iter().map(|it| it.expired.len()).sum::<usize>(), keys / every);
+            assert!(
+                scans
+                    .into_iter()
+                    .all(|it| fits_within(&transaction(it.expired, Vec::new()), LEAST_VALUE))
+            );
+        }
+    }
+
+    #[test]
+    fn a_follower_that_has_just_started_asks_for_a_timestamp_that_a_full_store_accepts() {
+        let now = Instant::now();
+        let mut sweep =
+            Sweep { phase: Phase::Scanning { retry: now }, ..Sweep::new(LEAST_VALUE, now) };
+        let scan = Scan { stamped: LogPosition(3), has_deadlines: true, ..Scan::default() };
+        let operation = sweep.on_scanned(scan, false, now).expect("the timestamp may be old");
+        assert!(operation.is_stamped() && !operation.may_grow());
+        assert_eq!(sweep.due(), None, "it waits for the commit");
+    }
+}

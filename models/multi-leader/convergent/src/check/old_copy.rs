@@ -1,0 +1,120 @@
+//! Checks the rules that save and repeat the updates of an old copy.
+//!
+//! In a state in which a disk has a copy, the replica returns to that copy, executes a few updates alone, recovers and repeats them.
+//! The result has to be the same as if a further replica had started on the copy. That replica has ids of its own, so ordinary merging
+//! is right for it.
+
+use std::collections::BTreeSet;
+
+use super::predicates::Moment;
+use crate::{Baseline, Convergent, Durable, Fork, Message, Replica};
+use holdfast_cluster::expect_that;
+use holdfast_contract::protocol::{Effects, Input, Protocol};
+use holdfast_contract::vocabulary::{
+    ClientId, Key, Operation, Outcome, ReplicaId, Request, RequestId, Timestamp, Value,
+};
+
+/// Tries each update that clients have sent so far on each copy, and each pair of them.
+pub(super) fn keeps_its_updates(view: &Moment<'_>) -> bool {
+    let sent = view.history().operations().map(|(_, it)| &it.operation);
+    let updates: BTreeSet<_> = sent.filter(|it| it.is_update()).collect();
+    let pairs = updates.iter().flat_map(|one| updates.iter().map(move |two| vec![*one, *two]));
+    let scripts: Vec<_> = updates.iter().map(|one| vec![*one]).chain(pairs).collect();
+    view.ids().all(|me| {
+        let Some(copy) = view.disk(me).copied.as_deref() else { return true };
+        let peers = view
+            .ids()
+            .filter(|id| *id != me)
+            .filter_map(|id| Some((id, view.disk(id).synced.as_deref()?)));
+        let trial = Trial { policy: view.protocol(), me, copy, peers: peers.collect() };
+        scripts.iter().all(|script| {
+            let is_kept =
+                trial.repeated(script).is_some_and(|it| shown(&it) == shown(&trial.merged(script)));
+            expect_that(
+                is_kept,
+                format_args!("{me} keeps {script:?} if it executes that on its old copy"),
+            )
+        })
+    })
+}
+
+/// Whether a peer has an update whose id a replica would use again on its copy.
+pub(super) fn would_reuse_an_id(view: &Moment<'_>) -> bool {
+    view.ids().any(|me| {
+        let next = view.disk(me).copied.as_ref().map(|copy| copy.delivered.next(me));
+        next.is_some_and(|dot| {
+            view.running().any(|(id, it)| id != me && it.durable.delivered.contains(dot))
+        })
+    })
+}
+
+struct Trial<'a> {
+    policy: &'a Convergent,
+    me: ReplicaId,
+    copy: &'a Durable,
+    peers: Vec<(ReplicaId, &'a Durable)>,
+}
+
+impl Trial<'_> {
+    /// The state after the recovery and the repetitions, unless an update is set aside.
+    fn repeated(&self, script: &[&Operation]) -> Option<Durable> {
+        let Self { policy, me, copy, .. } = *self;
+        let (fork, baseline) = (Fork::new(copy.taken, copy.taken, true), Baseline::of(copy, me));
+        let saved =
+            policy.save(me, &self.executing(me, copy, script).durable, fork, Some(&baseline));
+        let mut replica =
+            self.executing(me, &Durable { doubt: Some(1), ..Durable::default() }, &[]);
+        for has_state in [true, false] {
+            for &(from, peer) in &self.peers {
+                let message = Message::Recovered { nonce: 1, told: has_state.then(|| peer.told()) };
+                self.step(me, &mut replica, Input::Message { from, message });
+            }
+        }
+        let plan = policy.repeat(me, &replica, saved);
+        for (from, request) in plan.requests {
+            self.step(me, &mut replica, Input::Request { from, request });
+        }
+        plan.set_aside.is_empty().then_some(replica.durable)
+    }
+
+    fn merged(&self, script: &[&Operation]) -> Durable {
+        let further = ReplicaId(self.policy.replicas);
+        let mut replica =
+            self.executing(further, &Durable { taken: 0, ..self.copy.clone() }, script);
+        for &(from, peer) in &self.peers {
+            let message = Message::Recover { nonce: 1, told: Some(peer.told()) };
+            self.step(further, &mut replica, Input::Message { from, message });
+        }
+        replica.durable
+    }
+
+    /// The requests continue the numbers of the copy, so the lost disk may have used these, too.
+    fn executing(&self, id: ReplicaId, durable: &Durable, script: &[&Operation]) -> Replica {
+        let mut replica = self.policy.start(id, Some(durable), Timestamp(0), &mut Effects::none());
+        let from = ClientId(0);
+        let first = durable.answered.get(&from).map_or(1, |last| last.request.0 + 1);
+        for (operation, number) in script.iter().zip(first..) {
+            let request = Request::new(RequestId(number), (*operation).clone());
+            self.step(id, &mut replica, Input::Request { from, request });
+        }
+        replica
+    }
+
+    fn step(&self, id: ReplicaId, replica: &mut Replica, input: Input<Convergent>) {
+        self.policy.step(id, replica, Timestamp(0), input, &mut Effects::none());
+    }
+}
+
+/// What clients can read. Texts are sorted, because the order of concurrent insertions depends on the ids of replicas.
+fn shown(durable: &Durable) -> Vec<(&Key, Outcome, i128, Vec<&Value>)> {
+    let cells = durable.cells.iter().map(|(key, cell)| {
+        let mut elements: Vec<_> = cell.set.elements().chain(cell.text.values()).collect();
+        elements.sort();
+        (key, cell.register.shown(), cell.counter.total(), elements)
+    });
+    cells
+        .filter(|(_, register, total, elements)| {
+            *register != Outcome::Found(None) || *total != 0 || !elements.is_empty()
+        })
+        .collect()
+}
