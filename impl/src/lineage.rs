@@ -37,6 +37,11 @@ impl Lineage {
         Self([kept, &[start]].concat())
     }
 
+    /// The numbers of the starts.
+    pub(crate) fn counts(&self) -> impl Iterator<Item = u64> {
+        self.0.iter().map(|start| start.count)
+    }
+
     /// Whether the disk has the beginning of a start that was `heard`.
     pub(crate) fn has(&self, heard: Start) -> bool {
         self.0.iter().any(|own| (own.count, own.salt) == (heard.count, heard.salt))

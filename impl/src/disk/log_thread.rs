@@ -9,7 +9,7 @@ use super::evidence::Witness;
 use super::files::{DiskIdentity, segment_name};
 use super::heard::Heard;
 use super::recovery::begin_segment;
-use super::{Disk, DiskError};
+use super::{Disk, DiskError, lag};
 
 /// The thread that syncs the log and writes snapshots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,6 +32,8 @@ pub(super) struct Batch {
     pub(super) last: u64,
     /// If the next segment begins after it, what its head says about the peers.
     pub(super) ends_segment: Option<Heard>,
+    /// The lag of the cluster time, if it has changed.
+    pub(super) lag: Option<i64>,
 }
 
 /// A batch that is on stable storage.
@@ -115,6 +117,7 @@ impl<D: Disk> Syncer<D> {
         }
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
         witness.say(disk, batch.last)?;
+        batch.lag.map_or(Ok(()), |it| lag::record(disk, it))?;
         let next = batch
             .ends_segment
             .as_ref()

@@ -26,6 +26,7 @@ mod evidence;
 mod faulty;
 mod files;
 mod heard;
+pub(crate) mod lag;
 mod inspect;
 mod journal;
 mod label;

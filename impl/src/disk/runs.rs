@@ -1,5 +1,5 @@
-//! Finds the update at which an old copy of a disk has left the history of the original. Only a replica that numbers its updates needs
-//! to know that.
+//! Finds the update at which an old copy of a disk has left the history of the original. Under a single leader, epochs
+//! take the place of updates.
 
 use holdfast_models::multi_leader::convergent::Fork;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
@@ -46,6 +46,16 @@ impl Runs {
         let is_on_copy = |run: &Run| run.count == present || (1..=run.count).contains(&heard.count);
         let on_copy = &suspect[suspect.iter().position(is_on_copy).unwrap_or(suspect.len())..];
         let before = |runs: &[Run]| runs.first().map_or(u64::MAX, |run| run.updates);
+        // An earlier release records no runs, so the replica may have done anything in its boots.
+        let first = shared
+            .map_or(0, |last| self.0[last].count + 1)
+            .max(heard.count + u64::from(lineage.has(heard)));
+        if lineage
+            .counts()
+            .any(|count| count >= first && self.0.iter().all(|run| run.count != count))
+        {
+            return Fork::new(0, before(on_copy), false);
+        }
         Fork::new(before(suspect), before(on_copy), suspect.iter().all(|run| run.peers.is_empty()))
     }
 }
@@ -70,5 +80,15 @@ mod tests {
         assert_eq!(fork(2, 3, 7, 4), Fork::new(30, 30, true), "the original had another boot 3");
         assert_eq!(fork(2, 9, 7, 4), Fork::new(30, 40, true), "boot 3 may be from before the copy");
         assert!(!fork(2, 4, 0, 5).precedes(1_000), "nothing has run on the copy");
+    }
+
+    #[test]
+    fn a_boot_of_an_earlier_release_may_have_run_on_the_copy() {
+        let start = |count, synced| Start { count, salt: 0, synced };
+        let has_run =
+            |lineage| Runs::default().fork(lineage, (ReplicaId(1), start(1, 9)), 3).precedes(1);
+        let copied = Lineage::default().with(start(1, 0));
+        let restarted = copied.with(start(2, 5));
+        assert!(!has_run(&copied) && has_run(&restarted));
     }
 }

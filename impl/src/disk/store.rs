@@ -10,6 +10,7 @@ use std::thread::JoinHandle;
 use super::evidence::{self, Evidence, SYNCED, Witness};
 use super::files::{DiskIdentity, segment_name, with_payload};
 use super::heard::{self, Heard};
+use super::lag::Lag;
 use super::log_thread::{Syncer, Syncing, Wake, Writing};
 use super::record::{RECORD_HEADER_LENGTH, check_length, finish_record};
 use super::recovery::{Recovered, Starts, claim, count_start, list, recover};
@@ -52,6 +53,7 @@ pub struct Store<D, J> {
     /// How far the peers have got, and the part of that which no record has yet.
     heard: Heard,
     newly_heard: Heard,
+    lag: Lag,
     durable: Option<J>,
     segment: u64,
     /// Bytes of the segment: reserved, written, synced, and stated as synced in a record.
@@ -120,6 +122,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
         let wake = Wake::default();
         Ok(Self {
+            lag: Lag::of(&disk),
             disk,
             identity,
             starts,

@@ -5,6 +5,7 @@ use holdfast_models::protocol::{Input, SyncPolicy};
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::Driver;
+use super::clock::timestamp;
 use super::outbox::Unwritten;
 use crate::disk::{Disk, DiskError};
 use crate::hosted::Hosted;
@@ -60,13 +61,21 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         Ok(())
     }
 
+    /// Tells the store what to keep beside its next record.
+    pub(super) fn annotate(&mut self, now: Moment) {
+        self.store.remember(self.wire.heard());
+        if P::EXPIRES && self.caught_up.is_sure() {
+            self.store.note_lag(self.machine.lag(timestamp(now, &self.settings.timers)));
+        }
+    }
+
     fn write(&mut self, now: Moment) -> Result<(), DiskError> {
         let is_installed = std::mem::take(&mut self.snapshots.is_installed);
         let Some(unwritten) = self.outbox.take_unwritten() else { return Ok(()) };
         let Unwritten { durable, sync: (strictest, laziest) } = unwritten;
         let shown = || self.machine.durable();
         let Some(durable) = durable.or_else(shown) else { return Ok(()) };
-        self.store.remember(self.wire.heard());
+        self.annotate(now);
         if is_installed { self.store.replace(&durable) } else { self.store.write(&durable) }?;
         self.work.writes += 1;
         if laziest == SyncPolicy::Lazy

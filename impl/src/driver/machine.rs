@@ -77,6 +77,13 @@ impl<P: Hosted> Machine<P> {
         self.protocol.contents_at(&self.replica, now)
     }
 
+    /// How far the cluster time is behind the time of day, if any key has a TTL.
+    pub(super) fn lag(&self, now: Timestamp) -> Option<i64> {
+        let Contents::Log(store) = self.contents_at(now) else { return None };
+        let (_, cluster_time) = store.timestamp().filter(|_| store.has_deadlines())?;
+        now.0.saturating_add_signed(self.wall_ahead).checked_signed_diff(cluster_time.0)
+    }
+
     pub(super) fn durable(&self) -> Option<P::Durable> {
         self.protocol.durable(&self.replica)
     }

@@ -370,7 +370,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     /// If the disk fails.
     pub fn close(mut self) -> Result<(), DiskError> {
         self.tracer.iter_mut().for_each(Tracer::flush);
-        self.store.remember(self.wire.heard());
+        self.annotate(self.fired_at);
         self.store.close()
     }
 }

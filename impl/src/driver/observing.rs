@@ -107,7 +107,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             Some("writing a snapshot of the leader")
         } else if self.store.has_diverged() {
             Some(
-                "the disk has lost writes, and these policies cannot recover them: replace it with `node restore`",
+                "replicas may differ: this disk has lost writes, and the cluster cannot recover by itself. See spec-docs/runbook.md#replicas-may-differ",
             )
         } else if self.hangs {
             Some("the disk hangs")

@@ -23,6 +23,10 @@ impl Hosted for Certification {
 
     const EXPIRES: bool = true;
 
+    fn used_numbers(remembered: &Self::Durable, me: ReplicaId) -> Option<u64> {
+        SingleLeader::used_numbers(remembered, me)
+    }
+
     fn kind(message: &Message) -> usize {
         message.number()
     }

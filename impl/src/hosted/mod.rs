@@ -201,6 +201,12 @@ pub trait Hosted:
         None
     }
 
+    /// How many of the numbers that may be used only once the replica has used, such as the epochs in which it has voted. A replica on an
+    /// old copy of its disk uses them again, so its peers can hold different data under the same number.
+    fn used_numbers(durable: &Self::Durable, me: ReplicaId) -> Option<u64> {
+        Self::applied_updates(durable, me)
+    }
+
     /// The baseline that replica `me` has to store before it serves clients from a disk that may be an old copy. Returns `None` if
     /// the `stored` one is still valid, or if the protocol needs none.
     fn new_baseline(

@@ -34,6 +34,11 @@ impl Hosted for SingleLeader {
 
     const EXPIRES: bool = true;
 
+    fn used_numbers(remembered: &Self::Durable, _: ReplicaId) -> Option<u64> {
+        let durable = remembered.durable()?;
+        Some(if durable.vote.is_some() { durable.epoch } else { durable.log.last_mark().epoch }.0)
+    }
+
     fn kind(message: &Message) -> usize {
         message.number()
     }

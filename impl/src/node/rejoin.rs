@@ -56,6 +56,32 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     store.sync()
 }
 
+/// Whether the disk has lost data, and no recovery is sure to make the replicas equal again. Peers have `heard` of so many records.
+pub(super) fn has_diverged<P: Hosted, D: Disk>(
+    protocol: &P,
+    me: ReplicaId,
+    store: &Store<D, P::Durable>,
+    heard: u64,
+) -> bool {
+    let has_diverged = if P::NAMES_UPDATES {
+        (store.fork().is_some() || heard > store.told_synced())
+            && blank_in_doubt(protocol, me).is_none()
+    } else {
+        // With two leaders in one epoch, for example, logs that differ pass Raft's consistency check.
+        let used = store.durable().and_then(|it| P::used_numbers(it, me));
+        store
+            .fork()
+            .zip(used)
+            .is_some_and(|(fork, used)| !fork.is_isolated() && fork.precedes(used))
+    };
+    if has_diverged {
+        tracing::error!(
+            "replicas may differ for good, because this disk has lost synced data. See spec-docs/runbook.md#replicas-may-differ"
+        );
+    }
+    has_diverged
+}
+
 /// Saves the replica's own updates and empties its state, if it has made updates on an old copy. Returns whether it has done so.
 fn prepare_repetition<P: Hosted, D: Disk>(
     protocol: &P,
@@ -72,10 +98,7 @@ fn prepare_repetition<P: Hosted, D: Disk>(
         store.remove_saved_writes()?;
     }
     let Some(fork) = store.fork().filter(|_| !is_recovering) else { return Ok(false) };
-    let Some(blank) = blank_in_doubt(protocol, me) else {
-        store.diverge();
-        return Ok(false);
-    };
+    let Some(blank) = blank_in_doubt(protocol, me) else { return Ok(false) };
     if !fork.precedes(P::applied_updates(durable, me).unwrap_or(u64::MAX)) {
         return Ok(false);
     }

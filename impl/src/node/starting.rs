@@ -160,15 +160,14 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         let counted = store.boot();
         store.lacks(&greeted.as_ref().map(Wire::lacking).unwrap_or_default())?;
         store.count_from(known + 1)?;
+        if !origin.is_restored && rejoin::has_diverged(protocol, origin.me, &store, heard) {
+            store.diverge();
+        }
         rejoin::rejoin(protocol, origin.me, &mut store, random)?;
         let is_anew = origin.is_restored || store.evidence().is_some();
         // A new wire inquires about the new lineage. With the same count it would use the nonces of the greeting again.
         store.count_from(counted + u64::from(is_anew && greeted.is_some()))?;
-        if P::NAMES_UPDATES {
-            store.begin_run(
-                store.durable().and_then(|it| P::applied_updates(it, origin.me)).unwrap_or(0),
-            );
-        }
+        store.begin_run(store.durable().and_then(|it| P::used_numbers(it, origin.me)).unwrap_or(0));
         // This must wait until the recovery state is synced, because the peers' numbers may be the only evidence of the loss.
         if is_anew {
             store.enter_anew(origin.salt, rejoin::records_before().max(heard))?;

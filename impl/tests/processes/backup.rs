@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 
 use crate::processes::cluster::{Processes, node};
 use crate::processes::expiry::ttl;
@@ -124,8 +124,15 @@ fn ttls_keep_running_in_a_backup() {
     let since = Instant::now();
     assert_eq!(old.ask_again(0, &["SET", "session", "1", "EX", "1000"]), "+OK");
     assert_eq!(old.ask_again(0, &["SET", "token", "1", "EX", "3"]), "+OK");
-    let (copy, _) = copied(&old, 0);
+    assert!(old.stop(0));
     std::thread::sleep(Duration::from_secs(6));
+    // A node without a majority also writes its log long after the last timestamp.
+    for file in std::fs::read_dir(old.data(0)).expect("it exists").flatten() {
+        std::fs::File::open(file.path())
+            .and_then(|it| it.set_modified(SystemTime::now()))
+            .expect("it is ours");
+    }
+    let (copy, _) = copied(&old, 0);
 
     let mut new = Processes::new("timed-restore", 1, "");
     new.edit("name = \"test\"", "name = \"begun\"");

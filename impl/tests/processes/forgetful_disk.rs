@@ -177,6 +177,28 @@ fn a_replica_whose_policies_cannot_recover_an_old_copy_is_not_ready() {
     }
 }
 
+/// Both leaders may have the same epoch, and then no follower can tell their entries apart.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn an_old_copy_that_has_elected_a_leader_is_not_ready() {
+    let mut processes = Processes::new("two-histories", 3, "");
+    processes.is_traced = false;
+    processes.start_all();
+    let (folder, copy) = (processes.data(1), processes.data(1).with_extension("copy"));
+    write(&processes, 1, 0..1);
+    processes.kill(2);
+    copy_while_paused(&processes, 1, &copy);
+    [0, 1].into_iter().for_each(|replica| processes.kill(replica));
+    [0, 1].into_iter().for_each(|replica| processes.start(replica));
+    write(&processes, 1, 1..4);
+    [0, 1].into_iter().for_each(|replica| processes.kill(replica));
+    copy_files(&copy, &folder);
+    [1, 2].into_iter().for_each(|replica| processes.start(replica));
+    write(&processes, 1, 4..9);
+    processes.start(0);
+    processes.wait("it says why", |of| of.readiness(1).1.contains("replicas may differ"));
+}
+
 /// An undetected copy would give its next update the id of the lost one, and the peer would drop that update as a duplicate.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]

@@ -160,17 +160,7 @@ impl<P: Subject> Plan<P> {
             && !self.is_upgraded()
             && random.per_mille(400)
         {
-            let (at, after, is_alone_for) =
-                (at(random) / 2, millis(random, 3_000), millis(random, 3_000));
-            self.faults.push((
-                at,
-                Fault::WrittenOver { replica: any_of(random, members), after, is_alone_for },
-            ));
-            let restart = Fault::CrashAll {
-                damage: any(random, &CrashDamage::ALL),
-                down: millis(random, 500),
-            };
-            self.faults.extend(random.per_mille(500).then_some((at + after, restart)));
+            self.add_old_copy(random);
         }
         let (lost, new) = (any_of(random, members), any_of(random, members));
         if matches!(self.policy.family(), Family::SingleLeader(_))
@@ -181,6 +171,29 @@ impl<P: Subject> Plan<P> {
         }
         self.faults.sort_by_key(|(at, _)| *at);
         self
+    }
+
+    /// Rolls a disk back. Both of its histories may begin with a restart of all nodes, and each may miss half of the peers.
+    fn add_old_copy(&mut self, random: &mut Random) {
+        let members = self.policy.members();
+        let (at, after) = (millis(random, TROUBLE.as_millis() as u64 / 2), millis(random, 3_000));
+        let (replica, is_split) =
+            (any_of(random, members), members.len() > 2 && random.per_mille(500));
+        let is_alone_for = if is_split { Duration::ZERO } else { millis(random, 3_000) };
+        self.faults.push((at, Fault::WrittenOver { replica, after, is_alone_for }));
+        let peers: Vec<_> = members.without(replica).iter().collect();
+        let (first, second) = peers.split_at(peers.len() / 2);
+        for (since, lasts, missing) in
+            [(at, after, first), (at + after, millis(random, 5_000), second)]
+        {
+            let restart = Fault::CrashAll {
+                damage: any(random, CrashDamage::ALL),
+                down: millis(random, 500),
+            };
+            self.faults.extend(random.per_mille(700).then_some((since, restart)));
+            let missing = missing.iter().filter(|_| is_split);
+            self.faults.extend(missing.map(|&replica| (since, Fault::Isolate { replica, lasts })));
+        }
     }
 
     /// Adds a few long pauses, or the many short ones of overloaded machines.

@@ -47,14 +47,16 @@ pub(crate) fn run<P: Subject>(world: &mut World<P>) {
         return;
     }
     audit(world, desk.members);
+    if needs_an_operator(world) {
+        return;
+    }
     // Where one write can overrule later ones, a deletion may free nothing.
     if world.plan.limits.store < Limits::default().store && world.plan.policy.gives_up().is_empty()
     {
         empty(world, desk.members, random);
     }
-    // While locks have TTLs, the log grows. If a compaction keeps no entry, the slowest follower then needs a snapshot.
-    let sends_snapshots =
-        world.plan.lockers > 0 && world.plan.lines.contains(&("compact-keeping", "0"));
+    // While keys have TTLs, the log grows. If a compaction keeps no entry, the slowest follower then needs a snapshot.
+    let sends_snapshots = world.plan.lines.contains(&("compact-keeping", "0"));
     if world.violation.is_none()
         && !sends_snapshots
         && world.plan.policy.is_quiet_when_idle()
@@ -62,6 +64,11 @@ pub(crate) fn run<P: Subject>(world: &mut World<P>) {
     {
         world.violate(reason);
     }
+}
+
+/// Whether an old copy has worked with a peer that knew nothing of the lost data, and its node says so.
+fn needs_an_operator<P: Subject>(world: &World<P>) -> bool {
+    world.was_misled && world.sites.iter().any(Site::reports_divergence)
 }
 
 /// Faults happen, while the operator changes the members.
@@ -110,10 +117,13 @@ fn liveness<P: Subject>(
     }
     let fates = fates.join(", ");
     trust_disks_if_needed(world, desk.members);
-    if !world.run_until(BOUND, |world| world.repair.is_none()) {
+    if !world.run_until(BOUND, |world| world.repair.is_none() || needs_an_operator(world)) {
         world.violate(format!(
             "no recovery: a replica whose disk was replaced is not ready; {fates}"
         ));
+    }
+    if needs_an_operator(world) {
+        return ControlFlow::Break(());
     }
     // The oldest wire version carries only eight long messages in a round trip, so a learner may never catch up with the clients.
     world.clients_pause = world.sites.iter().any(Site::is_old_release);
@@ -237,7 +247,9 @@ fn audit<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
     };
     world.settle(Duration::from_secs(1) + world.plan.round_trip() * 2);
     while let Some(reason) = differing(world).filter(|_| world.violation.is_none()) {
-        if world.now > deadline {
+        if needs_an_operator(world) {
+            return;
+        } else if world.now > deadline {
             return world.violate(reason);
         }
         world.settle(RETRIED_AFTER);

@@ -501,6 +501,12 @@ impl<P: Subject> Site<P> {
         self.node().is_some_and(|node| node.hindrance.is_none())
     }
 
+    /// Whether it is not ready because it has run on an old copy, and says that replicas may differ.
+    pub(crate) fn reports_divergence(&self) -> bool {
+        let hindrance = self.node().and_then(|node| node.hindrance);
+        self.losses > 0 && hindrance.is_some_and(|it| it.starts_with("replicas may differ"))
+    }
+
     /// Whether it agrees with another replica, if both run.
     fn agrees(&self, other: &Self) -> bool {
         match (self.replica(), other.replica()) {

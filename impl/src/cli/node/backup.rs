@@ -90,16 +90,18 @@ fn copy(from: &Path, to: &Path) -> io::Result<SystemTime> {
 fn read(copy: &Path, written: SystemTime) -> Result<String, DiskError> {
     let label = fs::read_to_string(copy.join("protocol")).unwrap_or_default();
     match label.lines().next().unwrap_or_default() {
-        "single-leader" | "multi-leader/certification" => open(copy, |durable: &Remembered| {
-            let Some(durable) = durable.durable() else { return Ok(String::new()) };
-            lag::record(copy, durable, written)?;
-            let (position, epoch) = (durable.log.last_position().0, durable.epoch.0);
-            Ok(format!(", up to log position {position}, epoch {epoch}"))
-        }),
-        "leaderless" => open(copy, |_: &leaderless::Durable| Ok(String::new())),
-        "multi-leader/convergent" => open(copy, |_: &convergent::Durable| Ok(String::new())),
-        "multi-leader/home-region" => open(copy, |_: &home_region::Durable| Ok(String::new())),
-        "multi-leader/locking" => open(copy, |_: &locking::Durable| Ok(String::new())),
+        "single-leader" | "multi-leader/certification" => {
+            open(copy, |copy, durable: &Remembered| {
+                let Some(durable) = durable.durable() else { return Ok(String::new()) };
+                lag::estimate(copy, durable, written)?;
+                let (position, epoch) = (durable.log.last_position().0, durable.epoch.0);
+                Ok(format!(", up to log position {position}, epoch {epoch}"))
+            })
+        }
+        "leaderless" => open(copy, |_, _: &leaderless::Durable| Ok(String::new())),
+        "multi-leader/convergent" => open(copy, |_, _: &convergent::Durable| Ok(String::new())),
+        "multi-leader/home-region" => open(copy, |_, _: &home_region::Durable| Ok(String::new())),
+        "multi-leader/locking" => open(copy, |_, _: &locking::Durable| Ok(String::new())),
         // Only the program of a protocol from outside can read its folders.
         _ => Ok("copied\n".to_owned()),
     }
@@ -107,16 +109,11 @@ fn read(copy: &Path, written: SystemTime) -> Result<String, DiskError> {
 
 fn open<J: Journal>(
     copy: &Path,
-    facts: impl FnOnce(&J) -> io::Result<String>,
+    facts: impl FnOnce(&Directory, &J) -> Result<String, DiskError>,
 ) -> Result<String, DiskError> {
     let directory = Directory::open(copy)?;
     let identity = inspect(&directory)?.identity.ok_or(DiskError::Empty)?;
-    let store: Store<_, J> = Store::open(directory, identity, u64::MAX, Writing::AtOnce)?;
-    let facts = store.durable().map_or(Ok(String::new()), facts);
-    let facts = facts.map_err(|error| DiskError::Failed {
-        doing: "writing",
-        file: "its time".to_owned(),
-        error,
-    })?;
+    let store: Store<_, J> = Store::open(directory.clone(), identity, u64::MAX, Writing::AtOnce)?;
+    let facts = store.durable().map_or(Ok(String::new()), |it| facts(&directory, it))?;
     Ok(format!("replica {}{facts}\n", identity.replica))
 }

@@ -65,7 +65,7 @@ pub(super) fn restore(
                 return Err(Failure(problem.to_owned()));
             }
             let mut beginning = beginning((lost, protocol), cluster.members.len(), from)?;
-            if !lag::make_up(from, &mut beginning) {
+            if !lag::make_up(&Directory::open(from).map_err(Failure::of)?, &mut beginning) {
                 eprintln!("{}: {UNTIMED}", from.display());
             }
             let store = lag::latest(&beginning);

@@ -2,11 +2,16 @@
 
 use super::super::files::segment_name;
 use super::super::log_thread::{Batch, Synced, WriteSnapshot};
-use super::super::{Disk, DiskError, Journal};
+use super::super::{Disk, DiskError, Journal, lag};
 use super::size::joined;
 use super::{Progress, Store};
 
 impl<D: Disk, J: Journal> Store<D, J> {
+    /// Lets the next sync record how far the cluster time is behind the time of day.
+    pub(crate) fn note_lag(&mut self, lag: Option<i64>) {
+        self.lag.note(lag);
+    }
+
     /// Sets a function that the log thread calls after each sync. Later calls have no effect.
     pub fn wake_by(&self, wake: impl Fn() + Send + Sync + 'static) {
         let _ = self.wake.set(Box::new(wake));
@@ -62,7 +67,10 @@ impl<D: Disk, J: Journal> Store<D, J> {
     pub(super) fn begin(&mut self, ends_segment: bool, snapshot: Option<WriteSnapshot>) {
         let Self { segment, length, sequence: last, .. } = *self;
         let ends_segment = ends_segment.then(|| self.heard.clone());
-        self.syncing.begin((Batch { segment, length, last, ends_segment }, snapshot));
+        self.syncing.begin((
+            Batch { lag: self.lag.unrecorded.take(), segment, length, last, ends_segment },
+            snapshot,
+        ));
     }
 
     /// Takes note of a sync that has ended.
@@ -120,6 +128,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
             self.write(&durable)?;
         }
         self.sync()?;
+        self.lag.unrecorded.map_or(Ok(()), |it| lag::record(&self.disk, it))?;
         self.mark()?;
         if self.reserved > self.length {
             let name = segment_name(self.segment);

@@ -282,9 +282,9 @@ impl<P: Subject> World<P> {
         self.locks.pending.iter().all(Option::is_none)
     }
 
-    /// Lets the shorter TTLs end in a cluster that has recovered, reads each lock at `site`, and checks all answers.
+    /// Lets the shorter TTLs end in a cluster that has recovered, reads and frees each lock at `site`, and checks all answers.
     pub(crate) fn audit_locks(&mut self, site: usize) -> Result<(), String> {
-        if self.locks.all.is_empty() || self.reference.is_void {
+        if self.locks.all.is_empty() {
             return Ok(());
         }
         // A follower's cluster time is behind by the delay of a message.
@@ -298,13 +298,22 @@ impl<P: Subject> World<P> {
         let (mut locks, since) = (std::mem::take(&mut self.locks.all), ticks(self.now));
         let reads: Vec<_> = locks.iter().map(|lock| words(&format!("get {}", lock.name))).collect();
         let responses = self.ask(site, &reads).unwrap_or_default();
+        let answered = self.now;
+        // A cluster is not idle while long keys expire.
+        self.ask(
+            site,
+            &Vec::from_iter(locks.iter().map(|lock| words(&format!("del {}", lock.name)))),
+        );
+        if self.reference.is_void {
+            return Ok(());
+        }
         locks.iter_mut().enumerate().try_for_each(|(index, lock)| {
             let read = Operation::Read { key: "lock".into() };
             // This answer separates the final read from the requests that are still open.
             let barrier = lock.history.invoke(0, read.clone());
             lock.history.complete(barrier, Outcome::Refused(Refusal::Unavailable));
             let id = lock.history.invoke_at(0, read, since);
-            responses.get(index).map_or(Ok(()), |it| lock.complete(id, it, self.now))?;
+            responses.get(index).map_or(Ok(()), |it| lock.complete(id, it, answered))?;
             lock.check(
                 Reference::new(consistency)
                     .recovered_before(lock.history.sessions()[0][id.index].invoked, recovered),

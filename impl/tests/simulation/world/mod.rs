@@ -48,6 +48,8 @@ pub(crate) struct World<P: Subject> {
     pub(crate) for_operator: Vec<Vec<u8>>,
     /// The disk that is being put back or replaced: one at a time, as the manual says.
     pub(crate) repair: Option<Repair>,
+    /// Whether an undetected old copy has worked with a peer.
+    pub(crate) was_misled: bool,
     /// Whether faults have ended.
     pub(crate) is_calm: bool,
     /// Whether the operator holds back the Redis clients.
@@ -139,6 +141,7 @@ impl<P: Subject> World<P> {
             locks: Locks::new(plan),
             for_operator: Vec::new(),
             repair: None,
+            was_misled: false,
             is_calm: false,
             clients_pause: false,
             events: BinaryHeap::new(),
