@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [tests, nodes, policies, downgrade, walks, faults, servers]
+        job: [tests, nodes, policies, downgrade, ignored, walks, faults, servers]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -29,6 +29,8 @@ pub(crate) struct Exploring<'a> {
     pub(crate) limits: &'a Limits,
     /// Whether the run ends at the first harm. Changed behaviour does not end it.
     pub(crate) fail_fast: bool,
+    /// Whether a failure goes to standard error at once.
+    pub(crate) tells_news: bool,
     pub(crate) storage: Storage,
     pub(crate) deliveries: &'a Deliveries,
 }

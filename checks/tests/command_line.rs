@@ -184,7 +184,7 @@ fn the_json_report_has_every_property_with_the_path_to_its_violation() {
 
 #[test]
 fn the_junit_report_has_a_case_for_each_property_and_theorem() {
-    let properties = |format| check(&["run", FAILOVER, "--format", format]).out;
+    let properties = |format| check(&["run", "design-locking-write", "--format", format]).out;
     let json: Value = serde_json::from_str(&properties("json")).expect("the report is JSON");
     let count = |list: &Value| list.as_array().map_or(0, Vec::len);
     let expected = count(&json["scenarios"][0]["properties"]) + count(&json["theorems"]);
@@ -203,7 +203,7 @@ fn junit_counts(xml: &str) -> [usize; 3] {
 
 #[test]
 fn the_markdown_report_has_rows_of_equal_length() {
-    let run = check(&["run", FAILOVER, "--format", "markdown"]);
+    let run = check(&["run", "design-locking-write", "--format", "markdown"]);
     let tables: Vec<_> = run.out.split("\n\n").filter(|part| part.starts_with('|')).collect();
     assert_eq!(tables.len(), 2, "one of the scenario, and one of the theorems: {}", run.out);
     for table in tables {

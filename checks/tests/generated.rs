@@ -102,7 +102,8 @@ fn wrong_names_of_worlds_are_refused_with_the_reason() {
 fn a_run_that_has_not_ended_well_cites_no_proof() {
     let truncated = check(&["run", "old-entries-wait", "--format", "summary", "--time", "1ms"]);
     assert_eq!(truncated.code, 3, "{}{}", truncated.out, truncated.err);
-    assert!(!truncated.out.contains("Proved for any number"), "{}", truncated.out);
+    assert!(truncated.out.contains("but the code may not refine them"), "{}", truncated.out);
+    assert!(truncated.out.contains("ended early: old-entries-wait"), "{}", truncated.out);
 }
 
 /// The JSON of a run, which has to pass.

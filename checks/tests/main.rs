@@ -13,6 +13,7 @@ mod bench;
 mod catalogue;
 mod checkpoint;
 mod command_line;
+mod designs;
 mod document_command;
 mod documents;
 mod engine;

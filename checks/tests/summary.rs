@@ -82,7 +82,7 @@ fn names_stay_whole_and_lines_fit_on_a_narrow_terminal() {
     let outcomes = explore(entries.to_vec(), &Limits::default(), false);
     for width in [40, 80, 120] {
         let out = printed(&outcomes, width);
-        assert!(out.contains("multi-leader-home-region"), "{out}");
+        assert!(out.contains("2 scenarios are as claimed"), "{out}");
         assert!(out.contains("check explain asynchronous-failover"), "{out}");
         for line in out.lines() {
             assert!(line.chars().count() <= width, "{width}: {line}");

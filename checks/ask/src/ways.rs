@@ -16,6 +16,7 @@ use std::str::FromStr;
 use std::sync::LazyLock;
 use std::time::Duration;
 
+use holdfast_cluster::designs::DESIGNS;
 use holdfast_cluster::{Address, Client, Environment, FaultBudget, NetworkKind, Subject, Verdict};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -50,8 +51,9 @@ static TRACES: LazyLock<BTreeMap<(&str, &str), Vec<usize>>> = LazyLock::new(|| {
 /// The known ways to violate `properties`, the shortest first. Those that need no copies of messages come again at the
 /// end, on a network that makes copies: which of the two has fewer states depends on the configuration.
 pub fn ways(family: &Family, properties: &[&'static str]) -> Vec<Way> {
-    let mut found: Vec<_> =
-        family.entries().flat_map(|entry| steps_of(entry, properties)).collect();
+    // The table of designs only repeats violations that other scenarios show.
+    let entries = family.entries().filter(|entry| entry.section != DESIGNS);
+    let mut found: Vec<_> = entries.flat_map(|entry| steps_of(entry, properties)).collect();
     found.sort_by_key(|(steps, _)| *steps);
     let ways: Vec<_> = found.into_iter().map(|(_, way)| way).collect();
     let once = ways.iter().filter(|way| way.environment.network == NetworkKind::AtMostOnce);

@@ -136,8 +136,13 @@ impl Request {
         let limits =
             Limits { memory: Some(self.memory), time: Some(self.time), ..Limits::default() };
         let (entries, deliveries) = (Vec::from_iter(quick(&families)), &Deliveries::default());
-        let exploring =
-            Exploring { limits: &limits, fail_fast: false, storage: Storage::PLAIN, deliveries };
+        let exploring = Exploring {
+            limits: &limits,
+            fail_fast: false,
+            tells_news: false,
+            storage: Storage::PLAIN,
+            deliveries,
+        };
         let (outcomes, taken) = watched(|| exploring.explore(&entries, &mut ()));
         let explored = || outcomes.iter().map(|outcome| &outcome.judgement);
         Measurement {

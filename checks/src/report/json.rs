@@ -43,6 +43,9 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
     if !results.vectors.is_empty() {
         report["vectors"] = results.vectors.iter().map(|it| it.json(word(it.status()))).collect();
     }
+    if let Some(designs) = results.designs() {
+        report["designs"] = designs.json();
+    }
     if !results.surveys.is_empty() {
         report["generated"] = results.surveys.iter().map(survey).collect();
     }

@@ -21,6 +21,8 @@ mod markdown;
 mod prose;
 pub(crate) mod random;
 mod run;
+pub(crate) mod designs;
+pub(crate) mod stages;
 mod summary;
 mod table;
 pub(crate) mod theorems;

@@ -2,6 +2,7 @@
 //! them.
 
 use super::alone::Isolated;
+use super::designs::Designs;
 use super::differences::{Difference, Gravity, differences};
 use super::fallback::Fallback;
 use super::gaps::Gap;
@@ -76,6 +77,16 @@ impl<'a> Results<'a> {
     /// The differences of all scenarios: the gravest first, and of these the one with the shortest trace.
     pub(crate) fn differences(&self) -> Vec<Difference<'_>> {
         differences(self.outcomes())
+    }
+
+    /// The table of designs, if the run has all its cells. After any failure, the theorems may say nothing about the code.
+    pub(super) fn designs(&self) -> Option<Designs> {
+        let designs = Designs::of(&Vec::from_iter(&self.scenarios), &|theorem| {
+            self.theorems
+                .iter()
+                .any(|it| it.theorem.name == theorem.name && it.status() == Status::Fine)
+        });
+        (designs.is_complete() && self.status() == Status::Fine).then_some(designs)
     }
 
     pub(crate) fn refuted(&self) -> impl Iterator<Item = &Attempt> {

@@ -1,4 +1,4 @@
-//! Prints the summary of a run: the unexpected results, a line for each protocol, and suggestions for what to run next.
+//! Prints the summary of a run: the unexpected results, the table of designs, a line for each stage, and suggestions for what to run next.
 
 use std::io::{self, Write};
 use std::time::Duration;
@@ -11,8 +11,8 @@ use super::known_for::known_for;
 use super::locate::Locate;
 use super::prose::{indented, paragraph};
 use super::{
-    Outcome, Results, Surveyed, Tone, alone, by_family, columns, count, generated, rule, status,
-    styled, theorems, trace, vectors, wrap_whole as wrap,
+    Outcome, Results, Surveyed, Tone, alone, count, designs, rule, stages, status, styled, trace,
+    wrap_whole as wrap,
 };
 use crate::catalog::{Entry, program};
 use crate::describe::configuration;
@@ -57,7 +57,7 @@ pub(super) fn write(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let Results { scenarios, isolated, surveys, partition, .. } = results;
+    let Results { scenarios, partition, .. } = results;
     let differences = results.differences();
     write_findings(results, &differences, remarks, width, out)?;
     let endless = results.outcomes().filter_map(|Outcome { entry, judgement }| {
@@ -70,19 +70,14 @@ pub(super) fn write(
     }
     results.fallbacks.iter().try_for_each(|it| it.write(remarks.locator, width, out))?;
     if results.changed_behaviour().is_empty() {
-        vectors::write(&results.vectors, width, out)?;
+        results.vectors.iter().try_for_each(|diff| diff.write(width, out))?;
     }
-    alone::write(isolated, width, out)?;
-    super::random::write(&results.random, width, out)?;
+    results.designs().iter().try_for_each(|designs| designs.write(width, out))?;
+    stages::write(results, width, out)?;
     if !scenarios.is_empty() {
-        if !isolated.is_empty() {
-            writeln!(out)?;
-        }
-        families(scenarios, width, out)?;
         verdict(results, took, width, out)?;
     }
-    generated::write(surveys, *partition, width, out)?;
-    theorems::write(&results.theorems, results.is_refinement_checked(), width, out)?;
+    unfinished(results, width, out)?;
     if let Some(partition) = partition {
         let said = format!(
             "This is partition {partition}. It says nothing about the scenarios and theorems in the other partitions."
@@ -287,39 +282,16 @@ fn listed(
     if groups.is_empty() { Ok(()) } else { writeln!(out) }
 }
 
-/// A line for each family: scenarios, states and time.
-fn families(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::Result<()> {
-    let mut rows: Vec<_> = by_family(outcomes).map(|(name, family)| row(name, family)).collect();
-    if rows.len() > 1 {
-        rows.push(row("all", outcomes));
+/// Names the searches that ran out of time or memory.
+fn unfinished(results: &Results<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
+    let mut names: Vec<_> =
+        results.outcomes().filter(|it| is_open(it)).map(|it| it.entry.name.to_owned()).collect();
+    let others = names.split_off(names.len().min(MOST_LISTED)).len();
+    names.extend((others > 0).then(|| format!("and {} more", thousands(others))));
+    if names.is_empty() {
+        return Ok(());
     }
-    let heads = ["protocol", "scenarios", "as claimed", "states", "search time"].map(str::to_owned);
-    let cells: Vec<_> = [&heads].into_iter().chain(&rows).map(|row| row.to_vec()).collect();
-    let table = columns(&cells, |_, column| column > 0);
-    if table.lines().any(|line| line.chars().count() >= width) {
-        for [name, scenarios, fine, states, time] in rows {
-            writeln!(out, "{}", styled(Tone::Loud, &name))?;
-            writeln!(out, "  {fine} of {scenarios} scenarios as claimed")?;
-            writeln!(out, "  {states} states, {time}")?;
-        }
-        return writeln!(out);
-    }
-    for (index, line) in table.lines().map(str::trim_start).enumerate() {
-        let line = if index == 0 { &styled(Tone::Quiet, line) } else { line };
-        writeln!(out, "{line}")?;
-    }
-    writeln!(out)
-}
-
-fn row(name: &str, outcomes: &[Outcome<'_>]) -> [String; 5] {
-    let explorations = || outcomes.iter().map(|outcome| &outcome.judgement.exploration);
-    [
-        name.to_owned(),
-        thousands(outcomes.len()),
-        thousands(count(outcomes, Status::Fine)),
-        thousands(explorations().map(|exploration| exploration.states).sum()),
-        seconds(explorations().map(|exploration| exploration.time).sum()),
-    ]
+    paragraph(Tone::Open, &format!("These searches ended early: {}.", names.join(", ")), width, out)
 }
 
 fn verdict(
@@ -392,6 +364,16 @@ fn next(
         commands.push((command, "give one undecided scenario more time"));
     } else if results.status() != Status::Fine {
         return Ok(());
+    } else if results.designs().is_some() {
+        commands.extend([
+            (format!("{check} explain {}", designs::EXAMPLE), "print the steps of the first cell"),
+            (format!("{check} explore {}", designs::EXAMPLE), "open them in a browser"),
+            (format!("{check} list design-"), "name the scenarios of all cells"),
+        ]);
+        if check == "check" {
+            writeln!(out, "\nIn a checkout, `check` is `cargo run --bin check --`.")?;
+            return suggest(commands, width, out);
+        }
     } else {
         let broken = results.scenarios.iter().find(|outcome| {
             outcome.judgement.judged[known_for(outcome.entry)].finding.is_violation()
@@ -408,6 +390,10 @@ fn next(
         commands.push((format!("{check} run --all"), "show every property of every scenario"));
     }
     writeln!(out)?;
+    suggest(commands, width, out)
+}
+
+fn suggest(commands: Vec<(String, &str)>, width: usize, out: &mut dyn Write) -> io::Result<()> {
     let longest = commands.iter().map(|(command, _)| command.chars().count()).max();
     let longest = longest.unwrap_or_default();
     for (command, purpose) in commands {

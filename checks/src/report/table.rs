@@ -10,8 +10,8 @@ use super::differences::Difference;
 use super::locate::Locate;
 use super::tone::{Tone, styled};
 use super::{
-    Outcome, Results, alone, by_section, columns, count, generated, rule, status, terminal_width,
-    theorems, trace, width, wrap_whole,
+    Outcome, Results, alone, by_family, by_section, columns, count, generated, rule, status,
+    terminal_width, theorems, trace, width, wrap_whole,
 };
 use crate::explore::{End, Exploration, Kept};
 use crate::units::{seconds, thousands};
@@ -37,6 +37,7 @@ pub(super) fn write(
     }
     let width = width();
     results.fallbacks.iter().try_for_each(|it| it.write(locator, width, out))?;
+    families(&results.scenarios, width, out)?;
     summary(outcomes, out)?;
     alone::write_whole_runs(&results.isolated, width, out)?;
     alone::write(&results.isolated, width, out)?;
@@ -49,7 +50,30 @@ pub(super) fn write(
     Ok(())
 }
 
-/// The same for a terminal that is too narrow for a table. Names are never cut.
+/// A line for each family, if there are several.
+fn families(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::Result<()> {
+    if by_family(outcomes).count() < 2 {
+        return Ok(());
+    }
+    let rows = by_family(outcomes).chain([("all", outcomes)]).map(|(name, outcomes)| {
+        let explorations = || outcomes.iter().map(|outcome| &outcome.judgement.exploration);
+        vec![
+            name.to_owned(),
+            thousands(outcomes.len()),
+            thousands(count(outcomes, Status::Fine)),
+            thousands(explorations().map(|it| it.states).sum()),
+            seconds(explorations().map(|it| it.time).sum()),
+        ]
+    });
+    generated::table(
+        &["protocol", "scenarios", "as claimed", "states", "search time"],
+        rows,
+        width,
+        out,
+    )
+}
+
+/// A section for a terminal that is too narrow for a table. Names are never cut.
 fn stacked(outcomes: &[Outcome<'_>], width: usize, out: &mut dyn Write) -> io::Result<()> {
     for Outcome { entry, judgement } in outcomes {
         let exploration = &judgement.exploration;

@@ -117,18 +117,3 @@ impl BehaviourDiff {
         })
     }
 }
-
-/// Writes the differences of all families, or else that there are none.
-pub(super) fn write(diffs: &[BehaviourDiff], width: usize, out: &mut dyn Write) -> io::Result<()> {
-    if diffs.is_empty() || !diffs.iter().all(BehaviourDiff::is_empty) {
-        return diffs.iter().try_for_each(|diff| diff.write(width, out));
-    }
-    let sum = |of: fn(&BehaviourDiff) -> usize| thousands(diffs.iter().map(of).sum());
-    let said = format!(
-        "No recorded step changed: the test vectors have {} steps in {} cases.",
-        sum(|it| it.steps),
-        sum(|it| it.cases)
-    );
-    paragraph(Tone::of(Status::Fine), &said, width, out)?;
-    writeln!(out)
-}

@@ -62,6 +62,8 @@ mod rows;
 mod scenario;
 pub mod script;
 pub mod workloads;
+#[doc(hidden)]
+pub mod designs;
 mod shared;
 mod stability;
 mod state;

@@ -4,24 +4,27 @@ use std::ffi::OsString;
 use std::path::Path;
 
 use clap::CommandFactory;
+use holdfast_cluster::designs::DESIGNS;
 
 use super::costs::costs;
 use super::mapped::{ATLAS, atlas};
 use super::measured::{MEASURED, measured};
 use super::specification::{declared, specified};
 use super::tables::{answers, comparison, diagram, steps};
-use crate::catalog::{Family, find};
+use crate::catalog::{Family, entries, find};
 use crate::command::CommandLine;
 use crate::command::explain::introduce;
 use crate::error::Failure;
 use crate::explore::Trace;
 use crate::mutation::recorded::Seeded;
+use crate::report::designs::Designs;
 use crate::report::{Outcome, known_for, marked, steps_to};
 use crate::staleness::{self, Staleness};
 use crate::suggest::unknown;
 use crate::verdict::Judged;
 
-const NAMES: [&str; 15] = [
+const NAMES: [&str; 16] = [
+    "designs",
     "explained",
     "asked",
     "answers",
@@ -73,6 +76,14 @@ impl Generator {
                 .ok_or_else(|| Failure::Usage(format!("no product is called {product}"))),
             ("answers", [_, ..]) => Ok(Self::Table(answers, scenarios()?)),
             ("comparison", [_, ..]) => Ok(Self::Table(comparison, scenarios()?)),
+            ("designs", []) => {
+                let names = entries(families).filter(|it| it.section == DESIGNS).map(|it| it.name);
+                // Like the other pages, it cites theorems and leaves their proofs to `check`.
+                Ok(Self::Table(
+                    |outcomes| Designs::of(outcomes, &|_| true).markdown(),
+                    names.collect(),
+                ))
+            }
             ("costs", [_, ..]) => Ok(Self::Table(costs, scenarios()?)),
             ("counterexample" | "steps", [scenario, property]) => {
                 let entry = find(families, scenario)?;

@@ -5,6 +5,7 @@
 //! clients and faults that show the answer. Each message arrives at most once, unless the scenario uses a datagram network, which
 //! may also duplicate messages.
 
+mod designs;
 mod availability;
 mod ballots;
 mod clocks;
@@ -53,6 +54,7 @@ pub static SECTIONS: &[Section<Leaderless>] = &[
     membership::SECTION,
     availability::SECTION,
     refinement::SECTION,
+    designs::SECTION,
 ];
 
 /// Known facts about leaderless replication that no scenario decides, and why.

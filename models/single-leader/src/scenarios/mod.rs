@@ -4,6 +4,7 @@
 //! A scenario asks one question. It differs from a named configuration only in the settings that the question is about, and uses
 //! the smallest bounds that show the answer.
 
+mod designs;
 mod asynchronous;
 mod availability;
 mod compaction;
@@ -81,6 +82,7 @@ pub static SECTIONS: &[Section<SingleLeader>] = &[
     liveness::SECTION,
     permanent::SECTION,
     sessions::SECTION,
+    designs::SECTION,
 ];
 
 /// Known facts about single-leader replication that no scenario decides, and why.

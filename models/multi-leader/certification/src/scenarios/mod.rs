@@ -4,6 +4,7 @@
 //! A scenario asks one question. It changes only the settings that the question is about, and uses the smallest cluster and
 //! workload that show the answer.
 
+mod designs;
 mod conflicts;
 mod crashes;
 mod expiry;
@@ -34,6 +35,7 @@ pub static SECTIONS: &[Section<Certification>] = &[
     expiry::SECTION,
     failover::SECTION,
     crashes::SECTION,
+    designs::SECTION,
 ];
 
 /// Known facts about certification that no scenario decides, and why.

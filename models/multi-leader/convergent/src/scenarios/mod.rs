@@ -4,6 +4,7 @@
 //! A scenario answers one question. It changes only the settings of a base configuration that the question is about, and uses the
 //! smallest cluster and workload that show the answer.
 
+mod designs;
 mod comparing;
 mod contexts;
 mod counters;
@@ -44,6 +45,7 @@ pub static SECTIONS: &[Section<Convergent>] = &[
     order::SECTION,
     reads::SECTION,
     old_copies::SECTION,
+    designs::SECTION,
 ];
 
 /// Known facts about multi-leader replication that no scenario decides, and why.

@@ -8,6 +8,7 @@
 //! home of `m` and `y`, and region 1 of `n`, `x` and `packet`. With three regions, region 0 is the first home of `packet`, region 1
 //! of `y`, and region 2 of `n` and `x`.
 
+mod designs;
 mod doubt;
 mod homes;
 mod moments;
@@ -33,6 +34,7 @@ pub static SECTIONS: &[Section<HomeRegion>] = &[
     reads::SECTION,
     moments::SECTION,
     doubt::SECTION,
+    designs::SECTION,
 ];
 
 /// Known facts about homes that no scenario decides, and why.

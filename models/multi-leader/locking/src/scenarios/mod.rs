@@ -4,6 +4,7 @@
 //! A scenario asks one question. It changes only the settings that the question is about, and uses the smallest cluster and
 //! workload that show the answer.
 
+mod designs;
 mod crashes;
 mod disks;
 mod jumps;
@@ -29,6 +30,7 @@ pub static SECTIONS: &[Section<Locking>] = &[
     crashes::SECTION,
     disks::SECTION,
     reads::SECTION,
+    designs::SECTION,
 ];
 
 /// Known facts about locks that no scenario decides, and why.

@@ -1,0 +1,109 @@
+//! Sums up each stage of a run in one line.
+
+use std::io::{self, Write};
+
+use super::prose::paragraph;
+use super::{Results, Tone, alone, generated};
+use crate::units::thousands;
+use crate::verdict::Status;
+
+type Line = Option<(Status, String)>;
+
+fn sum<T>(all: &[T], of: impl Fn(&T) -> usize) -> String {
+    thousands(all.iter().map(of).sum())
+}
+
+fn vectors(Results { vectors, .. }: &Results<'_>) -> Line {
+    let status = vectors.iter().map(|it| it.status()).max()?;
+    let changed: Vec<_> = vectors.iter().filter(|it| !it.is_empty()).map(|it| it.family).collect();
+    let said = match changed[..] {
+        [] => {
+            format!("No recorded step changed in the {} test vectors.", sum(vectors, |it| it.cases))
+        }
+        _ => format!("Test vectors: the behaviour of {} changed.", changed.join(", ")),
+    };
+    Some((status, said))
+}
+
+fn single_replica(Results { isolated, .. }: &Results<'_>) -> Line {
+    isolated.first()?;
+    let (right, all) = (sum(isolated, |it| it.right), sum(isolated, |it| it.worlds));
+    let end = if isolated.iter().any(|it| it.explored < it.worlds) {
+        ", and it stopped early"
+    } else {
+        ""
+    };
+    Some((
+        alone::status_of(isolated),
+        format!("Single-replica check: {right} of {all} cases passed{end}."),
+    ))
+}
+
+fn random(Results { random, .. }: &Results<'_>) -> Line {
+    let status = random.iter().map(|it| it.status()).max()?;
+    let (failed, all) = (sum(random, |it| it.failures()), sum(random, |it| it.runs));
+    Some((status, format!("Random runs: {failed} of {all} failed. Runs that pass prove nothing.")))
+}
+
+fn theorems(results: &Results<'_>) -> Line {
+    let status = results.theorems.iter().map(|it| it.status()).max()?;
+    let proved = sum(&results.theorems, |it| (it.status() == Status::Fine).into());
+    let doubt =
+        if results.is_refinement_checked() { "" } else { ", but the code may not refine them" };
+    Some((status, format!("Theorems: {proved} of {} proved{doubt}.", results.theorems.len())))
+}
+
+fn generated(Results { surveys, .. }: &Results<'_>) -> Line {
+    surveys.first()?;
+    let (kept, all) = (sum(surveys, |it| it.kept), sum(surveys, |it| it.worlds));
+    let left = sum(surveys, |it| it.coverage.idle.len() + it.coverage.too_large.len());
+    let mut said = format!(
+        "Generated scenarios: {kept} of {all} passed; {left} combinations are not covered."
+    );
+    if surveys.iter().any(|it| !it.dropped.is_empty()) {
+        said += &format!(
+            " {} further scenarios were dropped as too large.",
+            sum(surveys, |it| it.dropped.len())
+        );
+    }
+    Some((generated::status_of(surveys), said))
+}
+
+/// The lines of all stages that have run, except the hand-written scenarios.
+pub(super) fn write(results: &Results<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
+    let lines = [
+        vectors(results),
+        single_replica(results),
+        random(results),
+        theorems(results),
+        generated(results),
+    ];
+    lines
+        .into_iter()
+        .flatten()
+        .try_for_each(|(status, said)| paragraph(Tone::of(status), &said, width, out))
+}
+
+/// What is known before the scenarios start.
+pub(crate) fn preliminary(
+    results: &Results<'_>,
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
+    write(results, width, out)?;
+    for gap in &results.gaps {
+        paragraph(Tone::Bad, &gap.explained(&()), width, out)?;
+    }
+    let verdict = match results.gravities(&results.differences()).first() {
+        Some(gravity) => gravity.heading(),
+        None if results.status() == Status::Fine => "Nothing was found so far",
+        None => "A search or a proof ended early",
+    };
+    paragraph(
+        Tone::of(results.status()),
+        &format!("Preliminary verdict: {verdict}. The scenarios follow."),
+        width,
+        out,
+    )?;
+    writeln!(out)
+}

@@ -1,0 +1,30 @@
+//! The scenarios behind this protocol's rows in the table of designs that `check` prints.
+
+use super::*;
+use holdfast_cluster::designs::{A_CRASH, A_LOSS, A_TIMEOUT};
+use holdfast_cluster::script::read_anywhere;
+use holdfast_cluster::workloads::ONE_WRITE;
+
+const REGULAR: Property<Certification> = Property::guarantee(Guarantee::Regular);
+
+const READ_BACK: &[Client] = &[client(&[write("x", "1", 0), read_anywhere("x")])];
+
+pub(super) const SECTION: Section<Certification> = scenarios! { "Well-known designs";
+    "design-certification-write"
+        "Does an acknowledged write survive a crash and a timeout if transactions are certified in a Raft log?"
+        Certification::write_sets(3), A_CRASH, ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
+        holds DECISIONS_AGREE, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
+
+    "design-certification-convergence"
+        "Do replicas converge after a lost message if transactions are certified in a Raft log?"
+        Certification::write_sets(3), A_LOSS, ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
+
+    "design-certification-read"
+        "Does a read at any replica return the last acknowledged write if transactions are certified in a Raft log?"
+        Certification::write_sets(3), A_TIMEOUT, READ_BACK;
+        reached A_READ_FINDS_A_VALUE;
+        violated REGULAR 8;
+};
