@@ -48,7 +48,8 @@ fn every_example_in_the_help_can_be_parsed() {
 fn names_and_flags_of_run_need_no_command() {
     for words in [&["sharded", "--threads", "1"][..], &["--threads=1", FAILOVER], &[FAILOVER]] {
         let ran = check(words);
-        assert!(ran.code == 0 && ran.out.contains(" states"), "{words:?}: {}{}", ran.out, ran.err);
+        let result = if words.contains(&FAILOVER) { " states" } else { "scenarios are as claimed" };
+        assert!(ran.code == 0 && ran.out.contains(result), "{words:?}: {}{}", ran.out, ran.err);
     }
     assert_refused(&["--accept", "sharded"], &["no scenario"]);
     assert_refused(&["--since", "no-such-commit"], &["no-such-commit"]);

@@ -137,6 +137,8 @@ fn every_mentioned_scenario_and_property_exists() {
         "long-tests",
         "seed-faults",
         "saved-writes",
+        "unrepeated-writes",
+        "cluster-time",
     ];
     let mut known: BTreeSet<String> = others.map(str::to_owned).into();
     for family in &families {

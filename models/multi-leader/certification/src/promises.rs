@@ -122,6 +122,10 @@ impl Recovering for Certification {
         }
     }
 
+    fn ticks_per_round(view: &Moment<'_>) -> u64 {
+        Side::ticks_per_round(&view.protocol().log)
+    }
+
     fn has_recovered(view: &Moment<'_>) -> bool {
         let members = side(view, view.running().map(|(id, _)| id).collect()).members();
         let copies = members.iter().filter_map(|id| Some((id, view.replica(id)?.copy()?)));

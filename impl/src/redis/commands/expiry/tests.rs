@@ -3,7 +3,7 @@
 use holdfast_models::protocol::{Effects, Input, Protocol};
 use holdfast_models::single_leader::{Participant, SingleLeader};
 use holdfast_models::vocabulary::{
-    ClientId, LogPosition, Outcome, ReplicaId, Request, RequestId, Terms, Timestamp, Token,
+    ClientId, LogPosition, Outcome, Refusal, ReplicaId, Request, RequestId, Terms, Timestamp, Token,
 };
 
 use super::*;
@@ -32,11 +32,17 @@ impl Store {
     fn ask(&mut self, operation: Operation) -> (Answered, LogPosition) {
         self.requests += 1;
         let (id, token, terms) = (RequestId(self.requests), Token::default(), Terms::default());
-        let input =
-            Input::Request { from: ClientId(1), request: Request { id, token, operation, terms } };
-        let (now, mut effects) = (present_time().plus(self.ahead), Effects::none());
-        POLICY.step(ReplicaId(0), &mut self.replica, now, input, &mut effects);
-        let (_, reply) = effects.reply.pop().expect("it answers at once");
+        let request = Request { id, token, operation, terms };
+        let mut send = || {
+            let input = Input::Request { from: ClientId(1), request: request.clone() };
+            let (now, mut effects) = (present_time().plus(self.ahead), Effects::none());
+            POLICY.step(ReplicaId(0), &mut self.replica, now, input, &mut effects);
+            effects.reply.pop().expect("it answers at once").1
+        };
+        // A gateway repeats a read for which the leader had to delete something first.
+        let reply = Some(send())
+            .filter(|it| it.outcome != Outcome::Refused(Refusal::Behind))
+            .unwrap_or_else(send);
         let answered = match reply.outcome {
             Outcome::Refused(refusal) => Err(Failure::Refused(refusal)),
             outcome => Ok(outcome),

@@ -31,7 +31,16 @@ impl Certification {
         let (snapshot, end) = (&is.durable.snapshot, is.exposed.applied.position);
         // What is compacted in the step that applies it is still in the earlier log, or else stands for itself.
         let was = copy(step.before).filter(|was| was.exposed.applied.position <= end);
-        let entry = |at| is.durable.log.get(at).or_else(|| was?.durable.log.get(at));
+        // But a leader's snapshot may replace the entries that were not committed.
+        let is_kept = |was: &single_leader::Replica, at| {
+            at <= was.commit_position || was.durable.log.agrees_with(snapshot.applied) == Some(true)
+        };
+        let entry = |at| {
+            is.durable
+                .log
+                .get(at)
+                .or_else(|| was.filter(|was| is_kept(was, at))?.durable.log.get(at))
+        };
         let since = |store: &StateMachine| (store.applied.position.0 + 1..=end.0).map(LogPosition);
         let known = was.map(|was| &was.exposed).filter(|it| {
             it.applied >= snapshot.applied || {

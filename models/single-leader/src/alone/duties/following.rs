@@ -13,7 +13,9 @@ impl Duties<'_> {
         let (was, is) = (self.was, self.is);
         if let Message::AppendedInDoubt { epoch, position, incarnation, nonce: 0 } = *message {
             let own = (was.durable.incarnation, was.durable.log.last_position());
-            let has_forgotten = epoch == was.durable.epoch && own < (incarnation, position);
+            let is_reused = was.doubt.is_some() && own.0 == incarnation && position.0 > 0;
+            let has_forgotten =
+                epoch == was.durable.epoch && (own < (incarnation, position) || is_reused);
             let may_doubt = self.policy.rejoin != Rejoin::Trusted && self.policy.can_doubt();
             let nonce = if has_forgotten && may_doubt { Some(incarnation + 1) } else { was.doubt };
             return demand(

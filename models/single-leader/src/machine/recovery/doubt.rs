@@ -89,7 +89,9 @@ impl Replica {
     /// Whether this replica has lost data, given that it acknowledged `position` earlier in this epoch. `incarnation` is the value that
     /// its counter of possible data losses had then.
     pub(crate) fn has_forgotten(&self, position: LogPosition, incarnation: u64) -> bool {
-        (self.durable.incarnation, self.durable.log.last_position()) < (incarnation, position)
+        let acknowledged =
+            if self.doubt.is_some() { LogPosition::ZERO } else { self.durable.log.last_position() };
+        (self.durable.incarnation, acknowledged) < (incarnation, position)
     }
 }
 
@@ -102,6 +104,8 @@ impl Turn<'_> {
     /// 2. The message says what this replica has acknowledged earlier. If the replica now has less, it has lost data. The test is
     ///    `(incarnation, last_position) < (m.incarnation, m.position)`, comparing the first components first. In that case, *start a
     ///    recovery* with the nonce `m.incarnation + 1`.
+    /// 3. A recovering replica has acknowledged nothing in its incarnation, so it uses 0 as its `last_position` in that test. It thus
+    ///    notices if its lost disk had the same incarnation.
     pub(crate) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
         if epoch != self.replica.durable.epoch || !self.replica.has_forgotten(position, incarnation)
         {
