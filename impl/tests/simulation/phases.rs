@@ -125,7 +125,7 @@ fn liveness<P: Subject>(
     if needs_an_operator(world) {
         return ControlFlow::Break(());
     }
-    // The oldest wire version carries only eight long messages in a round trip, so a learner may never catch up with the clients.
+    // The oldest wire version carries only eight long messages in a round trip, so a replica may never catch up with the clients.
     world.clients_pause = world.sites.iter().any(Site::is_old_release);
     finish_procedures(world, desk, &fates)?;
     world.clients_pause = false;
@@ -142,7 +142,13 @@ fn liveness<P: Subject>(
     };
     let is_served = |response: &Response| !matches!(response, Response::Error(_));
     for id in core.intersection(desk.members).iter() {
-        if let Err(last) = insist(world, id, &probe(id), is_served) {
+        let mut served = insist(world, id, &probe(id), is_served);
+        if served.is_err() && world.sites.iter().any(Site::is_old_release) {
+            world.clients_pause = true;
+            served = insist(world, id, &probe(id), is_served);
+            world.clients_pause = false;
+        }
+        if let Err(last) = served {
             world.violate(format!("no progress: a write at {id} gets {last}; {fates}"));
         }
     }
