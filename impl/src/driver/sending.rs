@@ -47,7 +47,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let interval = heartbeats::interval(&self.settings.timers);
         for (to, message) in self.lingering.due(now) {
             self.heartbeats.note(to, (now, interval), || P::sign_of_life(&message));
-            if P::is_bulky(&message) {
+            if P::needs_whole_disk(&message) && self.wire.is_inquiring() {
+                self.wire.reject(Dropped::NotSent);
+            } else if P::is_bulky(&message) {
                 self.send_bulk(to, message, now);
             } else if let Some(carried) = P::carried(&message).filter(|it| it.count > 0) {
                 self.send_entries(to, message, carried, now);

@@ -15,6 +15,11 @@ impl Hosted for Locking {
 
     const KINDS: &'static [&'static str] = Message::LABELS;
 
+    /// A coordinator without a commit record presumes an abort.
+    fn needs_whole_disk(message: &Message) -> bool {
+        matches!(message, Message::Decided { commit: false, .. })
+    }
+
     fn kind(message: &Message) -> usize {
         message.number()
     }

@@ -207,6 +207,11 @@ pub trait Hosted:
         Self::applied_updates(durable, me)
     }
 
+    /// Whether a message may rest on the absence of a record. A node drops it until all peers have confirmed that its disk is no old copy.
+    fn needs_whole_disk(_message: &Self::Message) -> bool {
+        false
+    }
+
     /// The baseline that replica `me` has to store before it serves clients from a disk that may be an old copy. Returns `None` if
     /// the `stored` one is still valid, or if the protocol needs none.
     fn new_baseline(

@@ -102,6 +102,13 @@ fn rare_policies_are_kept() {
     );
 }
 
+/// The copy lacks a commit record, and first reaches the one participant that has not heard of the commit.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_locking_coordinator_on_an_old_copy_presumes_no_abort() {
+    assert_eq!(broken(540_958, Policies::Default, Mode::Search), None);
+}
+
 #[test]
 #[ignore = "an hour: `.ci/weekly nodes`"]
 fn whole_nodes_with_new_seeds() {
