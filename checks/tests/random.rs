@@ -126,13 +126,14 @@ fn the_released_names_of_long_walks_still_work() {
     assert_eq!(walked.code, 0, "{}{}", walked.out, walked.err);
 }
 
-/// A lone replica that waits out a lease, a recovery with the incarnation of its lost disk, and a snapshot that replaces entries. A change
-/// of what seeds draw needs new ones.
+/// A lone replica that waits out a lease, a recovery with the incarnation of its lost disk, a stale read of an expired key, and a
+/// snapshot that replaces entries. A change of what seeds draw needs new ones.
 #[test]
 fn rare_runs_pass() {
     for name in [
         "single-leader:seed=5400025",
         "single-leader:seed=5500249",
+        "single-leader:seed=6300189",
         "multi-leader-certification:seed=5700264",
     ] {
         let ran = check(&["simulate", name]);

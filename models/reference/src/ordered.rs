@@ -26,6 +26,8 @@ struct Constrained<'a> {
     /// The calls that must be explained before it writes.
     before_commit: FixedBitSet,
     access: Access,
+    /// Only a leader deletes expired keys, so a stale read may still find one.
+    may_find_expired: bool,
 }
 
 /// Where in the order a call reads and writes.
@@ -59,9 +61,8 @@ struct Search<'a> {
 
 /// `updates` is the freshness of an update's snapshot, or `None` if updates are atomic.
 pub(crate) fn check(calls: &[Call<'_>], reads: Freshness, updates: Option<Freshness>) -> Verdict {
-    let freshness = |call: &Call<'_>| if is_read(call.operation) { Some(reads) } else { updates };
     let search =
-        Search { calls: calls.iter().map(|it| constrained(it, calls, freshness(it))).collect() };
+        Search { calls: calls.iter().map(|it| constrained(it, calls, reads, updates)).collect() };
     let none = FixedBitSet::with_capacity(calls.iter().filter(|it| it.outcome.is_some()).count());
     let watched = calls.iter().flat_map(watches).map(|(key, _)| (key.clone(), LogPosition::ZERO));
     let (explained, prepared) = (none.clone(), none);
@@ -92,11 +93,13 @@ pub(crate) fn check(calls: &[Call<'_>], reads: Freshness, updates: Option<Freshn
 fn constrained<'a>(
     call: &'a Call<'a>,
     all: &[Call<'a>],
-    snapshot: Option<Freshness>,
+    reads: Freshness,
+    updates: Option<Freshness>,
 ) -> Constrained<'a> {
     let those = |is_one: &dyn Fn(&Call<'a>) -> bool| {
         (0..all.len()).filter(|at| is_one(&all[*at])).collect()
     };
+    let snapshot = if is_read(call.operation) { Some(reads) } else { updates };
     let snapshot = snapshot.filter(|_| !call.is_final);
     let is_required = |other: &Call<'a>| match snapshot {
         None | Some(Freshness::Latest) => true,
@@ -129,6 +132,7 @@ fn constrained<'a>(
             it.precedes(call) || is_logged_by(it, call.position.0.saturating_sub(1))
         }),
         access,
+        may_find_expired: updates.is_none() && snapshot.is_some_and(|it| it != Freshness::Latest),
     }
 }
 
@@ -140,7 +144,9 @@ impl Constrained<'_> {
     /// The results that the call may have directly after `prefix`. There are none while one of its keys has to expire first.
     fn results(&self, prefix: &Prefix) -> Vec<(Outcome, Writes)> {
         let mut entries = self.keys.iter().filter_map(|key| prefix.store.get(key));
-        if entries.any(|it| *self.call.timing.remaining(it.expiry).end() == 0) {
+        if !self.may_find_expired
+            && entries.any(|it| *self.call.timing.remaining(it.expiry).end() == 0)
+        {
             Vec::new()
         } else if watches(self.call).iter().any(|(key, since)| prefix.changed[key] > *since) {
             vec![(Outcome::Refused(Refusal::Conflict), Vec::new())]

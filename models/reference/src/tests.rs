@@ -242,3 +242,17 @@ fn sets_and_texts_have_the_elements_that_were_not_removed() {
         [true, false, false]
     );
 }
+
+#[test]
+fn only_a_stale_read_under_a_single_leader_may_find_an_expired_key() {
+    let lock = [set(Until::At(Timestamp(5)), Only::Always, true)];
+    let models = [
+        Consistency::Serializable(Freshness::Any),
+        Consistency::LINEARIZABLE,
+        Consistency::SnapshotIsolation(Freshness::Any),
+    ];
+    let allowed = models.map(|it| {
+        allows(Reference::new(it).with_wall_clocks(0, 0), &lock, [read(1, 9, Some("1"))])
+    });
+    assert_eq!(allowed, [[true], [false], [false]]);
+}
