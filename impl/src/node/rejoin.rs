@@ -63,17 +63,15 @@ pub(super) fn has_diverged<P: Hosted, D: Disk>(
     store: &Store<D, P::Durable>,
     heard: u64,
 ) -> bool {
-    let has_diverged = if P::NAMES_UPDATES {
-        (store.fork().is_some() || heard > store.told_synced())
-            && blank_in_doubt(protocol, me).is_none()
-    } else {
-        // With two leaders in one epoch, for example, logs that differ pass Raft's consistency check.
-        let used = store.durable().and_then(|it| P::used_numbers(it, me));
-        store
-            .fork()
-            .zip(used)
-            .is_some_and(|(fork, used)| !fork.is_isolated() && fork.precedes(used))
-    };
+    let is_short = store.fork().is_some() || heard > store.told_synced();
+    let cannot_recover = P::NAMES_UPDATES && is_short && blank_in_doubt(protocol, me).is_none();
+    // With two leaders in one epoch, for example, logs that differ pass Raft's consistency check.
+    let used = store.durable().and_then(|it| P::used_numbers(it, me));
+    let has_misled = store
+        .fork()
+        .zip(used)
+        .is_some_and(|(fork, used)| !fork.is_isolated() && fork.precedes(used));
+    let has_diverged = cannot_recover || has_misled;
     if has_diverged {
         tracing::error!(
             "replicas may differ for good, because this disk has lost synced data. See spec-docs/runbook.md#replicas-may-differ"
@@ -106,12 +104,6 @@ fn prepare_repetition<P: Hosted, D: Disk>(
         "this disk has lost synced data, and the replica has run on it since. The replica now copies the forgotten writes from the \
          other replicas, and repeats the updates that it has acknowledged meanwhile. It serves no client until it has finished"
     );
-    if !fork.is_isolated() {
-        tracing::error!(
-            "a peer has received updates from this old copy, and they may have displaced forgotten ones. See \
-             spec-docs/runbook.md#an-old-copy-that-looks-intact"
-        );
-    }
     store.save_writes(&protocol.saved_writes(me, durable, fork, store.baseline().as_ref()))?;
     store.count_from(starts_before())?;
     store.replace(&blank)?;
