@@ -50,6 +50,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         Ok(())
     }
 
+    /// Whether some peer has found nothing missing on this disk, and so accepts this replica's messages.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_trusted_by_a_peer(&self) -> bool {
+        !self.wire.connected().is_empty()
+    }
+
     /// Fails if another replica has heard more of this one than its disk holds. The node then restarts, and recovers.
     pub(super) fn check_disk(&mut self) -> Result<(), DiskError> {
         if self.store.lacks(&self.wire.lacking())? {

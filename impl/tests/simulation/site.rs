@@ -449,6 +449,11 @@ impl<P: Subject> Site<P> {
         self.has_forgotten && self.node().is_some_and(has_received)
     }
 
+    /// Whether it runs on an old copy whose messages such a peer would accept. A node cannot know whether any has arrived.
+    pub(crate) fn may_mislead_a_peer(&self) -> bool {
+        self.has_forgotten && self.node().is_some_and(|it| it.main.driver.is_trusted_by_a_peer())
+    }
+
     /// Keeps the loop busy for the bytes that its last round has decoded and written.
     fn charge(&mut self, before: (u64, u64), after: (u64, u64), now: Moment) {
         let (decoded, written) = (after.0 - before.0, after.1 - before.1);

@@ -125,8 +125,8 @@ impl<P: Subject> World<P> {
     /// Stops judging what the runbook gives up after a site has run on an old copy.
     pub(super) fn excuse_old_copy(&mut self, site: usize) {
         let site = &self.sites[site];
-        self.was_misled |= site.misleads_a_peer();
-        self.reference.is_void |= self.was_misled;
+        self.was_misled |= site.may_mislead_a_peer();
+        self.reference.is_void |= site.misleads_a_peer();
         if site.losses > 0
             && let Ok(list) = site.disk.read("unrepeated-writes")
         {

@@ -48,7 +48,7 @@ pub(crate) struct World<P: Subject> {
     pub(crate) for_operator: Vec<Vec<u8>>,
     /// The disk that is being put back or replaced: one at a time, as the manual says.
     pub(crate) repair: Option<Repair>,
-    /// Whether an undetected old copy has worked with a peer.
+    /// Whether a peer has taken an old copy for intact.
     pub(crate) was_misled: bool,
     /// Whether faults have ended.
     pub(crate) is_calm: bool,
