@@ -6,6 +6,7 @@
 //! replica's state has to be part of the protocol, where the model checker explores it.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 use holdfast_models::multi_leader::convergent::{Repetitions, SavedWrite};
 use holdfast_models::protocol::{Effects, Input, Readings};
@@ -23,6 +24,8 @@ pub(super) struct Machine<P: Hosted> {
     observer: RefCell<P::Observer>,
     /// The ticks by which the wall clock is ahead of the monotonic one.
     pub(super) wall_ahead: i64,
+    /// The latest state that each peer has sent, during a recovery that may leave the replicas different.
+    peer_states: Option<BTreeMap<ReplicaId, P::Message>>,
 }
 
 impl<P: Hosted> Machine<P> {
@@ -37,7 +40,17 @@ impl<P: Hosted> Machine<P> {
         if let Some(tracer) = tracer {
             tracer.started(me, durable, time, &replica, &effects);
         }
-        (Self { protocol, me, replica, observer: RefCell::default(), wall_ahead: 0 }, effects)
+        (
+            Self {
+                protocol,
+                me,
+                replica,
+                observer: RefCell::default(),
+                wall_ahead: 0,
+                peer_states: None,
+            },
+            effects,
+        )
     }
 
     pub(super) fn step(
@@ -46,6 +59,11 @@ impl<P: Hosted> Machine<P> {
         (time, pace): (Timestamp, Pace),
         tracer: Option<&mut Tracer<P>>,
     ) -> Effects<P> {
+        if let (Some(states), Input::Message { from, message }) = (&mut self.peer_states, &input)
+            && P::take_store(&mut message.clone()).is_some()
+        {
+            states.insert(*from, message.clone());
+        }
         let traced = tracer.map(|tracer| (tracer, input.clone()));
         let mut effects = Effects::none();
         self.protocol.clone().at_pace(pace).step_at(
@@ -60,6 +78,22 @@ impl<P: Hosted> Machine<P> {
             tracer.stepped((time, pace), &input, &self.replica, &effects);
         }
         effects
+    }
+
+    /// Begins to keep the states that peers send.
+    pub(super) fn begin_comparison(&mut self) {
+        self.peer_states = Some(BTreeMap::new());
+    }
+
+    pub(super) const fn is_comparing(&self) -> bool {
+        self.peer_states.is_some()
+    }
+
+    /// Drops these states, and returns whether they show that all replicas are equal. A recovery hears from every peer.
+    pub(super) fn end_comparison(&mut self) -> bool {
+        let states = self.peer_states.take().unwrap_or_default();
+        !states.is_empty()
+            && states.into_values().all(|it| self.protocol.reconciles(&self.replica, it))
     }
 }
 
@@ -79,8 +113,13 @@ impl<P: Hosted> Machine<P> {
 
     /// How far the cluster time is behind the time of day, if any key has a TTL.
     pub(super) fn lag(&self, now: Timestamp) -> Option<i64> {
-        let Contents::Log(store) = self.contents_at(now) else { return None };
-        let (_, cluster_time) = store.timestamp().filter(|_| store.has_deadlines())?;
+        // Showing the time copies a part of the store, which writes without TTLs need not pay for.
+        let has_deadlines =
+            matches!(self.contents(), Contents::Log(store) if store.has_deadlines());
+        let Contents::Log(store) = has_deadlines.then(|| self.contents_at(now))? else {
+            return None;
+        };
+        let (_, cluster_time) = store.timestamp()?;
         now.0.saturating_add_signed(self.wall_ahead).checked_signed_diff(cluster_time.0)
     }
 

@@ -168,8 +168,11 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     ) -> Self {
         let protocol = protocol.paced(&settings.timers);
         let time = timestamp(now, &settings.timers);
-        let (machine, effects) =
+        let (mut machine, effects) =
             Machine::start((protocol.clone(), settings.me), store.durable(), time, tracer.as_mut());
+        if P::NAMES_UPDATES && store.has_diverged() && machine.is_in_doubt() {
+            machine.begin_comparison();
+        }
         let mut driver = Self {
             settings,
             shows_durable: machine.durable().is_some(),

@@ -105,7 +105,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             });
         if self.store.is_replacing() {
             Some("writing a snapshot of the leader")
-        } else if self.store.has_diverged() {
+        } else if self.store.has_diverged() && !self.machine.is_comparing() {
             Some(
                 "replicas may differ: this disk has lost writes, and the cluster cannot recover by itself. See spec-docs/runbook.md#replicas-may-differ",
             )

@@ -32,6 +32,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
                 if was_recovering {
                     self.skip_used_starts()?;
                 }
+                self.review_divergence()?;
                 let saved = if P::NAMES_UPDATES { self.store.saved_writes()? } else { None };
                 self.resuming = match saved {
                     Some(writes) => {
@@ -50,6 +51,22 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         Ok(())
     }
 
+    /// Withdraws the alarm about differing replicas if the recovery has made them equal, and logs it otherwise.
+    fn review_divergence(&mut self) -> Result<(), DiskError> {
+        if self.machine.end_comparison() {
+            tracing::error!(
+                "the replicas are equal again, but updates from the old copy may have displaced forgotten ones. See \
+                 spec-docs/runbook.md#an-old-copy-that-looks-intact"
+            );
+            self.store.reconcile()?;
+        } else if self.store.has_diverged() {
+            tracing::error!(
+                "replicas may differ for good, because this disk has lost synced data. See spec-docs/runbook.md#replicas-may-differ"
+            );
+        }
+        Ok(())
+    }
+
     /// Whether some peer has found nothing missing on this disk, and so accepts this replica's messages.
     #[doc(hidden)]
     #[must_use]
@@ -59,7 +76,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Fails if another replica has heard more of this one than its disk holds. The node then restarts, and recovers.
     pub(super) fn check_disk(&mut self) -> Result<(), DiskError> {
-        if self.store.lacks(&self.wire.lacking())? {
+        let lacking = self.wire.lacking();
+        if !lacking.is_empty() {
+            self.store.record_fork(&lacking)?;
             return Err(DiskError::forgotten());
         }
         self.store.connect(self.wire.connected())

@@ -79,6 +79,10 @@ impl Hosted for Convergent {
         self.repeat(me, replica, saved)
     }
 
+    fn reconciles(&self, replica: &Replica, mut state: Message) -> bool {
+        told_in(&mut state).is_some_and(|peer| Self::reconciles(self, &replica.durable, peer))
+    }
+
     fn unreplicated(
         durable: &Durable,
         me: ReplicaId,

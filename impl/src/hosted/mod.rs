@@ -175,7 +175,12 @@ pub trait Hosted:
         Vec::new()
     }
 
-    /// What a replica that has just recovered does with such writes.
+    /// Whether the peer that sent its state in this message holds the same data as the replica that has just recovered.
+    fn reconciles(&self, _replica: &Self::Replica, _state: Self::Message) -> bool {
+        false
+    }
+
+    /// What a replica that has just recovered does with its saved writes.
     fn repetitions(
         &self,
         _me: ReplicaId,

@@ -71,13 +71,7 @@ pub(super) fn has_diverged<P: Hosted, D: Disk>(
         .fork()
         .zip(used)
         .is_some_and(|(fork, used)| !fork.is_isolated() && fork.precedes(used));
-    let has_diverged = cannot_recover || has_misled;
-    if has_diverged {
-        tracing::error!(
-            "replicas may differ for good, because this disk has lost synced data. See spec-docs/runbook.md#replicas-may-differ"
-        );
-    }
-    has_diverged
+    cannot_recover || has_misled
 }
 
 /// Saves the replica's own updates and empties its state, if it has made updates on an old copy. Returns whether it has done so.

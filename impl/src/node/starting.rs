@@ -158,7 +158,7 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
     pub fn finish(self, protocol: &P, random: u64) -> Result<Started<P, D>, DiskError> {
         let Self { origin, mut store, wire_of, greeted, known, heard, .. } = self;
         let counted = store.boot();
-        store.lacks(&greeted.as_ref().map(Wire::lacking).unwrap_or_default())?;
+        store.record_fork(&greeted.as_ref().map(Wire::lacking).unwrap_or_default())?;
         store.count_from(known + 1)?;
         if !origin.is_restored && rejoin::has_diverged(protocol, origin.me, &store, heard) {
             store.diverge();

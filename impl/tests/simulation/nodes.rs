@@ -109,6 +109,13 @@ fn a_locking_coordinator_on_an_old_copy_presumes_no_abort() {
     assert_eq!(broken(540_958, Policies::Default, Mode::Search), None);
 }
 
+/// Two peers hold different updates under one id, and merging does not make them equal.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn convergent_replicas_do_not_differ_silently() {
+    assert_eq!(broken(550_912, Policies::Any, Mode::Search), None);
+}
+
 #[test]
 #[ignore = "an hour: `.ci/weekly nodes`"]
 fn whole_nodes_with_new_seeds() {

@@ -76,15 +76,15 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.evidence = self.evidence.or(evidence);
     }
 
-    /// Records on disk that the lineage lacks what these peers have heard. Returns whether there are any.
-    pub(crate) fn lacks(&mut self, lacking: &[(ReplicaId, Start)]) -> Result<bool, DiskError> {
+    /// Records on disk that the lineage lacks what these peers have heard, if there are any.
+    pub(crate) fn record_fork(&mut self, lacking: &[(ReplicaId, Start)]) -> Result<(), DiskError> {
         let starts = &mut self.starts;
         let forks = lacking.iter().map(|it| starts.runs.fork(&starts.lineage, *it, starts.count));
-        let Some(fork) = forks.min() else { return Ok(false) };
+        let Some(fork) = forks.min() else { return Ok(()) };
         starts.count = lacking.iter().map(|(_, heard)| heard.count).fold(starts.count, u64::max);
         (starts.is_outlived, starts.fork) = (true, Some(fork));
         self.evidence = self.evidence.or(Some(Evidence::Copied));
-        count_start(&self.disk, self.identity, starts).map(|()| true)
+        count_start(&self.disk, self.identity, starts)
     }
 
     /// Where the disk has left the history that a peer knows, if it has. An earlier release has recorded only that it has.
@@ -98,7 +98,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.starts.runs.begin(self.starts.count, updates);
     }
 
-    /// Records the `peers` that may receive updates in this boot. This has to happen before they do.
+    /// Records the `peers` that may receive updates in this boot. This has to be synced before they do, and blocks the
+    /// caller once for each peer.
     pub(crate) fn connect(&mut self, peers: ReplicaSet) -> Result<(), DiskError> {
         if self.starts.runs.connect(peers) {
             count_start(&self.disk, self.identity, &self.starts)
@@ -110,6 +111,12 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// Notes that the replica cannot recover what its disk has lost. It is written when the boot is entered.
     pub(crate) const fn diverge(&mut self) {
         self.starts.has_diverged = true;
+    }
+
+    /// Records on disk that the replicas were found to be equal.
+    pub(crate) fn reconcile(&mut self) -> Result<(), DiskError> {
+        self.starts.has_diverged = false;
+        count_start(&self.disk, self.identity, &self.starts)
     }
 
     pub(crate) const fn has_diverged(&self) -> bool {

@@ -220,3 +220,14 @@ fn edits_of_a_text_keep_their_places() {
     let on_copy = [insert(2, "2"), insert(2, "1"), insert(4, "typo"), erase(4), erase(0)];
     assert_eq!(merged(&before, &[insert(0, "<")], &on_copy), ["<", "b", "1", "2", "c"]);
 }
+
+#[test]
+fn a_peer_is_reconciled_unless_it_keeps_a_version_that_the_recovered_state_lacks() {
+    let written = |boot, operations: &[Operation]| {
+        after(KEEPING_ALL, &new(KEEPING_ALL), boot, operations).durable
+    };
+    let other_key = Operation::Write { key: Key::from("y"), value: Value::from("b") };
+    let recovered = written(1, &[write("a"), write("b"), other_key]);
+    assert!(KEEPING_ALL.reconciles(&recovered, &written(1, &[write("a")]).told()));
+    assert!(!KEEPING_ALL.reconciles(&recovered, &written(2, &[write("c"), write("d")]).told()));
+}

@@ -4,6 +4,7 @@
 //! empty state instead. `save` extracts its own updates before that, and `repeat` decides afterwards which of them to make again.
 
 mod baseline;
+mod reconciled;
 mod repeat;
 mod save;
 mod update;
