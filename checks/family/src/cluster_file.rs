@@ -14,7 +14,8 @@ pub(crate) fn settings<P: Protocols>(
 ) -> Result<Option<Vec<Setting>>, ConfigError> {
     let protocol = source.protocol()?.into_inner();
     let Some(deployment) = P::deployment() else {
-        return (protocol == P::NAME).then(|| of_own::<P>(source)).transpose();
+        let known = || P::table().map(|table| Policy::all(&table.settings)).unwrap_or_default();
+        return (protocol == P::NAME).then(|| of_own(source, &known())).transpose();
     };
     if protocol != deployment.protocol {
         return Ok(None);
@@ -31,10 +32,9 @@ pub(crate) fn settings<P: Protocols>(
 }
 
 /// The settings of a protocol from outside, whose nodes have no defaults of their own.
-fn of_own<P: Protocols>(source: &Source<'_>) -> Result<Vec<Setting>, ConfigError> {
+fn of_own(source: &Source<'_>, known: &[Policy]) -> Result<Vec<Setting>, ConfigError> {
     let file = ClusterFile::read(source)?;
-    let known = P::table().map(|table| Policy::all(&table.settings)).unwrap_or_default();
-    file.configured(source, &known, |nodes, chosen| {
+    file.configured(source, known, |nodes, chosen| {
         let nodes = nodes.to_string();
         let chosen = chosen.iter().copied().chain([("replicas", nodes.as_str())]);
         let setting =

@@ -19,6 +19,7 @@ pub mod family;
 mod flags;
 pub mod generated;
 pub mod literature;
+mod order;
 pub mod own;
 pub mod progress;
 pub mod promised;

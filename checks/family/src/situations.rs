@@ -19,6 +19,7 @@ use crate::ask::limits::{Limits, among, asks, kind};
 use crate::ask::{Data, Promises, Question, Workload, World, modifies, stake, workloads};
 use crate::error::Failure;
 use crate::family::{Protocols, SIZES, Setting};
+use crate::order::sort_few;
 pub use mixtures::mixtures;
 pub use ways::{Way, tried};
 
@@ -70,7 +71,7 @@ pub fn situations<P: Protocols>(
         });
         found[*place].learn(scenario, &settings, question);
     }
-    found.sort_by_key(|of| (!of.fits, of.tier, std::cmp::Reverse(of.kinship)));
+    sort_few(&mut found, |of| (!of.fits, of.tier, std::cmp::Reverse(of.kinship)));
     Ok(found.into_iter().map(|situation| situation.workload(question)).collect())
 }
 
@@ -201,7 +202,7 @@ impl<P: Protocols> Situation<P> {
         judged.retain(|one| question.protocol.can_be_judged_by(one.name) && told.insert(one.name));
         judged.truncate(self.most);
         // Properties of steps come first, since fewer bits are reserved for them.
-        judged.sort_by_key(|property| !matches!(property.judge, Judge::Transition(_)));
+        sort_few(&mut judged, |property| !matches!(property.judge, Judge::Transition(_)));
         let is_invariant =
             |one: &Property<P>| invariants.iter().any(|other| other.name == one.name);
         let (of_replicas, of_clients) = judged.into_iter().partition(is_invariant);

@@ -99,17 +99,22 @@ pub fn implies(when: Formula, then: Formula) -> Formula {
 /// `body` is true for all values.
 pub fn forall<A: Arguments>(body: impl Fn(A) -> Formula) -> Formula {
     let values = A::fresh();
-    quantified(true, values.terms(), body(values))
+    bound(true, &values, body(values))
 }
 
 /// `body` is true for some value.
 pub fn exists<A: Arguments>(body: impl Fn(A) -> Formula) -> Formula {
     let values = A::fresh();
-    quantified(false, values.terms(), body(values))
+    bound(false, &values, body(values))
 }
 
 // A theorem has hundreds of closures, and is built once. So what is generic here does no work itself, and what does work is
 // not inlined: each protocol would optimise its copies.
+
+#[inline(never)]
+fn bound<A: Arguments>(all: bool, values: &A, body: Formula) -> Formula {
+    quantified(all, values.terms(), body)
+}
 
 #[inline(never)]
 fn quantified(all: bool, terms: Vec<Term>, body: Formula) -> Formula {

@@ -37,6 +37,17 @@ impl Definition {
     fn parts(&self) -> (Vec<Variable>, Formula) {
         (variables(self.arguments.clone()), self.holds.clone())
     }
+
+    #[inline(never)]
+    fn describe(
+        &self,
+        (name, words): (&'static str, &'static str),
+        arguments: &'static [&'static str],
+        all: &mut Vec<Described>,
+    ) {
+        let (variables, holds) = self.parts();
+        all.push(Described { name, words: words.trim_ascii(), arguments, variables, holds });
+    }
 }
 
 impl<A: Arguments> Relation<A> {
@@ -92,6 +103,17 @@ impl<A: Arguments> Relation<A> {
     pub fn definition(&self) -> (Vec<Variable>, Formula) {
         self.definition.parts()
     }
+
+    /// Adds this relation to `all`, for [`crate::state!`].
+    #[doc(hidden)]
+    pub fn describe(
+        &self,
+        name_and_words: (&'static str, &'static str),
+        arguments: &'static [&'static str],
+        all: &mut Vec<Described>,
+    ) {
+        self.definition.describe(name_and_words, arguments, all);
+    }
 }
 
 /// The state of a protocol. [`crate::state!`] declares one.
@@ -136,17 +158,26 @@ macro_rules! state {
         $relation:ident($($argument:ident: $sort:ty),*)
     ),* $(,)? }) => {
         $(#[$what])*
-        #[derive(Clone, Debug)]
+        #[derive(Debug)]
         #[allow(unused_parens)]
         pub struct $name { $(
             #[doc = $words]
             pub $relation: $crate::protocol::Relation<($($sort),*)>,
         )* }
 
+        // A derived `clone` would be inlined into every action.
+        impl Clone for $name {
+            #[inline(never)]
+            fn clone(&self) -> Self {
+                Self { $($relation: self.$relation.clone()),* }
+            }
+        }
+
         #[allow(clippy::too_many_arguments)]
         impl $name { $(
             #[doc = $words]
             #[must_use]
+            #[inline(never)]
             pub fn $relation(&self, $($argument: $sort),*) -> $crate::formula::Formula {
                 self.$relation.of(($($argument),*))
             }
@@ -162,16 +193,9 @@ macro_rules! state {
             }
 
             fn relations(&self) -> Vec<$crate::protocol::Described> {
-                vec![$({
-                    let (variables, holds) = self.$relation.definition();
-                    $crate::protocol::Described {
-                        name: stringify!($relation),
-                        words: $words.trim_ascii(),
-                        arguments: &[$(stringify!($argument)),*],
-                        variables,
-                        holds,
-                    }
-                }),*]
+                let mut all = Vec::new();
+                $(self.$relation.describe((stringify!($relation), $words), &[$(stringify!($argument)),*], &mut all);)*
+                all
             }
         }
     };
@@ -182,6 +206,7 @@ macro_rules! state {
 macro_rules! fixed {
     ($($(#[$what:meta])* $visibility:vis $relation:ident($($argument:ident: $sort:ty),*)),* $(,)?) => { $(
         $(#[$what])*
+        #[inline(never)]
         $visibility fn $relation($($argument: $sort),*) -> $crate::formula::Formula {
             let terms = $crate::formula::Arguments::terms(($($argument),*));
             $crate::formula::Formula::Holds(stringify!($relation), terms)

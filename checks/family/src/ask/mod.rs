@@ -24,6 +24,7 @@ use holdfast_contract::vocabulary::ReplicaSet;
 
 use crate::case::Case;
 use crate::explore::AnyCluster;
+use crate::order::sort_few;
 use crate::schedule::{Allowance, Job};
 use crate::verdict::{Kind, Statement};
 pub use answer::{Answer, answers, answers_of, missed};
@@ -225,7 +226,7 @@ impl Workload {
         mut cluster: Cluster<P>,
         promises: Vec<Promises<P>>,
     ) -> Self {
-        let mut needs = BTreeMap::new();
+        let mut needs = Vec::new();
         let mut witnesses: Vec<Property<P>> = Vec::new();
         for Promises { properties, witnesses: needed } in promises {
             let names: Vec<_> = needed.iter().map(|witness| witness.name).collect();
@@ -233,7 +234,7 @@ impl Workload {
             witnesses.extend(needed);
             cluster.properties.extend(properties);
         }
-        witnesses.sort_by_key(|witness| witness.name);
+        sort_few(&mut witnesses, |witness| witness.name);
         witnesses.dedup_by_key(|witness| witness.name);
         cluster.properties.splice(..0, witnesses);
         Self::of(name, AnyCluster(cluster.erased()), needs)
@@ -242,8 +243,9 @@ impl Workload {
     fn of(
         name: &'static str,
         cluster: AnyCluster,
-        needs: BTreeMap<&'static str, Vec<&'static str>>,
+        needs: Vec<(&'static str, Vec<&'static str>)>,
     ) -> Self {
+        let needs = BTreeMap::from_iter(needs);
         let (symmetry, AnyCluster(mut cluster)) = (cluster.widest_symmetry(), cluster);
         cluster.environment.symmetry = symmetry;
         Self {

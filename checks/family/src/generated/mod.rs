@@ -157,10 +157,13 @@ impl Generated {
 #[doc(hidden)]
 pub fn with_each_setting<P: Protocols>(replicas: u8) -> Vec<(String, P)> {
     let Some(typed) = Typed::<P>::new() else { return Vec::new() };
-    let sets: BTreeSet<_> = typed.features().each_setting().into_iter().collect();
     let configured =
         |set| Some((typed.features().spelt(set), typed.protocol(set, (replicas, replicas)).ok()?));
-    sets.into_iter().filter_map(configured).collect()
+    distinct_settings(typed.features()).into_iter().filter_map(configured).collect()
+}
+
+fn distinct_settings(features: &features::Features) -> Vec<features::Set> {
+    BTreeSet::from_iter(features.each_setting()).into_iter().collect()
 }
 
 impl fmt::Debug for Generated {

@@ -17,6 +17,7 @@ use crate::ask::limits::among;
 use crate::ask::{Promises, Question, Workload, World, modifies};
 use crate::error::Failure;
 use crate::family::Protocols;
+use crate::order::sort_few;
 
 /// A known way to violate a property.
 #[derive(Clone, Debug)]
@@ -106,7 +107,7 @@ impl<P: Protocols> Tried<P> {
 
     fn workload(mut self, question: &Question<P>) -> Workload {
         // Properties of steps come first, since fewer bits are reserved for them.
-        self.judged.sort_by_key(|property| !matches!(property.judge, Judge::Transition(_)));
+        sort_few(&mut self.judged, |property| !matches!(property.judge, Judge::Transition(_)));
         let breaks = self.judged.iter().map(|property| property.name).collect();
         // Leaked: a configuration is asked about a few times in the life of a process.
         let cluster = question.cluster(self.environment, self.clients.leak());

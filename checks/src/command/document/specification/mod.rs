@@ -10,7 +10,7 @@ use std::path::Path;
 
 use holdfast_family::family::Protocols;
 
-use crate::catalog::Family;
+use crate::catalog::{families, family};
 use crate::error::Failure;
 use crate::syntax::Syntax;
 use crate::vectors::SPECIFIED;
@@ -60,6 +60,9 @@ fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<S
     let sources = Syntax::read(root, &format!("models/{protocol}/src/machine"))?;
     let deployment = P::deployment().expect("nodes run it");
     let nodes = deployment.read(NODES, &[]).map_err(|misfit| Failure::Usage(misfit.to_string()))?;
+    // `Family::of::<P>()` would compile the protocol's checks a second time.
+    let families = families();
+    let family = family(&families, P::NAME)?;
     let linked = || {
         let examples =
             SPECIFIED.iter().find(|it| it.folder == protocol).map(|it| it.examples(root));
@@ -77,9 +80,9 @@ fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<S
             Ok(chosen.collect::<Vec<_>>().join(", ") + ".\n")
         }
         Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(&nodes)),
-        Some(("promises", [])) => Ok(evidence::promises(&nodes, &Family::of::<P>())),
-        Some(("safeguards", [])) => Ok(evidence::safeguards::<P>(&Family::of::<P>(), &sources)),
-        Some(("theorems", chosen)) => theorems::presented(&Family::of::<P>(), chosen),
+        Some(("promises", [])) => Ok(evidence::promises(&nodes, family)),
+        Some(("safeguards", [])) => Ok(evidence::safeguards::<P>(family, &sources)),
+        Some(("theorems", chosen)) => theorems::presented(family, chosen),
         Some(_) | None => Err(Failure::Usage(
             "a specification has a page, rules, defaults, settings, promises, safeguards and theorems"
                 .to_owned(),
