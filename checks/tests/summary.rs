@@ -6,7 +6,8 @@ use holdfast_check::catalog::{Entry, entries, families, find};
 use holdfast_check::command::Limits;
 use holdfast_check::command::run::explore;
 use holdfast_check::report::{Outcome, summary};
-use holdfast_models::cluster::Verdict;
+use holdfast_check::verdict::Statement;
+use holdfast_models::cluster::{Tier, Verdict};
 
 const LOST: &str = "no-acknowledged-update-is-lost";
 
@@ -147,4 +148,23 @@ fn a_step_outside_the_proof_names_the_lines_of_its_mapping_and_its_guard() {
         &out,
         &["The refinement mapping", "models/single-leader/src/proof/refinement/", "needs an edit"],
     );
+}
+
+#[test]
+fn the_report_on_a_long_counterexample_fits_into_sixty_lines() {
+    let families = families();
+    let mut shortened = 0;
+    for entry in entries(&families).filter(|it| it.tier == Tier::Quick) {
+        let is_long = |(statement, verdict): &(Statement, Verdict)| matches!(verdict, Verdict::Violated { steps } if *steps >= 22 || statement.name == "replicas-recover");
+        let Some(at) = entry.claims.iter().position(is_long) else { continue };
+        let mut entry = entry.clone();
+        entry.claims[at].1 = Verdict::Holds;
+        let out = printed(&explore(vec![&entry], &Limits::default(), false), 100);
+        assert!(out.lines().count() <= 60, "{out}");
+        shortened += usize::from(out.contains("--all prints the rest"));
+        if shortened == 3 {
+            return;
+        }
+    }
+    panic!("only {shortened} reports were long");
 }

@@ -3,8 +3,8 @@
 use std::io::{self, Write};
 use std::time::Duration;
 
-use super::prose::paragraph;
-use super::{Outcome, Tone, generated, trace, wrap_whole};
+use super::prose::{paragraph, sum};
+use super::{Length, Outcome, Tone, generated, trace, wrap_whole};
 use crate::explore::Trace;
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
@@ -66,14 +66,15 @@ pub(crate) fn status_of(isolated: &[Isolated]) -> Status {
 /// For each violation, whether a whole cluster has it, too.
 pub(crate) fn write_whole_runs(
     isolated: &[Isolated],
-    width: usize,
+    (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    for WholeRun { failed, walks, found } in isolated.iter().flat_map(|it| &it.whole) {
+    let (most, end) = if length == Length::Whole { (usize::MAX, ':') } else { (1, '.') };
+    for WholeRun { failed, walks, found } in isolated.iter().flat_map(|it| &it.whole).take(most) {
         let said = match found {
             Some((name, _)) => {
                 format!(
-                    "The property that fails in {failed} also fails in a whole cluster, {name}:"
+                    "The property that fails in {failed} also fails in a whole cluster, {name}{end}"
                 )
             }
             // No scenario of a whole cluster has this property.
@@ -85,11 +86,22 @@ pub(crate) fn write_whole_runs(
             ),
         };
         writeln!(out, "{}\n", wrap_whole(&said, width).join("\n"))?;
-        if let Some((_, run)) = found {
-            writeln!(out, "{}", trace::brief(run, width))?;
+        if let (Some((_, run)), Length::Whole) = (found, length) {
+            writeln!(out, "{}", trace::brief(run, (width, length)))?;
         }
     }
     Ok(())
+}
+
+/// The result of the stage in one sentence.
+pub(super) fn line(isolated: &[Isolated]) -> String {
+    let (right, all) = (sum(isolated, |it| it.right), sum(isolated, |it| it.worlds));
+    let end = if isolated.iter().any(|it| it.explored < it.worlds) {
+        ", and it stopped early"
+    } else {
+        ""
+    };
+    format!("Single-replica check: {right} of {all} cases passed{end}.")
 }
 
 /// A line for each family, and a verdict.
@@ -103,19 +115,11 @@ pub(crate) fn write(isolated: &[Isolated], width: usize, out: &mut dyn Write) ->
     };
     let heads = ["single replica", "cases", "passed", "states", "time"];
     generated::table(&heads, isolated.iter().map(row), width, out)?;
-    let sum = |of: fn(&Isolated) -> usize| thousands(isolated.iter().map(of).sum());
-    let mut said = format!(
-        "Single-replica check: {} of {} cases passed.",
-        sum(|of| of.right),
-        sum(|of| of.worlds)
-    );
-    if isolated.iter().any(|it| it.explored < it.worlds) {
-        said += " The check stopped at a case that found a serious failure or ended early, so later cases were not explored.";
-    }
+    let mut said = line(isolated);
     if isolated.iter().any(|it| it.random_steps > 0) {
         said += &format!(
             " Random runs with more requests tried {} further steps.",
-            sum(|of| of.random_steps)
+            sum(isolated, |it| it.random_steps)
         );
     }
     paragraph(Tone::of(status_of(isolated)), &said, width, out)

@@ -8,7 +8,7 @@ use holdfast_cluster::Tier;
 use holdfast_family::generated::Coverage;
 use serde::Serialize;
 
-use super::prose::paragraph;
+use super::prose::{paragraph, sum};
 use super::{Outcome, Tone, columns, styled};
 use crate::partition::Partition;
 use crate::units::{seconds, thousands};
@@ -122,7 +122,7 @@ pub(crate) fn write(
         writeln!(out)?;
         let heads = ["protocol", "generated", "passed", tier[0].combinations(), "states", "time"];
         table(&heads, tier.iter().map(row), width, out)?;
-        let sum = |of: fn(&Surveyed) -> usize| thousands(tier.iter().map(of).sum());
+        let sum = |of| sum(tier, of);
         let said = format!(
             "Generated scenarios: {} of {} passed. They check the guarantees of the settings that nodes use, within their bounds. \
              {} {} {} of features (settings, faults, requests and operations). Not covered are {} combinations whose features never \

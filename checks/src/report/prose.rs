@@ -20,3 +20,8 @@ pub(super) fn paragraph(
 pub(super) fn indented(words: &str, width: usize, out: &mut dyn Write) -> io::Result<()> {
     writeln!(out, "  {}", wrap_whole(words, width.saturating_sub(4)).join("\n    "))
 }
+
+/// A total, with separators between thousands.
+pub(super) fn sum<T>(all: &[T], of: fn(&T) -> usize) -> String {
+    crate::units::thousands(all.iter().map(of).sum())
+}

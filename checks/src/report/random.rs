@@ -7,9 +7,9 @@ use std::time::Duration;
 use holdfast_cluster::Kind;
 use serde_json::{Value, json};
 
-use super::prose::paragraph;
+use super::prose::{paragraph, sum};
 use super::{Outcome, Tone, status};
-use crate::units::{seconds, thousands};
+use crate::units::seconds;
 use crate::verdict::Status;
 
 /// The random runs of one protocol.
@@ -50,16 +50,20 @@ impl Tried {
     }
 }
 
+/// The result of the stage in one line.
+pub(super) fn line(tried: &[Tried]) -> String {
+    let (failed, all) = (sum(tried, Tried::failures), sum(tried, |it| it.runs));
+    format!("Random runs: {failed} of {all} failed. Runs that pass prove nothing.")
+}
+
 /// One paragraph for all protocols.
 pub(super) fn write(tried: &[Tried], width: usize, out: &mut dyn Write) -> io::Result<()> {
     let Some(status) = tried.iter().map(Tried::status).max() else { return Ok(()) };
-    let sum = |of: fn(&Tried) -> usize| thousands(tried.iter().map(of).sum());
     let said = format!(
-        "Random runs: {} of {} failed, in {} steps with {} successful requests ({}). Runs that pass prove nothing.",
-        sum(Tried::failures),
-        sum(|it| it.runs),
-        sum(|it| it.steps),
-        sum(|it| it.answers),
+        "{} The runs had {} steps and {} successful requests ({}).",
+        line(tried),
+        sum(tried, |it| it.steps),
+        sum(tried, |it| it.answers),
         seconds(tried.iter().map(|it| it.time).sum()),
     );
     writeln!(out)?;

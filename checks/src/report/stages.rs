@@ -2,16 +2,11 @@
 
 use std::io::{self, Write};
 
-use super::prose::paragraph;
-use super::{Results, Tone, alone, generated};
-use crate::units::thousands;
+use super::prose::{paragraph, sum};
+use super::{Length, Results, Tone, alone, generated, random};
 use crate::verdict::Status;
 
 type Line = Option<(Status, String)>;
-
-fn sum<T>(all: &[T], of: impl Fn(&T) -> usize) -> String {
-    thousands(all.iter().map(of).sum())
-}
 
 fn vectors(Results { vectors, .. }: &Results<'_>) -> Line {
     let status = vectors.iter().map(|it| it.status()).max()?;
@@ -27,22 +22,12 @@ fn vectors(Results { vectors, .. }: &Results<'_>) -> Line {
 
 fn single_replica(Results { isolated, .. }: &Results<'_>) -> Line {
     isolated.first()?;
-    let (right, all) = (sum(isolated, |it| it.right), sum(isolated, |it| it.worlds));
-    let end = if isolated.iter().any(|it| it.explored < it.worlds) {
-        ", and it stopped early"
-    } else {
-        ""
-    };
-    Some((
-        alone::status_of(isolated),
-        format!("Single-replica check: {right} of {all} cases passed{end}."),
-    ))
+    Some((alone::status_of(isolated), alone::line(isolated)))
 }
 
 fn random(Results { random, .. }: &Results<'_>) -> Line {
     let status = random.iter().map(|it| it.status()).max()?;
-    let (failed, all) = (sum(random, |it| it.failures()), sum(random, |it| it.runs));
-    Some((status, format!("Random runs: {failed} of {all} failed. Runs that pass prove nothing.")))
+    Some((status, random::line(random)))
 }
 
 fn theorems(results: &Results<'_>) -> Line {
@@ -69,8 +54,12 @@ fn generated(Results { surveys, .. }: &Results<'_>) -> Line {
     Some((generated::status_of(surveys), said))
 }
 
-/// The lines of all stages that have run, except the hand-written scenarios.
-pub(super) fn write(results: &Results<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
+/// The lines of all stages that have run, except the hand-written scenarios. A shortened report leaves out those that passed.
+pub(super) fn write(
+    results: &Results<'_>,
+    (width, length): (usize, Length),
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let lines = [
         vectors(results),
         single_replica(results),
@@ -81,6 +70,7 @@ pub(super) fn write(results: &Results<'_>, width: usize, out: &mut dyn Write) ->
     lines
         .into_iter()
         .flatten()
+        .filter(|(status, _)| length == Length::Whole || *status != Status::Fine)
         .try_for_each(|(status, said)| paragraph(Tone::of(status), &said, width, out))
 }
 
@@ -90,7 +80,7 @@ pub(crate) fn preliminary(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    write(results, width, out)?;
+    write(results, (width, Length::Whole), out)?;
     for gap in &results.gaps {
         paragraph(Tone::Bad, &gap.explained(&()), width, out)?;
     }

@@ -8,6 +8,7 @@ use holdfast_family::generated::RANDOM_RUNS;
 use super::diagnosis::Diagnosed;
 use super::differences::{Difference, Gravity};
 use super::known_for::known_for;
+use super::length::{Length, fit};
 use super::locate::Locate;
 use super::prose::{indented, paragraph};
 use super::{
@@ -57,9 +58,22 @@ pub(super) fn write(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
+    let report =
+        |length, out: &mut dyn Write| write_at(results, remarks, took, (width, length), out);
+    // An author has to read all of a change that can be accepted.
+    if results.has_harm() { fit(&report, out) } else { report(Length::Whole, out) }
+}
+
+fn write_at(
+    results: &Results<'_>,
+    remarks: &Remarks<'_>,
+    took: Duration,
+    (width, length): (usize, Length),
+    out: &mut dyn Write,
+) -> io::Result<()> {
     let Results { scenarios, partition, .. } = results;
     let differences = results.differences();
-    write_findings(results, &differences, remarks, width, out)?;
+    write_findings(results, &differences, remarks, (width, length), out)?;
     let endless = results.outcomes().filter_map(|Outcome { entry, judgement }| {
         let growing = judgement.exploration.growing.as_ref()?;
         Some(format!("{} seems to have no end: {growing}", entry.name))
@@ -73,7 +87,7 @@ pub(super) fn write(
         results.vectors.iter().try_for_each(|diff| diff.write(width, out))?;
     }
     results.designs().iter().try_for_each(|designs| designs.write(width, out))?;
-    stages::write(results, width, out)?;
+    stages::write(results, (width, length), out)?;
     if !scenarios.is_empty() {
         verdict(results, took, width, out)?;
     }
@@ -93,10 +107,12 @@ fn write_findings(
     results: &Results<'_>,
     differences: &[Difference<'_>],
     remarks: &Remarks<'_>,
-    width: usize,
+    (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let gravities = results.gravities(differences);
+    let mut gravities = results.gravities(differences);
+    let omitted: Vec<_> =
+        gravities.extract_if(.., |it| length != Length::Whole && !it.is_harm()).collect();
     if let Some(headline) = results.headline() {
         let is_bad = gravities.first().is_some_and(|it| it.is_harm());
         paragraph(if is_bad { Tone::Bad } else { Tone::Open }, &headline, width, out)?;
@@ -117,9 +133,9 @@ fn write_findings(
         let mut groups = grouped(differences.iter().filter(|it| it.gravity == gravity));
         if index == 0 && gravity.is_violation() && !groups.is_empty() {
             let (nearest, others) = groups.remove(0);
-            in_full(nearest, others, remarks, width, out)?;
+            in_full(nearest, others, remarks, (width, length), out)?;
         }
-        listed(&groups, remarks.locator, width, out)?;
+        listed(&groups, remarks.locator, (width, length), out)?;
         let sentences = remaining(results, gravity, remarks.locator);
         sentences.iter().try_for_each(|line| indented(line, width, out))?;
         if !sentences.is_empty() {
@@ -129,7 +145,17 @@ fn write_findings(
     let mut undecided =
         results.theorems.iter().filter(|it| it.proof.is_some() && it.status() == Status::Truncated);
     undecided.try_for_each(|it| it.write(remarks.locator, width, out))?;
-    alone::write_whole_runs(&results.isolated, width, out)
+    alone::write_whole_runs(&results.isolated, (width, length), out)?;
+    if length == Length::Whole {
+        return Ok(());
+    }
+    let omitted: String = omitted.iter().map(|it| format!("{}, too. ", it.heading())).collect();
+    paragraph(
+        Tone::Open,
+        &format!("{omitted}This report is shortened, and --all prints the rest."),
+        width,
+        out,
+    )
 }
 
 /// What is said under the heading of `gravity` besides differences of scenarios: other results, and what to do.
@@ -214,11 +240,11 @@ pub(crate) fn in_full(
     difference: &Difference<'_>,
     others: usize,
     remarks: &Remarks<'_>,
-    width: usize,
+    (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let Difference { entry, judged, .. } = *difference;
-    let diagnosed = Diagnosed::of(difference, remarks.locator);
+    let diagnosed = Diagnosed::of(difference, remarks.locator).shortened(length);
     let lines = [
         Some(diagnosed.headline()),
         judged.map(|judged| rule(&judged.statement)),
@@ -230,21 +256,22 @@ pub(crate) fn in_full(
     writeln!(out)?;
     let trace = difference.trace.map(|found| match diagnosed.is_of_a_probe() {
         // The violation is not in the last state of the trace, so a sentence about that state would mislead.
-        true => trace::brief(&Trace { violation: None, ..found.clone() }, width),
-        false => trace::brief(found, width),
+        true => trace::brief(&Trace { violation: None, ..found.clone() }, (width, length)),
+        false => trace::brief(found, (width, length)),
     });
     for part in trace.into_iter().chain([diagnosed.in_full(width)]).filter(|it| !it.is_empty()) {
         writeln!(out, "{part}")?;
     }
-    writeln!(out, "  {} explore {}\n", program(), difference.address())?;
+    writeln!(out, "  {} explore {}", program(), difference.address())?;
     if entry.section == RANDOM_RUNS && judged.is_some() {
         writeln!(
             out,
-            "  To save it as a scenario: {} simulate --save NAME {}\n",
+            "  To save it as a scenario: {} simulate --save NAME {}",
             program(),
             entry.name
         )?;
     }
+    writeln!(out)?;
     if others > 0 {
         let (count, verb) = scenarios(others, "differs", "differ");
         writeln!(out, "  {count} of {} {verb} in the same property.\n", entry.family)?;
@@ -259,10 +286,11 @@ pub(crate) fn in_full(
 fn listed(
     groups: &[(&Difference<'_>, usize)],
     locator: &dyn Locate,
-    width: usize,
+    (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    for (difference, others) in groups.iter().take(MOST_LISTED) {
+    let most = if length == Length::Whole { MOST_LISTED } else { 1 };
+    for (difference, others) in groups.iter().take(most) {
         let (entry, diagnosed) = (difference.entry, Diagnosed::of(difference, locator));
         let place = locator.row(entry).map_or_else(String::new, |place| format!(" ({place})"));
         let others =
@@ -272,12 +300,12 @@ fn listed(
             width,
             out,
         )?;
-        if let Some(locations) = diagnosed.in_short() {
+        if let Some(locations) = diagnosed.in_short().filter(|_| length == Length::Whole) {
             writeln!(out, "      {}", wrap(&locations, width.saturating_sub(6)).join("\n      "))?;
         }
     }
-    if groups.len() > MOST_LISTED {
-        writeln!(out, "  and {} more", thousands(groups.len() - MOST_LISTED))?;
+    if groups.len() > most {
+        writeln!(out, "  and {} more", thousands(groups.len() - most))?;
     }
     if groups.is_empty() { Ok(()) } else { writeln!(out) }
 }

@@ -39,7 +39,7 @@ pub(super) fn write(
     results.fallbacks.iter().try_for_each(|it| it.write(locator, width, out))?;
     families(&results.scenarios, width, out)?;
     summary(outcomes, out)?;
-    alone::write_whole_runs(&results.isolated, width, out)?;
+    alone::write_whole_runs(&results.isolated, (width, super::Length::Whole), out)?;
     alone::write(&results.isolated, width, out)?;
     super::random::write(&results.random, width, out)?;
     generated::write(&results.surveys, results.partition, width, out)?;
