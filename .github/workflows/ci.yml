@@ -9,16 +9,23 @@ jobs:
   run:
     runs-on: ubuntu-latest
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [lint, api, tests, packages, mutants]
     steps:
       - uses: actions/checkout@v4
         with:
           # The released API and the changed handlers are found in the history.
           fetch-depth: 0
       - run: rustup update stable
+      - uses: Swatinem/rust-cache@v2
+        with:
+          key: ${{ matrix.job }}
       - uses: taiki-e/install-action@v2
         with:
           tool: cargo-deny,cargo-semver-checks
       # It installs the databases, z3 and a browser with .ci/tools.
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.job }}
         env:
-          BASE: ${{ github.event.pull_request.base.sha }}
+          BASE: ${{ github.event.pull_request.base.sha || github.event.before }}

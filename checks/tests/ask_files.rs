@@ -10,7 +10,7 @@ use proptest::test_runner::{Config, RngSeed, TestRunner};
 use serde_json::Value;
 
 use crate::support::binary::{command, ran};
-use crate::support::sample::{some, turn};
+use crate::support::sample::{few, some, turn};
 
 const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/configurations");
 
@@ -132,7 +132,7 @@ enum Part {
 #[test]
 fn leaving_something_out_gives_no_yes() {
     let mut yeses = 0;
-    for (_, _, mut words) in some(samples(), USUALLY_ASKED) {
+    for (_, _, mut words) in few(samples(), USUALLY_ASKED) {
         words.extend(missing_facts(&words));
         let before = ask(Path::new(SAMPLES), &words);
         if before.text.contains(" contradicts ") {

@@ -12,6 +12,7 @@ mod atlas;
 mod bench;
 mod catalogue;
 mod checkpoint;
+mod ci;
 mod command_line;
 mod designs;
 mod document_command;

@@ -11,7 +11,7 @@ use holdfast_models::single_leader::proof::{Entry, REPLICATED_LOG};
 use holdfast_prove::prelude::*;
 
 use crate::support::binary::{check, ran};
-use crate::support::sample::some;
+use crate::support::sample::{few, takes_the_slowest};
 
 state! {
     /// One relation of the theorem about replicated logs.
@@ -72,7 +72,7 @@ fn every_theorem_is_proved_and_needs_each_of_its_safeguards() {
         let proof = theorem.prove(None, 2);
         let open: Vec<_> = proof.open().map(|of| (of.action, of.statement)).collect();
         assert!(open.is_empty(), "{}: {open:?}", theorem.name);
-        for safeguard in some(theorem.safeguards(), 1) {
+        for safeguard in few(theorem.safeguards(), 1) {
             assert!(theorem.needs(safeguard), "{} does not need {safeguard}", theorem.name);
         }
     }
@@ -109,7 +109,9 @@ fn z3_confirms_the_obligations_and_refutes_a_wrong_one() {
         ran(Command::new("z3").arg("-T:600").arg(folder.path().join(format!("{name}.smt2")))).out
     };
     let families = families();
-    for theorem in families.iter().flat_map(|family| family.theorems) {
+    let slowest = ["in-sync-set", "joint-consensus", "raft", "raft-recovery"];
+    let theorems = families.iter().flat_map(|family| family.theorems);
+    for theorem in theorems.filter(|it| takes_the_slowest() || !slowest.contains(&it.name)) {
         assert_eq!(
             answers(theorem.name),
             "unsat\n".repeat(theorem.prove(None, 1).obligations.len()),

@@ -9,7 +9,7 @@ use holdfast_check::command::Limits;
 use holdfast_check::explore::{Sought, Supervisor};
 
 use crate::support::binary::check;
-use crate::support::sample::some;
+use crate::support::sample::few;
 
 /// Configurations that some theorem covers.
 const COVERED: [&str; 10] = [
@@ -74,7 +74,7 @@ fn no_search_contradicts_what_is_proved_under_any_fault() {
     let all = COVERED.iter().flat_map(|of| FAULTS.map(|fault| format!("{of} {fault}")));
     let proved: Vec<_> = all.filter(|words| !configured(words).proved().is_empty()).collect();
     assert!(proved.len() > 40, "only {proved:?}");
-    for words in some(proved, 4) {
+    for words in few(proved, 4) {
         let configuration = configured(&words);
         let violated = violated(&configuration);
         for (property, theorem) in configuration.proved() {

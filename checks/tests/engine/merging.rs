@@ -12,12 +12,16 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::random::{clusters, naive};
 use crate::support::quick::{ONE_IN, of_size};
-use crate::support::sample::{least, part};
+use crate::support::sample::{least, part, takes_the_slowest};
 use crate::support::supervised::supervised;
 
 fn merged(cluster: &dyn Explorable, when: Merging, threads: usize) -> Exploration {
     let how = (&Sought::Everything, Reductions::Merging(when));
     supervised(|ticket| cluster.explore_with(how, threads, ticket, None))
+}
+
+fn most_states() -> usize {
+    if takes_the_slowest() { usize::MAX } else { 3_000 }
 }
 
 /// When a scenario of so many states begins to merge. Forced merging of a large one may reach far more cores than really exist.
@@ -40,7 +44,7 @@ fn are_real(cluster: &dyn Explorable, exploration: &Exploration) -> bool {
 #[test]
 fn merging_changes_no_verdict_and_no_length_of_a_scenario() {
     let mut count = 0;
-    for (entry, full) in of_size(0..usize::MAX) {
+    for (entry, full) in of_size(0..most_states()) {
         let found = merged(&*entry.cluster, when(full.states), 1);
         assert!(matches!(found.end, End::Exhausted), "{}: {:?}", entry.name, found.end);
         assert_eq!(lengths(&found), lengths(&full), "{}", entry.name);
@@ -108,7 +112,7 @@ fn compare_cores<P: Narrate>(
 
 #[test]
 fn merging_reaches_every_core_of_a_scenario() {
-    let sizes = of_size(0..usize::MAX).map(|(entry, full)| (entry.name, full.states)).collect();
+    let sizes = of_size(0..most_states()).map(|(entry, full)| (entry.name, full.states)).collect();
     let count = compare_cores(single_leader::scenarios::SECTIONS, &sizes)
         + compare_cores(leaderless::scenarios::SECTIONS, &sizes)
         + compare_cores(convergent::scenarios::SECTIONS, &sizes)

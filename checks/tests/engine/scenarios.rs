@@ -50,7 +50,7 @@ fn scenarios_are_explored_as_stateright_explores_them() {
 }
 
 #[test]
-#[ignore = "minutes: cargo test --release -p holdfast-check -- --ignored larger_scenarios"]
+#[ignore = "an hour: `.ci/weekly oracles`"]
 fn larger_scenarios_are_explored_as_stateright_explores_them() {
     // Largest first, so that no thread waits for the last one.
     let mut larger: Vec<_> = of_size(LARGE..usize::MAX).collect();

@@ -93,7 +93,7 @@ fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
 }
 
 #[test]
-#[ignore = "takes a minute: cargo test --release -p holdfast-check -- --ignored looking_at --nocapture"]
+#[ignore = "minutes: `.ci/weekly oracles`"]
 fn looking_at_one_of_each_orbit_changes_nothing_where_there_are_many() {
     let families = families();
     for tier in [Tier::Quick, Tier::Thorough] {

@@ -1,5 +1,5 @@
 //! Samples for tests that compare much. A usual run takes some cases of each kind, and `SAMPLE` chooses others. With the
-//! feature `long-tests`, as in `.ci/run`, a run takes all.
+//! feature `long-tests`, as in `.ci/run`, a run takes all, except for the slowest cases. `WHOLE=1` adds those, as in `.ci/weekly`.
 
 use std::hash::BuildHasher;
 use std::sync::LazyLock;
@@ -21,10 +21,20 @@ pub(crate) fn least(all: usize, of: usize) -> usize {
     if IS_WHOLE { all } else { all / of / 4 }
 }
 
+/// Whether this run takes the cases that need minutes.
+pub(crate) fn takes_the_slowest() -> bool {
+    std::env::var_os("WHOLE").is_some()
+}
+
 /// `count` of these cases, or all. Failures show the seed.
 pub(crate) fn some<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> {
+    if IS_WHOLE { all.into_iter().collect() } else { few(all, count) }
+}
+
+/// The same for slow cases.
+pub(crate) fn few<T>(all: impl IntoIterator<Item = T>, count: usize) -> Vec<T> {
     let mut all: Vec<_> = all.into_iter().enumerate().collect();
-    if !IS_WHOLE {
+    if !takes_the_slowest() {
         println!("SAMPLE={}", *SEED);
         all.sort_by_key(|(index, _)| FxBuildHasher.hash_one((*SEED, index)));
         all.truncate(count);

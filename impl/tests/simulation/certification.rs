@@ -50,7 +50,7 @@ pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn certification_keeps_its_guarantees_through_crashes_partitions_and_packet_loss() {
-    assert_kept(super::sample(12));
+    assert_kept(super::sample());
 }
 
 /// The models predict write skew (`both-on-call-go`) if only write sets are certified. This judge finds it, too.

@@ -179,7 +179,7 @@ fn missing_typing(history: &History, cell: &Cell) -> Option<String> {
 
 #[test]
 fn replicas_converge_and_keep_acknowledged_updates_through_crashes_and_partitions() {
-    assert_kept(super::sample(12));
+    assert_kept(super::sample());
 }
 
 /// The models predict this loss (`clock-behind-loses`): a later write loses because of its slow clock. This judge

@@ -35,7 +35,7 @@ pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn home_regions_keep_their_guarantees_through_crashes_partitions_and_packet_loss() {
-    assert_kept(super::sample(12));
+    assert_kept(super::sample());
 }
 
 /// The models predict stale reads of copies (`copies-follow-one-key`). This judge finds them, too.

@@ -56,7 +56,7 @@ pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn quorums_keep_their_guarantees_through_crashes_partitions_and_packet_loss() {
-    assert_kept(super::sample(12));
+    assert_kept(super::sample());
 }
 
 /// The models predict stale reads with r = 1. This judge finds them, too.

@@ -30,7 +30,7 @@ pub(crate) fn assert_kept(seeds: std::ops::Range<u64>) {
 
 #[test]
 fn locking_keeps_its_guarantees_through_crashes_partitions_and_packet_loss() {
-    assert_kept(super::sample(12));
+    assert_kept(super::sample());
 }
 
 /// The models predict stale reads of prepared keys (`reads-do-not-care-about-promises`): one replica has applied a

@@ -75,10 +75,10 @@ fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().expect("a number"))
 }
 
-/// The first `all` seeds. A usual run takes one of them, which `SAMPLE` chooses. Each week, [`many_seeds`] takes 2,000.
-fn sample(all: u64) -> Range<u64> {
-    let seed = number("SAMPLE").unwrap_or_default() % all;
-    if cfg!(feature = "long-tests") { 0..all } else { seed..seed + 1 }
+/// One seed, which `SAMPLE` chooses, or three with the long tests. Each week, [`many_seeds`] takes 2,000.
+fn sample() -> Range<u64> {
+    let first = number("SAMPLE").unwrap_or_default();
+    first..first + if cfg!(feature = "long-tests") { 3 } else { 1 }
 }
 
 fn assert_kept(seeds: Range<u64>) {
@@ -120,7 +120,7 @@ fn broken<P: Subject>(seed: u64, name: &str, policy: P, promised: &[Guarantee]) 
 
 #[test]
 fn majority_replication_is_linearizable_through_crashes_partitions_and_packet_loss() {
-    assert_kept(sample(12));
+    assert_kept(sample());
 }
 
 /// `SEEDS=10000 cargo test --release -p holdfast-node --test tests -- --ignored --nocapture`

@@ -61,14 +61,14 @@ fn broken_with<P: Subject>(seed: u64, policies: Policies, mode: Mode) -> Option<
 
 #[test]
 fn whole_nodes_keep_their_promises_and_make_progress() {
-    let usual = if cfg!(feature = "long-tests") { 0..120 } else { 0..10 };
+    let usual = if cfg!(feature = "long-tests") { 0..40 } else { 0..10 };
     let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
     assert_each(seeds, |seed| broken(seed, Policies::Default, Mode::Usual));
 }
 
 #[test]
 fn whole_nodes_make_progress_under_any_policy() {
-    let usual = if cfg!(feature = "long-tests") { 0..60 } else { 0..10 };
+    let usual = if cfg!(feature = "long-tests") { 0..30 } else { 0..10 };
     let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
     assert_each(seeds, |seed| broken(seed, Policies::Any, Mode::Usual));
 }

@@ -170,7 +170,7 @@ fn last_writer_wins_loses_writes_in_a_partition() {
     loses_writes_through_a_partition("apart-clocks", Duration::from_secs(2));
 }
 
-/// `cargo test --release -p holdfast-node --test processes -- --ignored --nocapture a_minute_apart`
+/// `cargo test --release -p holdfast-node --test tests -- --ignored --nocapture a_minute_apart`
 #[test]
 #[ignore = "minutes: two partitions of a minute each"]
 fn a_minute_apart() {

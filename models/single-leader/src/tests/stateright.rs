@@ -1,7 +1,7 @@
 //! Tests that the model can be checked through Stateright's usual API, and passes or fails as a Stateright user expects.
 
 use holdfast_cluster::{Cluster, Scenario, Verdict};
-use stateright::{Checker, Model};
+use stateright::{Checker, HasDiscoveries, Model};
 
 use crate::SingleLeader;
 use crate::scenarios::SECTIONS;
@@ -15,7 +15,8 @@ fn scenarios() -> impl Iterator<Item = &'static Scenario<SingleLeader>> {
 
 fn check(name: &str) {
     let scenario = scenarios().find(|it| it.name == name).expect("it is a scenario");
-    Cluster::new(scenario).checker().spawn_bfs().join().assert_properties();
+    let checker = Cluster::new(scenario).checker().finish_when(HasDiscoveries::AnyFailures);
+    checker.spawn_bfs().join().assert_properties();
 }
 
 #[test]
