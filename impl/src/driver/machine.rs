@@ -93,7 +93,9 @@ impl<P: Hosted> Machine<P> {
     pub(super) fn end_comparison(&mut self) -> bool {
         let states = self.peer_states.take().unwrap_or_default();
         !states.is_empty()
-            && states.into_values().all(|it| self.protocol.reconciles(&self.replica, it))
+            && states
+                .into_iter()
+                .all(|(peer, it)| self.protocol.reconciles(&self.replica, peer, it))
     }
 }
 

@@ -55,7 +55,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     fn review_divergence(&mut self) -> Result<(), DiskError> {
         if self.machine.end_comparison() {
             tracing::error!(
-                "the replicas are equal again, but updates from the old copy may have displaced forgotten ones. See \
+                "the peers' states were merged, but updates from the old copy may have displaced forgotten ones. See \
                  spec-docs/runbook.md#an-old-copy-that-looks-intact"
             );
             self.store.reconcile()?;

@@ -79,8 +79,8 @@ impl Hosted for Convergent {
         self.repeat(me, replica, saved)
     }
 
-    fn reconciles(&self, replica: &Replica, mut state: Message) -> bool {
-        told_in(&mut state).is_some_and(|peer| Self::reconciles(self, &replica.durable, peer))
+    fn reconciles(&self, replica: &Replica, peer: ReplicaId, mut state: Message) -> bool {
+        told_in(&mut state).is_some_and(|state| Self::reconciles(self, replica, peer, state))
     }
 
     fn unreplicated(

@@ -176,7 +176,12 @@ pub trait Hosted:
     }
 
     /// Whether the peer that sent its state in this message holds the same data as the replica that has just recovered.
-    fn reconciles(&self, _replica: &Self::Replica, _state: Self::Message) -> bool {
+    fn reconciles(
+        &self,
+        _replica: &Self::Replica,
+        _peer: ReplicaId,
+        _state: Self::Message,
+    ) -> bool {
         false
     }
 
