@@ -161,7 +161,7 @@ fn the_report_on_a_long_counterexample_fits_into_sixty_lines() {
         entry.claims[at].1 = Verdict::Holds;
         let out = printed(&explore(vec![&entry], &Limits::default(), false), 100);
         assert!(out.lines().count() <= 60, "{out}");
-        shortened += usize::from(out.contains("--all prints the rest"));
+        shortened += usize::from(out.contains("This report is shortened"));
         if shortened == 3 {
             return;
         }

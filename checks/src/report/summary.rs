@@ -1,5 +1,6 @@
 //! Prints the summary of a run: the unexpected results, the table of designs, a line for each stage, and suggestions for what to run next.
 
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 use std::time::Duration;
 
@@ -152,7 +153,7 @@ fn write_findings(
     let omitted: String = omitted.iter().map(|it| format!("{}, too. ", it.heading())).collect();
     paragraph(
         Tone::Open,
-        &format!("{omitted}This report is shortened, and --all prints the rest."),
+        &format!("{omitted}This report is shortened, and --all prints every finding."),
         width,
         out,
     )
@@ -289,8 +290,16 @@ fn listed(
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let most = if length == Length::Whole { MOST_LISTED } else { 1 };
-    for (difference, others) in groups.iter().take(most) {
+    if length != Length::Whole && groups.len() > 1 {
+        let names = BTreeSet::from_iter(groups.iter().map(|(it, _)| it.name));
+        indented(
+            &format!("These properties fail: {}.", Vec::from_iter(names).join(", ")),
+            width,
+            out,
+        )?;
+        return writeln!(out);
+    }
+    for (difference, others) in groups.iter().take(MOST_LISTED) {
         let (entry, diagnosed) = (difference.entry, Diagnosed::of(difference, locator));
         let place = locator.row(entry).map_or_else(String::new, |place| format!(" ({place})"));
         let others =
@@ -304,8 +313,8 @@ fn listed(
             writeln!(out, "      {}", wrap(&locations, width.saturating_sub(6)).join("\n      "))?;
         }
     }
-    if groups.len() > most {
-        writeln!(out, "  and {} more", thousands(groups.len() - most))?;
+    if groups.len() > MOST_LISTED {
+        writeln!(out, "  and {} more", thousands(groups.len() - MOST_LISTED))?;
     }
     if groups.is_empty() { Ok(()) } else { writeln!(out) }
 }

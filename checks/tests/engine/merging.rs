@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
+use holdfast_check::catalog::Entry;
 use holdfast_check::explore::{End, Explorable, Exploration, Merging, Reductions, Sought};
 use holdfast_models::cluster::{Cluster, Narrate, NetworkKind, Property, Section, Symmetry, View};
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
@@ -20,8 +21,11 @@ fn merged(cluster: &dyn Explorable, when: Merging, threads: usize) -> Exploratio
     supervised(|ticket| cluster.explore_with(how, threads, ticket, None))
 }
 
-fn most_states() -> usize {
-    if takes_the_slowest() { usize::MAX } else { 3_000 }
+/// The scenarios to compare: the smallest that are forced to merge and the smallest that are not, or else all.
+fn compared() -> impl Iterator<Item = (&'static Entry, Exploration)> {
+    let unforced = Merging::USUAL.after;
+    let ends = if takes_the_slowest() { [unforced, usize::MAX] } else { [3_000, 2 * unforced] };
+    of_size(0..ends[0]).chain(of_size(unforced..ends[1]))
 }
 
 /// When a scenario of so many states begins to merge. Forced merging of a large one may reach far more cores than really exist.
@@ -44,7 +48,7 @@ fn are_real(cluster: &dyn Explorable, exploration: &Exploration) -> bool {
 #[test]
 fn merging_changes_no_verdict_and_no_length_of_a_scenario() {
     let mut count = 0;
-    for (entry, full) in of_size(0..most_states()) {
+    for (entry, full) in compared() {
         let found = merged(&*entry.cluster, when(full.states), 1);
         assert!(matches!(found.end, End::Exhausted), "{}: {:?}", entry.name, found.end);
         assert_eq!(lengths(&found), lengths(&full), "{}", entry.name);
@@ -112,7 +116,7 @@ fn compare_cores<P: Narrate>(
 
 #[test]
 fn merging_reaches_every_core_of_a_scenario() {
-    let sizes = of_size(0..most_states()).map(|(entry, full)| (entry.name, full.states)).collect();
+    let sizes = compared().map(|(entry, full)| (entry.name, full.states)).collect();
     let count = compare_cores(single_leader::scenarios::SECTIONS, &sizes)
         + compare_cores(leaderless::scenarios::SECTIONS, &sizes)
         + compare_cores(convergent::scenarios::SECTIONS, &sizes)

@@ -138,7 +138,9 @@ fn steady_writer(link: Capacity) -> Habits {
 fn nodes_keep_within_their_budgets() {
     let seeds: Vec<u64> = match number("SEED") {
         Some(seed) => vec![seed],
-        None if cfg!(feature = "long-tests") => (0..ROUND).collect(),
+        None if cfg!(feature = "long-tests") => {
+            (0..ROUND).chain((ROUND..3 * ROUND).step_by(7)).collect()
+        }
         None => vec![0, 8, 15, 18, 28, 31, 37, 44, 48],
     };
     assert_each(seeds.into_iter(), exceeded);
