@@ -19,6 +19,8 @@ pub struct Repertoire<P> {
     pub needs: Vec<(&'static str, &'static [&'static str])>,
     /// About the binary logarithm of the number of states in a world without features: one write, and no fault.
     pub weight: i8,
+    /// Whether the quick tier leaves its largest scenarios to the thorough one.
+    pub has_small_quick_tier: bool,
     /// What features add to that logarithm, if it is not the usual: nothing for a setting.
     pub weights: Vec<(&'static str, i8)>,
     /// Combinations of features whose worlds have no end, since a counter grows with each copy of a message.
@@ -47,6 +49,7 @@ impl<P> Repertoire<P> {
             values: Vec::new(),
             needs: Vec::new(),
             weight: 4,
+            has_small_quick_tier: false,
             weights: Vec::new(),
             endless: Vec::new(),
             failover: |_, roles| Failover::by(ReplicaSet::EMPTY.with(roles.successor), 0),

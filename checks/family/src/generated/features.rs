@@ -113,6 +113,7 @@ pub(super) struct Features {
     endless: Vec<Set>,
     /// The weight of the world without features.
     weight: i8,
+    pub(super) has_small_quick_tier: bool,
 }
 
 impl Features {
@@ -165,6 +166,7 @@ impl Features {
             all: all.iter().map(feature).collect(),
             endless: endless.collect(),
             weight: repertoire.weight,
+            has_small_quick_tier: repertoire.has_small_quick_tier,
         }
     }
 

@@ -30,6 +30,7 @@ struct Limits {
 
 /// No heavier world of pairs notices a derived mistake that nothing cheaper notices.
 const PAIRS: Limits = Limits { strength: 2, filled: 10, whole: 12, heaviest: 12 };
+const SMALL_PAIRS: Limits = Limits { strength: 2, filled: 9, whole: 10, heaviest: 10 };
 const LARGE_PAIRS: Limits = Limits { filled: 0, heaviest: 18, ..PAIRS };
 const TRIPLES: Limits = Limits { strength: 3, filled: 12, whole: 14, heaviest: 16 };
 
@@ -80,11 +81,12 @@ impl Coverage {
 /// The worlds of a tier, and what they cover. The thorough tier also has the pairs that are too large for the quick one.
 /// After Ctrl-C, the plan is incomplete.
 pub(super) fn plan(generator: &dyn Generator, tier: Tier) -> (Vec<Chosen>, Coverage) {
+    let quick = if generator.features().has_small_quick_tier { &SMALL_PAIRS } else { &PAIRS };
     match tier {
-        Tier::Quick => Planner::new(generator, &PAIRS).plan(|_| true),
+        Tier::Quick => Planner::new(generator, quick).plan(|_| true),
         Tier::Thorough => {
             let (mut worlds, _) =
-                Planner::new(generator, &LARGE_PAIRS).plan(|weight| weight > PAIRS.heaviest);
+                Planner::new(generator, &LARGE_PAIRS).plan(|weight| weight > quick.heaviest);
             let (of_triples, coverage) = Planner::new(generator, &TRIPLES).plan(|_| true);
             let known: BTreeSet<_> = of_triples.iter().map(|it| it.features).collect();
             worlds.retain(|it| !known.contains(&it.features));
