@@ -159,10 +159,12 @@ fn the_report_on_a_long_counterexample_fits_into_sixty_lines() {
         let Some(at) = entry.claims.iter().position(is_long) else { continue };
         let mut entry = entry.clone();
         entry.claims[at].1 = Verdict::Holds;
-        let out = printed(&explore(vec![&entry], &Limits::default(), false), 100);
-        assert!(out.lines().count() <= 60, "{out}");
-        shortened += usize::from(out.contains("This report is shortened"));
-        if shortened == 3 {
+        let outcomes = explore(vec![&entry], &Limits::default(), false);
+        for out in [100, 80, 60].map(|width| printed(&outcomes, width)) {
+            assert!(out.lines().count() <= 60, "{out}");
+            shortened += usize::from(out.contains("This report is shortened"));
+        }
+        if shortened >= 3 {
             return;
         }
     }

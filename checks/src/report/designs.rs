@@ -236,6 +236,7 @@ impl Designs {
         writeln!(out)
     }
 
+    #[cfg(feature = "documents")]
     pub(crate) fn markdown(&self) -> String {
         let titles: Vec<_> = COLUMNS.iter().map(|it| it.title.join(" ")).collect();
         let mut text =

@@ -8,7 +8,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use holdfast_models::multi_leader::convergent::{Repetitions, SavedWrite};
+use holdfast_models::multi_leader::convergent::{Repetitions, SavedWrite, Told};
 use holdfast_models::protocol::{Effects, Input, Readings};
 use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, RequestId, Timestamp};
 
@@ -25,7 +25,7 @@ pub(super) struct Machine<P: Hosted> {
     /// The ticks by which the wall clock is ahead of the monotonic one.
     pub(super) wall_ahead: i64,
     /// The latest state that each peer has sent, during a recovery that may leave the replicas different.
-    peer_states: Option<BTreeMap<ReplicaId, P::Message>>,
+    peer_states: Option<BTreeMap<ReplicaId, Told>>,
 }
 
 impl<P: Hosted> Machine<P> {
@@ -60,9 +60,9 @@ impl<P: Hosted> Machine<P> {
         tracer: Option<&mut Tracer<P>>,
     ) -> Effects<P> {
         if let (Some(states), Input::Message { from, message }) = (&mut self.peer_states, &input)
-            && P::take_store(&mut message.clone()).is_some()
+            && let Some(state) = P::state_in(message)
         {
-            states.insert(*from, message.clone());
+            states.insert(*from, state.clone());
         }
         let traced = tracer.map(|tracer| (tracer, input.clone()));
         let mut effects = Effects::none();
@@ -95,7 +95,7 @@ impl<P: Hosted> Machine<P> {
         !states.is_empty()
             && states
                 .into_iter()
-                .all(|(peer, it)| self.protocol.reconciles(&self.replica, peer, it))
+                .all(|(peer, it)| self.protocol.reconciles(&self.replica, peer, &it))
     }
 }
 

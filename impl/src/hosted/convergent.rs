@@ -79,8 +79,16 @@ impl Hosted for Convergent {
         self.repeat(me, replica, saved)
     }
 
-    fn reconciles(&self, replica: &Replica, peer: ReplicaId, mut state: Message) -> bool {
-        told_in(&mut state).is_some_and(|state| Self::reconciles(self, replica, peer, state))
+    fn state_in(message: &Message) -> Option<&Told> {
+        match message {
+            Message::State(told) => Some(told),
+            Message::Recover { told, .. } | Message::Recovered { told, .. } => told.as_ref(),
+            Message::Events(_) | Message::Have(_) | Message::Want(_) => None,
+        }
+    }
+
+    fn reconciles(&self, replica: &Replica, peer: ReplicaId, state: &Told) -> bool {
+        Self::reconciles(self, replica, peer, state)
     }
 
     fn unreplicated(

@@ -175,13 +175,13 @@ pub trait Hosted:
         Vec::new()
     }
 
-    /// Whether the peer that sent its state in this message holds the same data as the replica that has just recovered.
-    fn reconciles(
-        &self,
-        _replica: &Self::Replica,
-        _peer: ReplicaId,
-        _state: Self::Message,
-    ) -> bool {
+    /// The sender's whole state in a message, if it has one.
+    fn state_in(_message: &Self::Message) -> Option<&crdt::Told> {
+        None
+    }
+
+    /// Whether a peer that had this state holds the same data as the replica that has just recovered. Only readiness depends on it.
+    fn reconciles(&self, _replica: &Self::Replica, _peer: ReplicaId, _state: &crdt::Told) -> bool {
         false
     }
 
