@@ -28,7 +28,7 @@ pub(super) fn fit(
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let mut text = Vec::new();
-    for length in [Length::Whole].into_iter().chain([24, 16, 10, 6, 3].map(Length::Steps)) {
+    for length in [Length::Whole].into_iter().chain([24, 16, 10, 6, 3, 1].map(Length::Steps)) {
         text.clear();
         report(length, &mut text)?;
         if text.iter().filter(|byte| **byte == b'\n').count() <= MOST_LINES {
