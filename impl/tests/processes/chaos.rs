@@ -232,6 +232,8 @@ fn many_rounds_of_locking() {
 #[ignore = "minutes: for many rounds, see above"]
 fn many_rounds_of_asynchronous_replication() {
     let ((rounds, seed), mut lost) = (many(), 0);
+    // Only a few rounds in a hundred lose a write.
+    let rounds = 6 * rounds;
     chaos(unawaited("many-unawaited"), rounds, seed, |_, history| {
         lost += u64::from(!Guarantee::Linearizable.holds(history));
     });
