@@ -4,10 +4,11 @@ use std::cmp::Reverse;
 use std::num::NonZero;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
+use std::time::Duration;
 
 use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::least;
-use crate::support::supervised::supervised;
+use crate::support::supervised::{supervised, supervised_for};
 use holdfast_check::catalog::Entry;
 use holdfast_check::explore::{End, Exploration, Sought};
 use holdfast_check::verdict::Kind;
@@ -24,7 +25,10 @@ fn paths(exploration: &Exploration) -> Vec<Option<&[usize]>> {
 /// Checks that states, verdicts and traces are the same.
 fn compare(entry: &Entry, found: &Exploration) {
     let sought = Sought::Everything;
-    let reference = supervised(|ticket| entry.cluster.explore_by_stateright(&sought, 1, ticket));
+    // Stateright needs many minutes for a million states.
+    let reference = supervised_for(Duration::from_hours(1), |ticket| {
+        entry.cluster.explore_by_stateright(&sought, 1, ticket)
+    });
     assert!(matches!(reference.end, End::Exhausted), "{}: {:?}", entry.name, reference.end);
     assert!(matches!(found.end, End::Exhausted), "{}: {:?}", entry.name, found.end);
     assert_eq!(found.states, reference.states, "states of {}", entry.name);

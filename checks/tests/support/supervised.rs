@@ -12,8 +12,13 @@ const TIME: Duration = Duration::from_mins(5);
 
 /// The result of `explore` under a supervisor that lives until it ends.
 pub(crate) fn supervised<T>(explore: impl FnOnce(&Arc<Ticket>) -> T) -> T {
+    supervised_for(TIME, explore)
+}
+
+/// The same with another time limit.
+pub(crate) fn supervised_for<T>(time: Duration, explore: impl FnOnce(&Arc<Ticket>) -> T) -> T {
     let supervisor = Supervisor::new(MEMORY);
-    explore(&supervisor.watch(TIME))
+    explore(&supervisor.watch(time))
 }
 
 /// The engine finds the states and traces of Stateright's own checker in the world `name`, with one thread and with two.
