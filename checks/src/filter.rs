@@ -4,6 +4,9 @@
 use std::collections::BTreeMap;
 
 use holdfast_cluster::Verdict;
+use holdfast_family::invariants::{
+    Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE,
+};
 use holdfast_products::{Chosen, PRODUCTS, Product, answers, is_same};
 
 use crate::catalog::{Entry, Family, entries, family, select};
@@ -16,13 +19,7 @@ const MEANINGS: &[(&[&str], &[&str])] = &[
     (&["split brain", "dual primary", "two leaders"], &["two-replicas-lead-at-once"]),
     (
         &["lost write", "data loss", "lose data", "lost data", "durability"],
-        &[
-            "no-acknowledged-update-is-lost",
-            "no-update-is-lost-unseen",
-            "no-write-gives-way-unseen",
-            "homes-count-what-was-acknowledged",
-            "acknowledged-transactions-are-remembered",
-        ],
+        &[NO_ACKNOWLEDGED_WRITE_IS_LOST.name, "no-update-is-lost-unseen"],
     ),
     (
         &["stale read", "old value", "staleness"],
@@ -47,6 +44,13 @@ const MEANINGS: &[(&[&str], &[&str])] = &[
     (&["paxos"], &["ballots"]),
     (&["crdt"], &["counters", "sets", "texts"]),
     (&["2pc", "two-phase commit", "xa"], &["multi-leader-locking"]),
+];
+
+/// The field's terms for the three invariants. Each selects the scenarios that check its invariant, whatever their verdicts are.
+const TERMS: [(&[&str], &Invariant); 3] = [
+    (&["no acknowledged write is lost"], &NO_ACKNOWLEDGED_WRITE_IS_LOST),
+    (&["quorum intersection", "quorums intersect"], &QUORUMS_INTERSECT),
+    (&["replicas converge", "replica convergence"], &REPLICAS_CONVERGE),
 ];
 
 /// Settings that distinguish protocols. Databases with the same ones lose data in the same ways.
@@ -96,6 +100,11 @@ pub fn meant(families: &[Family]) -> BTreeMap<&'static str, Vec<&'static str>> {
             meant.entry(entry.name).or_default().extend(*terms);
         }
     }
+    for (terms, invariant) in TERMS {
+        for entry in entries(families).filter(|it| it.selected(invariant.name).is_some()) {
+            meant.entry(entry.name).or_default().extend(terms.iter());
+        }
+    }
     for product in PRODUCTS {
         let alike = alike(families, product);
         let is_alike = |entry: &&Entry| alike.contains(&(entry.family, telling(&entry.settings)));
@@ -136,9 +145,9 @@ fn has_words(text: &str, part: &str) -> bool {
 
 /// Whether a scenario claims that `property` is violated or reached.
 fn shows(entry: &Entry, property: &str) -> bool {
-    entry.claims.iter().any(|(what, claimed)| {
-        what.name == property && matches!(claimed, Verdict::Violated { .. } | Verdict::Reached)
-    })
+    entry
+        .selected(property)
+        .is_some_and(|at| matches!(entry.claims[at].1, Verdict::Violated { .. } | Verdict::Reached))
 }
 
 fn has(entry: &Entry, word: &str) -> bool {

@@ -10,7 +10,7 @@ use holdfast_check::command::run::explore;
 use holdfast_check::explore::{End, Explorable, Exploration, Sought, Trace};
 use holdfast_check::report::{Format, status, write};
 use holdfast_check::verdict::{Finding, Judgement, Statement, Status};
-use holdfast_models::cluster::{Cluster, Property, Verdict, View};
+use holdfast_models::cluster::{Cluster, Property, Verdict, View, demand};
 
 const ANSWERED: Property<Fragile> =
     Property::witness("a-client-is-answered", "A client is answered.", |view| {
@@ -51,6 +51,31 @@ fn panicked(exploration: &Exploration) -> (&str, &Trace) {
         End::Panicked { message, trace: Some(trace) } => (message, trace),
         other => panic!("no panic, or no trace to it: {other:?}"),
     }
+}
+
+#[test]
+fn a_reworded_refinement_fails_instead_of_checking_nothing() {
+    let refinement = Property::<Fragile>::refinement(|view| view.every_step(|_| Ok(())));
+    let reworded = Property { name: "reworded", sentence: "Every step is fine.", ..refinement };
+    for properties in [vec![reworded], vec![refinement, reworded]] {
+        let exploration = explored(&cluster(Where::Nowhere, properties), &Sought::Everything, 1);
+        assert!(
+            panicked(&exploration)
+                .0
+                .contains("reworded calls `every_step`, but would check no step")
+        );
+    }
+}
+
+#[test]
+fn a_second_refinement_checks_steps_too() {
+    let lenient = Property::<Fragile>::refinement(|view| view.every_step(|_| Ok(())));
+    let strict = Property::refinement(|view| {
+        view.every_step(|step| demand(step.input.is_none(), "stay idle"))
+    });
+    let cluster = cluster(Where::Nowhere, vec![lenient, Property { name: "strict", ..strict }]);
+    let judgement = judged(&cluster, explored(&cluster, &Sought::Everything, 1));
+    assert!(judgement.judged[1].finding.is_violation());
 }
 
 fn headlines(trace: &Trace) -> Vec<&str> {

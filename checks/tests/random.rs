@@ -6,6 +6,9 @@ use std::sync::Arc;
 use holdfast_check::catalog::{families, family, find};
 use holdfast_check::explore::Explorable;
 use holdfast_cluster::{Cluster, Conditions, Property};
+use holdfast_family::generated::random::Options;
+use holdfast_family::runs::RandomRuns;
+use holdfast_laws::shape::{listed, shapes};
 use holdfast_models::single_leader::{Safeguard, Safeguards, SingleLeader};
 use holdfast_space::any::AnyCluster;
 use serde_json::Value;
@@ -70,6 +73,36 @@ fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
     }
 }
 
+/// The list comes from the simulation of whole nodes, which fails if nodes give a shape that the list lacks.
+#[test]
+fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
+    let list = include_str!("../../impl/tests/simulation/shapes.txt");
+    let mut never_delivered = Vec::new();
+    for family in families() {
+        let Some(generated) = family.generated() else { continue };
+        let protocol = family.name.replace("multi-leader-", "multi-leader/");
+        let protocol = if protocol == "multi-leader" { protocol + "/convergent" } else { protocol };
+        let mut missing: BTreeSet<_> = listed(list, &protocol).collect();
+        assert!(missing.len() > 20, "{} has no list", family.name);
+        for seed in 0..RandomRuns::Drawn(generated.clone()).usual_count() {
+            let drawn =
+                generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
+            let cluster = drawn.cluster.any().expect("it has a cluster");
+            cluster.inputs(seed, Options::USUAL.steps, &mut |input, readings| {
+                shapes(input, readings).iter().for_each(|it| _ = missing.remove(it.as_str()));
+            });
+            if missing.is_empty() {
+                break;
+            }
+        }
+        never_delivered.extend(missing.iter().map(|it| format!("{}: {it}", family.name)));
+    }
+    assert!(
+        never_delivered.is_empty(),
+        "draw these in checks/family/src/generated/drawn: {never_delivered:#?}"
+    );
+}
+
 #[test]
 fn generated_scenarios_check_ttls() {
     let families = families();
@@ -126,15 +159,20 @@ fn the_released_names_of_long_walks_still_work() {
     assert_eq!(walked.code, 0, "{}{}", walked.out, walked.err);
 }
 
-/// These seeds reach a lone replica that waits out a lease, a recovery with the incarnation of its lost disk, a stale read of an expired
-/// key, and a snapshot that replaces entries. If the way of drawing runs changes, find new seeds.
+/// Each of these seeds found a bug or an overstated guarantee, in one of some ten thousand runs. They reach it only as long as runs are
+/// drawn in the same way, so the bugs also have unit tests.
 #[test]
 fn rare_runs_pass() {
     for name in [
-        "single-leader:seed=5400025",
-        "single-leader:seed=5500249",
-        "single-leader:seed=6300189",
-        "multi-leader-certification:seed=5700264",
+        "single-leader:seed=937",
+        "single-leader:seed=10939",
+        "single-leader:seed=11825",
+        "multi-leader-certification:seed=10717",
+        "leaderless:seed=10294",
+        "single-leader:seed=24690",
+        "single-leader:seed=31496",
+        "single-leader:seed=33086",
+        "multi-leader-locking:seed=21187",
     ] {
         let ran = check(&["simulate", name]);
         assert_eq!(ran.code, 0, "{name}: {}{}", ran.out, ran.err);

@@ -25,6 +25,7 @@ use super::stale::StaleRead;
 use holdfast_family::catalog::{Entry, Family, entries};
 use holdfast_family::explore::{Shrunk, Sought, Supervisor, Trace};
 use holdfast_family::family::Setting;
+use holdfast_family::invariants::{NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT};
 use holdfast_family::situations::Way;
 use holdfast_family::verdict::Kind;
 
@@ -108,7 +109,11 @@ pub fn violated(entry: &Entry) -> impl Iterator<Item = (usize, u16)> {
 /// Whether `wanted` is violated wherever `violated` is.
 fn implies(wanted: &str, violated: &str) -> bool {
     let both = Guarantee::called(wanted).zip(Guarantee::called(violated));
-    wanted == violated || both.is_some_and(|(wanted, violated)| wanted.implies(violated))
+    // A write can be lost only after a quorum has lacked it.
+    let is_lost = NO_ACKNOWLEDGED_WRITE_IS_LOST.properties("").any(|it| it == violated);
+    wanted == violated
+        || wanted == QUORUMS_INTERSECT.name && is_lost
+        || both.is_some_and(|(wanted, violated)| wanted.implies(violated))
 }
 
 /// The smallest world in which `entry` violates its property `index`.

@@ -13,6 +13,7 @@ use crate::case::Case;
 use crate::error::Failure;
 use crate::explore::{AnyCluster, Explorable, Exploration};
 use crate::family::{Protocols, Setting, differences};
+use crate::invariants::{Invariant, selected};
 use crate::proved::{Proved, of_scenario};
 use crate::suggest::unknown;
 use crate::verdict::{Judgement, Kind, Statement};
@@ -177,11 +178,12 @@ impl Entry {
     }
 
     /// Whether `filter` is part of the name of the scenario, its family, section or rows, or of one of its
-    /// properties.
+    /// properties, or names an invariant that it checks.
     #[must_use]
     pub fn matches(&self, filter: &str) -> bool {
         let filter = filter.to_lowercase();
         self.terms().any(|term| term.to_lowercase().contains(&filter))
+            || self.selected(&filter).is_some()
     }
 
     /// The names of its family, itself, its section, rows and properties.
@@ -193,13 +195,28 @@ impl Entry {
             .chain(properties)
     }
 
-    /// The index of the property called `name`.
+    /// Like [`Self::property`], without the reason for a failure.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn selected(&self, name: &str) -> Option<usize> {
+        let mut names = self.claims.iter().map(|(statement, _)| statement.name);
+        let name = selected(name, self.family, names.clone())?;
+        names.position(|it| it == name)
+    }
+
+    /// The index of the property called `name`, or of the one that checks the invariant of that name.
     ///
     /// # Errors
     /// If the scenario checks no such property.
     pub fn property(&self, name: &str) -> Result<usize, Failure> {
         let names = || self.claims.iter().map(|(statement, _)| statement.name);
-        names().position(|other| other == name).ok_or_else(|| {
+        self.selected(name).ok_or_else(|| {
+            if let Some(why) = Invariant::named(name).and_then(|it| it.exemption(self.family)) {
+                return Failure::Usage(format!(
+                    "{name} does not apply to {}, because {why}",
+                    self.name
+                ));
+            }
             let what = format!("property of {}", self.name);
             Failure::Usage(unknown(&what, name, names()))
         })

@@ -20,6 +20,8 @@ mod flags;
 pub mod generated;
 #[doc(hidden)]
 pub mod guided;
+#[doc(hidden)]
+pub mod invariants;
 pub mod literature;
 mod order;
 pub mod own;

@@ -155,7 +155,7 @@ fn spelt(step: &Step) -> Source {
             Source::Parts("call(&Directive::Prepare(&[".to_owned(), stages, "]), 0)")
         }
         Directive::Insist(ask, attempts) => {
-            Source::Text(format!("{open}Directive::Insist({}, {attempts}){close}", request(ask)))
+            Source::Text(format!("{open}Directive::Insist({}, {attempts}){close}", ask.source()))
         }
         other => Source::Text(format!("{open}Directive::{other:?}{close}")),
     }
@@ -163,18 +163,10 @@ fn spelt(step: &Step) -> Source {
 
 fn stage(stage: Stage) -> String {
     match stage {
-        Stage::Succeed(ask, at) => format!("Stage::Succeed({}, {at})", request(ask)),
-        Stage::Send(ask, at) => format!("Stage::Send({}, {at})", request(ask)),
+        Stage::Succeed(ask, at) => format!("Stage::Succeed({}, {at})", ask.source()),
+        Stage::Send(ask, at) => format!("Stage::Send({}, {at})", ask.source()),
         Stage::Crash(replica, crash) => format!("Stage::Crash({replica}, Crash::{crash:?})"),
         other => format!("Stage::{other:?}").replace('[', "&["),
-    }
-}
-
-/// The expression for a request. Every `[` begins a slice, because keys and values in scripts have no brackets.
-fn request(ask: Ask) -> String {
-    match ask {
-        Ask::Custom(request) => format!("Ask::Custom(Custom(&{:?}))", request.0),
-        ask => format!("Ask::{ask:?}").replace('[', "&["),
     }
 }
 
@@ -189,7 +181,7 @@ fn plain(step: &Step) -> String {
         }
         Step::Ask(Ask::Read(key), At::Replica(at)) => format!("read({key:?}, {at})"),
         Step::Ask(Ask::Custom(request), At::Replica(at)) => format!("call(&{:?}, {at})", request.0),
-        Step::Ask(ask, at) => format!("Step::Ask({}, At::{at:?})", request(*ask)),
+        Step::Ask(ask, at) => format!("Step::Ask({}, At::{at:?})", ask.source()),
         Step::Next(next, At::Replica(at)) => format!("then!({next:?}, {at})"),
         Step::Next(next, At::Any) => format!("then!({next:?})"),
         Step::Tell(_) | Step::HearFrom(_) => format!("Step::{step:?}"),

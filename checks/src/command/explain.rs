@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use holdfast_cluster::Verdict;
+use holdfast_family::invariants::Invariant;
 use holdfast_family::runs::RandomRuns;
 
 use super::Limits;
@@ -14,6 +15,7 @@ use crate::describe::{clients, configuration, faults, network};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, interrupt};
 use crate::literature::sources;
+use crate::report::designs::cell;
 use crate::report::diagnosis::Diagnosed;
 use crate::report::differences::Difference;
 use crate::report::locate::Locate;
@@ -29,9 +31,9 @@ use crate::{files, random};
 /// Options of `check explain`.
 #[derive(Args, Debug)]
 pub struct Explain {
-    /// The scenario.
+    /// The scenario, or a row of the table of designs, such as design-majority.
     scenario: String,
-    /// The property [default: the one that answers the scenario's question].
+    /// The property, or one of the invariants no-acknowledged-write-is-lost, quorums-intersect and replicas-converge [default: the one that answers the scenario's question].
     property: Option<String>,
     /// Prints only the diagram, in Mermaid syntax.
     #[arg(long)]
@@ -62,8 +64,14 @@ impl Explain {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
         interrupt::listen();
+        let (scenario, property) = meant(&self.scenario, self.property.as_deref())?;
+        if self.format == Format::Text
+            && tell_exemption(find(&families, &scenario)?, property, out)?
+        {
+            return Ok(Status::Fine);
+        }
         let (Outcome { entry, judgement }, property) =
-            shown(&families, &self.scenario, self.property.as_deref(), &self.limits)?;
+            shown(&families, &scenario, property, &self.limits)?;
         let (exploration, judged) = (&judgement.exploration, &judgement.judged[property]);
         let trace = judged.trace.as_ref();
         let finding = marked(&judged.statement, trace);
@@ -109,10 +117,52 @@ impl Explain {
             diagnose(&families, entry, &judgement, judged, out)?;
         }
         if trace.is_none() && status == Status::Fine {
+            if let Some((_, theorem)) =
+                entry.proved.iter().find(|(it, _)| *it == judged.statement.name)
+            {
+                writeln!(
+                    out,
+                    "For any number of replicas, it follows from a theorem: {} prove {}",
+                    program(),
+                    theorem.name
+                )?;
+            }
             witnesses(entry, out)?;
         }
         Ok(status)
     }
+}
+
+/// The scenario and the property that a user means, who may have named a cell of the table of designs.
+pub(super) fn meant<'a>(
+    scenario: &str,
+    property: Option<&'a str>,
+) -> Result<(String, Option<&'a str>), Failure> {
+    Ok(cell(scenario, property)?.map_or_else(
+        || (scenario.to_owned(), property),
+        |(scenario, property)| (scenario, Some(property)),
+    ))
+}
+
+/// Says why `property` does not apply, if it is an invariant from which the protocol of `entry` is exempt. Returns whether it is.
+pub(super) fn tell_exemption(
+    entry: &Entry,
+    property: Option<&str>,
+    out: &mut dyn Write,
+) -> Result<bool, Failure> {
+    let exemption = property
+        .filter(|name| entry.selected(name).is_none())
+        .and_then(Invariant::named)
+        .and_then(|it| Some((it, it.exemption(entry.family)?)));
+    if let Some((Invariant { name, sentence, .. }, why)) = exemption {
+        writeln!(
+            out,
+            "{}\n  {sentence}\n  It does not apply to {}, because {why}.",
+            styled(Tone::Loud, name),
+            entry.family
+        )?;
+    }
+    Ok(exemption.is_some())
 }
 
 /// Prints the handler and the check behind a panic, or behind a violation of `judged` that its row does not claim.

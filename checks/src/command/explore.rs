@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::Args;
 
 use super::Limits;
-use super::explain::{chosen, shown};
+use super::explain::{chosen, meant, shown, tell_exemption};
 use crate::catalog::{families, find};
 use crate::error::Failure;
 use crate::explore::interrupt;
@@ -33,16 +33,20 @@ pub struct Explore {
 impl Explore {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
-        let property = self.property.as_deref();
+        let meant =
+            self.scenario.as_ref().map(|it| meant(it, self.property.as_deref())).transpose()?;
         // Report a wrong name or a busy port before a long search.
-        self.scenario
-            .iter()
-            .try_for_each(|name| chosen(find(&families, name)?, property).map(drop))?;
+        if let Some((name, property)) = &meant {
+            let entry = find(&families, name)?;
+            if tell_exemption(entry, *property, out)? {
+                return Ok(Status::Fine);
+            }
+            chosen(entry, *property)?;
+        }
         let explorer = Explorer::bind(self.port)?;
         interrupt::listen();
-        let found = self
-            .scenario
-            .map(|name| shown(&families, &name, property, &self.limits))
+        let found = meant
+            .map(|(name, property)| shown(&families, &name, property, &self.limits))
             .transpose()?;
         let exhibit = found.map(|(mut it, index)| {
             Exhibit::of(it.entry, vec![it.judgement.judged.swap_remove(index)])

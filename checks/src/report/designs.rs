@@ -5,11 +5,16 @@
 use std::io::{self, Write};
 
 use holdfast_cluster::Verdict;
+use holdfast_family::invariants::{
+    Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE,
+};
 use holdfast_prove::theorem::Theorem;
 use serde_json::{Value, json};
 
 use super::prose::{indented, paragraph};
 use super::{Outcome, Tone, columns, styled};
+use crate::catalog::program;
+use crate::error::Failure;
 use crate::verdict::{Finding, Status};
 
 /// The key and the title of each row, by the number of leaders.
@@ -48,40 +53,24 @@ struct Column {
     title: [&'static str; 2],
     /// The end of the names of its scenarios.
     scenario: &'static str,
-    /// What the protocols call the guarantee.
-    properties: &'static [&'static str],
+    /// The name of its invariant or guarantee.
+    property: &'static str,
 }
 
 const COLUMNS: [Column; 4] = [
     Column {
         title: ["no acknowledged", "write is lost"],
         scenario: "write",
-        properties: &[
-            "no-acknowledged-update-is-lost",
-            "everybody-has-what-was-acknowledged",
-            "acknowledged-transactions-are-remembered",
-            "homes-count-what-was-acknowledged",
-            "no-write-gives-way-unseen",
-        ],
+        property: NO_ACKNOWLEDGED_WRITE_IS_LOST.name,
     },
-    QUORUMS,
+    Column { title: ["quorums", "intersect"], scenario: "write", property: QUORUMS_INTERSECT.name },
     Column {
         title: ["replicas", "converge"],
         scenario: "convergence",
-        properties: &["converges", "replicas-agree-in-the-end", "homes-converge"],
+        property: REPLICAS_CONVERGE.name,
     },
-    Column { title: ["reads are", "fresh"], scenario: "read", properties: &["regular"] },
+    Column { title: ["reads are", "fresh"], scenario: "read", property: "regular" },
 ];
-
-const QUORUMS: Column = Column {
-    title: ["quorums", "intersect"],
-    scenario: "write",
-    properties: &[
-        "leaders-are-complete",
-        "everybody-has-what-was-acknowledged",
-        "read-quorums-meet-write-quorums",
-    ],
-};
 
 const LEGEND: [(&str, &str); 3] = [
     ("proved", "true for any number of replicas, in an abstraction of the code."),
@@ -92,8 +81,8 @@ const LEGEND: [(&str, &str); 3] = [
 const FAULTS: &str = "The first two columns allow late and lost messages, one timeout or failover, and one crash. The third allows one lost \
                       message, and the fourth all but the crash. No disk is lost. A fresh read returns the last acknowledged write.";
 
-/// The scenario that the table suggests to look at first.
-pub(super) const EXAMPLE: &str = "design-asynchronous-write";
+/// The cell that the table suggests to look at first.
+pub(super) const EXAMPLE: &str = "design-asynchronous no-acknowledged-write-is-lost";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cell {
@@ -115,11 +104,11 @@ impl Cell {
         let is_decided =
             |it: &&&Outcome<'a>| it.entry.name == name && it.judgement.status() == Status::Fine;
         let Outcome { entry, judgement } = outcomes.iter().find(is_decided)?;
-        let Some(judged) =
-            judgement.judged.iter().find(|it| column.properties.contains(&it.statement.name))
-        else {
+        if Invariant::named(column.property).is_some_and(|it| it.exemption(entry.family).is_some())
+        {
             return Some(Self::DoesNotApply);
-        };
+        }
+        let judged = judgement.judged.get(entry.selected(column.property)?)?;
         let is_proved = entry
             .proved
             .iter()
@@ -153,13 +142,28 @@ impl Cell {
 }
 
 fn scenario(design: &str, column: &Column) -> String {
-    // Certification has no quorums but those of its log, which is the majority's state machine.
-    let design = if design == "certification" && column.title == QUORUMS.title {
-        "majority"
-    } else {
-        design
-    };
     format!("design-{design}-{}", column.scenario)
+}
+
+/// The scenario behind a cell, if `name` is a row such as `design-majority`. Without a `property`, it is the row's first cell.
+pub(crate) fn cell(
+    name: &str,
+    property: Option<&str>,
+) -> Result<Option<(String, &'static str)>, Failure> {
+    let mut rows = DESIGNS.iter().flat_map(|(_, it)| *it);
+    let Some((key, _)) = rows.find(|(key, _)| Some(*key) == name.strip_prefix("design-")) else {
+        return Ok(None);
+    };
+    let column = COLUMNS
+        .iter()
+        .find(|it| property.is_none_or(|name| name == it.property))
+        .ok_or_else(|| {
+            let columns = Vec::from_iter(COLUMNS.iter().map(|it| it.property)).join(", ");
+            Failure::Usage(format!(
+                "{name} is a row of the table of designs, whose columns are {columns}"
+            ))
+        })?;
+    Ok(Some((scenario(key, column), column.property)))
 }
 
 struct Row {
@@ -233,6 +237,17 @@ impl Designs {
             .iter()
             .try_for_each(|(word, meaning)| indented(&format!("{word}: {meaning}"), width, out))?;
         paragraph(Tone::Quiet, FAULTS, width, out)?;
+        let rows = Vec::from_iter(self.0.iter().map(|it| format!("design-{}", it.key))).join(", ");
+        let columns = COLUMNS.map(|it| it.property).join(", ");
+        writeln!(out)?;
+        paragraph(
+            Tone::Quiet,
+            &format!("`{} explain ROW COLUMN` opens a cell.", program()),
+            width,
+            out,
+        )?;
+        indented(&format!("rows: {rows}"), width, out)?;
+        indented(&format!("columns: {columns} (for fresh reads)"), width, out)?;
         writeln!(out)
     }
 
@@ -262,7 +277,7 @@ impl Designs {
                     Cell::Proved | Cell::Holds | Cell::DoesNotApply => (cell.words().replace(' ', "-"), None),
                 };
                 let (guarantee, scenario) = (column.title.join(" "), scenario(row.key, column));
-                json!({ "design": row.key, "guarantee": guarantee, "verdict": verdict, "steps": steps, "scenario": scenario })
+                json!({ "design": row.key, "guarantee": guarantee, "verdict": verdict, "steps": steps, "scenario": scenario, "property": column.property })
             })
         });
         cells.collect()

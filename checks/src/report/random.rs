@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::prose::{paragraph, sum};
 use super::{Outcome, Tone, status};
 use crate::catalog::is_own;
-use crate::units::seconds;
+use crate::units::{seconds, thousands};
 use crate::verdict::Status;
 
 /// The random runs of one protocol.
@@ -22,6 +22,8 @@ pub(crate) struct Tried {
     pub(crate) kinds: BTreeSet<Kind>,
     /// The number of requests that succeeded.
     pub(crate) answers: usize,
+    /// The number of runs that neither failed nor passed, because the reference could not decide a history.
+    pub(crate) undecided: usize,
     pub(crate) time: Duration,
     /// The seeds of all failed runs, by their most serious violation.
     pub(crate) failed_seeds: BTreeMap<&'static str, Vec<u64>>,
@@ -46,6 +48,7 @@ impl Tried {
             "runs": self.runs,
             "steps": self.steps,
             "answers": self.answers,
+            "undecided": self.undecided,
             "failed_seeds": self.failed_seeds,
             "seconds": self.time.as_secs_f64(),
         })
@@ -62,7 +65,15 @@ pub(super) fn line(tried: &[Tried]) -> String {
     } else {
         "If a scenario's claims are meant only for its own requests and timeouts, list its name in `BOUNDED`."
     };
-    format!("Random runs: {failed} of {all} failed. {remark}")
+    format!("Random runs: {failed} of {all} failed{}. {remark}", undecided(tried))
+}
+
+/// A clause that counts the undecided runs, if there are any.
+pub(crate) fn undecided(tried: &[Tried]) -> String {
+    match tried.iter().map(|it| it.undecided).sum() {
+        0 => String::new(),
+        count => format!(", and the reference could not decide {}", thousands(count)),
+    }
 }
 
 /// One paragraph for all protocols.

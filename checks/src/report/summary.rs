@@ -408,9 +408,8 @@ fn next(
         return Ok(());
     } else if results.designs().is_some() {
         commands.extend([
-            (format!("{check} explain {}", designs::EXAMPLE), "print the steps of the first cell"),
-            (format!("{check} explore {}", designs::EXAMPLE), "open them in a browser"),
-            (format!("{check} list design-"), "name the scenarios of all cells"),
+            (format!("{check} explain {}", designs::EXAMPLE), "print the first cell"),
+            (format!("{check} explore {}", designs::EXAMPLE), "open it in a browser"),
         ]);
         if check == "check" {
             writeln!(out, "\nIn a checkout, `check` is `cargo run --bin check --`.")?;

@@ -27,6 +27,8 @@ pub(super) struct Machine<P: Hosted> {
     /// Whether the replica exposes its durable state: see [`Hosted::durable`].
     pub(super) shows_durable: bool,
     pub(super) tracer: Option<Tracer<P>>,
+    /// Sees each input, in the simulation.
+    on_input: Option<fn(&Input<P>, Readings)>,
 }
 
 impl<P: Hosted> Machine<P> {
@@ -42,16 +44,29 @@ impl<P: Hosted> Machine<P> {
             tracer.started(me, durable, time, &replica, &effects);
         }
         let (shows_durable, observer) = (protocol.durable(&replica).is_some(), RefCell::default());
-        (Self { protocol, me, replica, observer, wall_ahead: 0, shows_durable, tracer }, effects)
+        (
+            Self {
+                protocol,
+                me,
+                replica,
+                observer,
+                wall_ahead: 0,
+                shows_durable,
+                tracer,
+                on_input: None,
+            },
+            effects,
+        )
     }
 
     pub(super) fn step(&mut self, input: Input<P>, time: Timestamp, pace: Pace) -> Effects<P> {
         let traced = self.tracer.as_mut().map(|tracer| (tracer, input.clone()));
-        let mut effects = Effects::none();
+        let (mut effects, readings) = (Effects::none(), Readings::new(time, self.wall_ahead));
+        self.on_input.inspect(|observe| observe(&input, readings));
         self.protocol.clone().at_pace(pace).step_at(
             self.me,
             &mut self.replica,
-            Readings::new(time, self.wall_ahead),
+            readings,
             input,
             &mut effects,
         );
@@ -139,5 +154,11 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     #[must_use]
     pub const fn replica(&self) -> &P::Replica {
         &self.machine.replica
+    }
+
+    /// Passes each further input of the state machine to `observe`. Only the simulation does that.
+    #[doc(hidden)]
+    pub fn observe_inputs(&mut self, observe: fn(&Input<P>, Readings)) {
+        self.machine.on_input = Some(observe);
     }
 }

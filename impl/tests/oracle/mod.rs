@@ -1,6 +1,7 @@
 //! Comparison with Redis: the same commands get the same responses, byte by byte.
 
 mod programs;
+mod reference;
 
 use std::io::Read;
 use std::net::{SocketAddr, TcpListener};
@@ -16,6 +17,10 @@ use holdfast_node::redis::commands::Expiry;
 struct Redis(Child, SocketAddr);
 
 impl Redis {
+    fn is_installed() -> bool {
+        Command::new("redis-server").arg("--version").output().is_ok()
+    }
+
     fn start() -> Self {
         let free = TcpListener::bind("127.0.0.1:0").expect("a port is free");
         let address = free.local_addr().expect("it is bound");

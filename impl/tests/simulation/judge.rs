@@ -8,11 +8,11 @@ use holdfast_models::vocabulary::{Operation, Outcome, Refusal, ReplicaSet, Value
 use holdfast_node::config::Timers;
 use holdfast_node::trace::join;
 
-use crate::simulation::phases;
 use crate::simulation::plan::{Plan, TROUBLE};
 use crate::simulation::site::{CONFIGURATION, Site, differing};
 use crate::simulation::subject::Subject;
 use crate::simulation::world::World;
+use crate::simulation::{phases, shapes};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Verdict {
@@ -52,8 +52,12 @@ fn broken<P: Subject>(plan: &Plan<P>, history: &History, promised: &[Guarantee])
 /// Checks a whole run: replicas with intact disks start, clients finish after the last fault, replicas converge, the history satisfies
 /// the guarantees in `promised`, and the traces are one run of the cluster.
 pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
+    shapes::forget();
     let verdict = catch_unwind(AssertUnwindSafe(|| run_unguarded(plan, promised)));
-    verdict.unwrap_or_else(|_| Verdict::Broken("panic: see above".to_owned()))
+    match (verdict, shapes::unlisted::<P>()) {
+        (Ok(Verdict::Kept), Some(reason)) => Verdict::Broken(reason),
+        (verdict, _) => verdict.unwrap_or_else(|_| Verdict::Broken("panic: see above".to_owned())),
+    }
 }
 
 fn run_unguarded<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {

@@ -34,6 +34,7 @@ mod phases;
 mod plan;
 mod policies;
 mod reference;
+mod shapes;
 mod shrink;
 mod site;
 mod sockets;

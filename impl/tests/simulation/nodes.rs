@@ -15,7 +15,7 @@ use super::judge::{Verdict, run};
 use super::plan::Plan;
 use super::shrink::shrunk;
 use super::subject::Subject;
-use super::world::SIMULATED;
+use super::world::{SIMULATED, UNDECIDED};
 use super::{assert_each, number};
 
 /// The policies that a seed draws.
@@ -53,7 +53,14 @@ fn broken_with<P: Subject>(seed: u64, policies: Policies, mode: Mode) -> Option<
         Policies::Any => Plan::of_any_policy(seed),
     };
     let plan = if mode == Mode::Regression { plan } else { plan.extended() };
-    let Verdict::Broken(reason) = run(&plan, &[]) else { return None };
+    let (verdict, undecided) = (run(&plan, &[]), UNDECIDED.take());
+    if undecided > 0 {
+        crate::support::skipped(
+            &format!("{undecided} locks of SEED={seed}"),
+            "the reference could not decide their histories",
+        );
+    }
+    let Verdict::Broken(reason) = verdict else { return None };
     let (plan, reason) =
         if mode != Mode::Search { shrunk(plan, &[], reason) } else { (plan, reason) };
     Some(format!("{}, {reason}\n{}\nSEED={seed}", P::PROTOCOL, plan.told()))

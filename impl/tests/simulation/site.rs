@@ -26,6 +26,7 @@ use super::chance::millis;
 use super::host::{Pause, Round};
 use super::link::Link;
 use super::plan::Plan;
+use super::shapes;
 use super::sockets::{
     Address, Alarm, BEGINNING, Connection, NativeSocket, Sent, instant, set_clock,
 };
@@ -254,6 +255,7 @@ impl<P: Subject> Site<P> {
             Tracer::new(Box::new(trace), CONFIGURATION, 8)
         });
         let mut driver = Driver::start(self.policy, settings, store, wire, tracer, own);
+        driver.observe_inputs(shapes::note);
         let met = Arc::clone(&self.met);
         driver.meet_by(move |other| {
             let mut met = met.lock().expect("there is one thread");

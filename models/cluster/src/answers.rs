@@ -1,11 +1,14 @@
 //! The properties that compare the clients' answers with [the reference](holdfast_reference).
 
-pub use holdfast_reference::{Consistency, Freshness, Overwrites, Reference};
+pub use holdfast_reference::{Consistency, Freshness, Overwrites, Reference, is_about_time};
+
+#[doc(hidden)]
+pub use super::wrong_answer::noting_undecided;
 
 use super::calm::{Recovering, reach};
-use super::directive::initial_clocks;
+use super::clocks::wall_clock_range;
 use super::view::Goal;
-use super::{Conditions, Promise, Property, View, notes, preparation, wrong_answer};
+use super::{Conditions, Promise, Property, Stage, View, notes, preparation, wrong_answer};
 use crate::properties;
 
 /// The name of [`Property::ANSWERS_ARE_ALLOWED`].
@@ -44,13 +47,13 @@ fn reference<P: Specified>(view: &View<'_, P>) -> Reference {
 /// The history's time counts the ticks of all clocks since the preparation. So it says little about any one clock if clocks tick
 /// separately, or if the preparation may have taken time.
 fn with_wall_clocks(reference: Reference, under: &Conditions) -> Reference {
-    let is_exact = under.environment.clock_skew == 0 && preparation(under.clients).len() == 1;
-    let times =
-        initial_clocks(under.clients).filter(|_| is_exact).unwrap_or_default().iter().copied();
-    reference.with_wall_clocks(
-        times.clone().min().unwrap_or(i64::MIN / 2),
-        times.max().unwrap_or(i64::MAX),
-    )
+    let takes_no_time =
+        |it: &Stage| matches!(it, Stage::StartClocks(_) | Stage::StepWallClock { .. });
+    let is_exact =
+        under.environment.clock_skew == 0 && preparation(under.clients).iter().all(takes_no_time);
+    let range = wall_clock_range(under.clients).filter(|_| is_exact);
+    let (slowest, fastest) = range.unwrap_or((i64::MIN / 2, i64::MAX));
+    reference.with_wall_clocks(slowest, fastest)
 }
 
 fn passes(result: Result<(), String>) -> bool {

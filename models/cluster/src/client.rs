@@ -6,7 +6,8 @@ use std::hash::{Hash, Hasher};
 
 use holdfast_contract::renaming::Rename;
 use holdfast_contract::vocabulary::{
-    Context, Edit, Key, LogPosition, Operation, Place, ReplicaId, RequestId, Token, Value,
+    Context, Edit, Key, LogPosition, Operation, Place, ReplicaId, Request, RequestId, Terms, Token,
+    Value,
 };
 use serde::Serialize;
 
@@ -27,6 +28,41 @@ impl Client {
         self.script.iter().filter_map(|step| match step {
             Step::Ask(ask, _) => Some(*ask),
             Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,
+        })
+    }
+
+    /// The request that the client sends for `operation` in the `state` that it has reached.
+    pub(super) fn request(
+        &self,
+        state: &ClientState,
+        id: RequestId,
+        operation: Operation,
+    ) -> Request {
+        let terms = match self.session {
+            Session::Plain | Session::WithToken => Terms::default(),
+            Session::WithContext => {
+                let known = operation.key().and_then(|key| state.contexts.get(key));
+                Terms::knowing(known.cloned().unwrap_or_default())
+            }
+            Session::ReadQuorum(count) => Terms { read_quorum: Some(count), ..Terms::default() },
+        };
+        let mut request = Request { id, token: state.token, operation, terms };
+        if let Some(Step::Ask(Ask::Custom(custom), _)) = self.script.get(state.next) {
+            custom.0.amend(&mut request);
+        }
+        request
+    }
+
+    /// The terms of its requests, with an empty causal context in place of any other.
+    #[doc(hidden)]
+    pub fn terms(&self) -> impl Iterator<Item = Terms> {
+        let sends = |(_, step): &(usize, &Step)| {
+            matches!(step, Step::Ask(..) | Step::Next(..))
+                && !matches!(step.directive(), Some(Directive::Prepare(_)))
+        };
+        self.script.iter().enumerate().filter(sends).map(|(next, _)| {
+            let state = ClientState { next, ..ClientState::default() };
+            self.request(&state, RequestId(1), Operation::Clear).terms
         })
     }
 }
@@ -120,6 +156,18 @@ pub trait CustomRequest: Debug + Send + Sync {
         self.operation()
     }
 
+    /// The same, for a client that knows the token with which it has `last_seen` each key.
+    #[doc(hidden)]
+    fn after(&self, token: Token, last_seen: &dyn Fn(&Key) -> Option<Token>) -> Operation {
+        let _ = last_seen;
+        self.in_session(token)
+    }
+
+    /// Sets the token or the terms of `request`, in place of those of the client's session.
+    fn amend(&self, request: &mut Request) {
+        let _ = request;
+    }
+
     /// The directive that it is. Other requests are none.
     fn directive(&self) -> Option<Directive> {
         None
@@ -147,6 +195,29 @@ impl Hash for Custom {
 }
 
 impl Ask {
+    /// See [`CustomRequest::after`].
+    pub(super) fn after(
+        self,
+        token: Token,
+        last_seen: &dyn Fn(&Key) -> Option<Token>,
+    ) -> Operation {
+        if let Self::Custom(request) = self {
+            request.0.after(token, last_seen)
+        } else {
+            self.operation()
+        }
+    }
+
+    /// The Rust expression that constructs the request. Every `[` begins a slice, because keys and values in scripts have no brackets.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn source(self) -> String {
+        match self {
+            Self::Custom(request) => format!("Ask::Custom(Custom(&{:?}))", request.0),
+            ask => format!("Ask::{ask:?}").replace('[', "&["),
+        }
+    }
+
     /// The operation that is asked for.
     #[must_use]
     pub fn operation(self) -> Operation {

@@ -58,6 +58,16 @@ pub enum Stage {
     /// The clocks of the replicas show these times when they first start, instead of 0. The clients' history then also records when
     /// each request was sent and answered, so that TTLs can be checked. Only the first stage can be this one.
     StartClocks(&'static [i64]),
+    /// Schedules a correction of a replica's wall clock. When that replica's clock reaches its `tick`, counted from 1, the wall clock
+    /// steps `by` so many ticks, and the monotonic clock does not.
+    StepWallClock {
+        /// The replica.
+        replica: u8,
+        /// When the wall clock steps.
+        tick: u8,
+        /// How far it steps: ahead, or back if negative.
+        by: i64,
+    },
 }
 
 impl CustomRequest for Directive {
@@ -92,12 +102,6 @@ pub fn preparation(clients: &[Client]) -> &'static [Stage] {
     }
 }
 
-/// The times of [`Stage::StartClocks`] in the preparation of `clients`, if it has that stage.
-pub(super) fn initial_clocks(clients: &[Client]) -> Option<&'static [i64]> {
-    let Stage::StartClocks(times) = preparation(clients).first()? else { return None };
-    Some(times)
-}
-
 impl Stage {
     /// The replicas that it acts on.
     pub(super) fn replicas(&self) -> Vec<u8> {
@@ -107,6 +111,7 @@ impl Stage {
             | Self::Crash(id, _)
             | Self::Copy(id)
             | Self::SetClock(id, _)
+            | Self::StepWallClock { replica: id, .. }
             | Self::TimeOut(id, _) => vec![id],
             Self::Delay(from, to) => vec![from, to],
             Self::Isolate(replicas) => replicas.to_vec(),
@@ -146,6 +151,13 @@ impl fmt::Display for Stage {
             Self::StartClocks(times) => {
                 let each: Vec<_> = times.iter().map(i64::to_string).collect();
                 write!(f, "the clocks start at {}", each.join(", "))
+            }
+            Self::StepWallClock { replica, tick, by } => {
+                let (way, by) = (if *by < 0 { "back" } else { "ahead" }, by.unsigned_abs());
+                write!(
+                    f,
+                    "the wall clock of replica {replica} will step {way} by {by} at its tick {tick}"
+                )
             }
             Self::Wait(ticks) => write!(f, "the clocks advance by {ticks}"),
             Self::TimeOut(replica, timer) => {

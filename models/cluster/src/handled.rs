@@ -127,14 +127,13 @@ impl<P: Protocol> Trial<'_, P> {
 
 /// The beginning of a step, kept until it is judged.
 pub(super) struct Begun<P: Protocol> {
-    judge: fn(&View<'_, P>) -> bool,
     before: Place<P>,
     input: Option<Input<P>>,
     sent: Vec<(ReplicaId, P::Message)>,
     replies: Vec<(ClientId, Reply)>,
     armed: Vec<P::Timer>,
-    pub(super) is_obliged: bool,
-    has_postconditions: bool,
+    /// Whether the step has ignored its input. Then only the required actions apply to it.
+    is_ignored: bool,
 }
 
 impl<P: Protocol> Begun<P> {
@@ -142,12 +141,18 @@ impl<P: Protocol> Begun<P> {
     pub(super) fn with(self, Effects { send, reply, arm, .. }: &Effects<P>) -> Self {
         Self { sent: send.clone(), replies: reply.clone(), armed: arm.clone(), ..self }
     }
+
+    /// The same step, if it has ignored its input.
+    pub(super) fn ignored(self) -> Self {
+        Self { is_ignored: true, ..self }
+    }
 }
 
 impl<P: Protocol> Property<P> {
     /// Refinement: every step of a replica is a step of a theorem. `judge` is `|view| view.every_step(…)`.
     ///
-    /// It may be given another name. A cluster judges one refinement: further ones share the verdict of the first.
+    /// It may be given another name, but not another sentence. If a cluster has several refinements, a step that one of them rejects
+    /// violates them all.
     #[must_use]
     pub const fn refinement(judge: fn(&View<'_, P>) -> bool) -> Self {
         Self::invariant("refines-the-proof", Strictness::Allowed.sentence(), judge)
@@ -175,8 +180,17 @@ impl<P: Protocol> View<'_, P> {
     /// [`Property::right_steps`].
     ///
     /// A search asks it once for each state and input of a replica, however many states of the cluster have them.
+    ///
+    /// # Panics
+    /// In any other property, for which no step would be checked.
     #[must_use]
     pub fn every_step(&self, allows: fn(&Handled<'_, P>) -> Result<(), String>) -> bool {
+        if let Some(name) = self.property_without_steps() {
+            panic!(
+                "the property {name} calls `every_step`, but would check no step. Make it with `Property::refinement` or \
+                 `Property::right_steps`, and keep their sentence"
+            );
+        }
         self.try_step(allows).unwrap_or_else(|| self.broken() & LEFT_THE_PROOF == 0)
     }
 }
@@ -184,50 +198,49 @@ impl<P: Protocol> View<'_, P> {
 impl<P: Protocol> Cluster<P> {
     /// Begins a step of the replica at `place`, if steps are judged.
     pub(super) fn begin(&self, place: &Place<P>, input: Option<&Input<P>>) -> Option<Begun<P>> {
-        let refinement = self.properties.iter().find(|it| it.is_refinement())?;
-        let Judge::Invariant(judge) = refinement.judge else { return None };
-        Some(Begun {
-            judge,
+        self.properties.iter().any(Property::is_refinement).then(|| Begun {
             before: place.clone(),
             input: input.cloned(),
             sent: Vec::new(),
             replies: Vec::new(),
             armed: Vec::new(),
-            is_obliged: refinement.is_obliging(),
-            has_postconditions: refinement.role() != Role::Steps(Strictness::Required),
+            is_ignored: false,
         })
     }
 
     /// Judges the step that has led to `state`, and marks a failure there.
     pub(super) fn end(&self, state: &mut State<P>, me: ReplicaId, begun: Option<Begun<P>>) {
-        let Some(begun) = &begun else { return };
-        let Begun { judge, before, input, sent, replies, armed, .. } = begun;
-        let Begun { is_obliged, has_postconditions, .. } = *begun;
-        let (protocol, after, input) = (&self.protocol, state.place(me), input.as_ref());
-        // A replica that is lost for good takes no more steps.
-        if after.is_gone {
+        let Some(Begun { before, input, sent, replies, armed, is_ignored }) = &begun else {
             return;
-        }
-        let step = Handled {
-            protocol,
-            me,
-            before,
-            after,
-            input,
-            sent,
-            replies,
-            armed,
-            is_obliged,
-            is_told: notes::are_collected(),
-            has_postconditions,
         };
-        let trial = Trial { step, failure: RefCell::default() };
-        judge(&View::trying(self, state, &trial));
-        if let Some(failure) = trial.failure.into_inner() {
-            notes::note(|notes| notes.rejection = Some(failure));
-            state.broken |= LEFT_THE_PROOF;
-            // A wrong step may change nothing, and searches drop such steps. So its replica is given up.
-            state.place_mut(me).is_gone |= is_obliged;
+        for refinement in self.properties.iter().filter(|it| it.is_refinement()) {
+            let Judge::Invariant(judge) = refinement.judge else { continue };
+            let (after, is_obliged) = (state.place(me), refinement.is_obliging());
+            // A replica that is lost for good takes no more steps.
+            if after.is_gone || *is_ignored && !is_obliged {
+                continue;
+            }
+            let step = Handled {
+                protocol: &self.protocol,
+                me,
+                before,
+                after,
+                input: input.as_ref(),
+                sent,
+                replies,
+                armed,
+                is_obliged,
+                is_told: notes::are_collected(),
+                has_postconditions: refinement.role() != Role::Steps(Strictness::Required),
+            };
+            let trial = Trial { step, failure: RefCell::default() };
+            judge(&View::trying(self, state, &trial));
+            if let Some(failure) = trial.failure.into_inner() {
+                notes::note(|notes| notes.rejection = Some(failure));
+                state.broken |= LEFT_THE_PROOF;
+                // A wrong step may change nothing, and searches drop such steps. So its replica is given up.
+                state.place_mut(me).is_gone |= is_obliged;
+            }
         }
     }
 }

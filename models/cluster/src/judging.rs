@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::answers::is_about_time;
 use crate::{View, expect_that};
 use holdfast_contract::consistency::{History, Record};
 use holdfast_contract::protocol::Protocol;
@@ -104,9 +105,10 @@ pub fn counted(value: Option<&Value>) -> i128 {
     value.and_then(Value::as_number).map_or(0, i128::from)
 }
 
-/// The keys of clients' requests.
+/// The keys of clients' requests, without the registers of TTLs and clocks.
 pub fn keys<'a, P: Protocol>(view: &View<'a, P>) -> impl Iterator<Item = &'a Key> + use<'a, P> {
-    records(view).flat_map(|record| record.operation.keys()).collect::<BTreeSet<_>>().into_iter()
+    let names = records(view).flat_map(|record| record.operation.keys());
+    names.filter(|name| !is_about_time(name)).collect::<BTreeSet<_>>().into_iter()
 }
 
 /// The sum of all additions at `key` that were acknowledged.

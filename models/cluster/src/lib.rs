@@ -21,6 +21,7 @@ pub mod calm;
 mod cause;
 mod client;
 mod client_step;
+mod clocks;
 mod common;
 mod cost;
 mod describe;

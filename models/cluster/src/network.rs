@@ -182,7 +182,8 @@ impl<M> Envelope<M> {
     }
 
     /// Its receiver and the input that it is, if it goes to a replica.
-    pub(super) fn input<P: Protocol<Message = M>>(&self) -> Option<(ReplicaId, Input<P>)>
+    #[doc(hidden)]
+    pub fn input<P: Protocol<Message = M>>(&self) -> Option<(ReplicaId, Input<P>)>
     where
         M: Clone,
     {

@@ -29,6 +29,8 @@ pub(super) struct Orderly<P: Protocol> {
     pub(super) delayed: Vec<Shared<Envelope<P::Message>>>,
     /// Whether a crash closes connections in the cluster's own environment.
     closes: bool,
+    /// The terms of this run's requests.
+    pub(super) terms: Terms,
     /// The request that is awaited, and its answer.
     awaited: Option<(ClientId, RequestId, Option<Outcome>)>,
 }
@@ -42,20 +44,22 @@ impl<P: Protocol> Orderly<P> {
             ..cluster.environment
         };
         let protocol = cluster.protocol.clone();
-        let stop = cluster.stop.clone();
+        // The clients take no steps, but their preparation determines the wall clocks.
+        let (clients, stop) = (cluster.clients, cluster.stop.clone());
         let (repeats, suspicions) = (FaultBudget::UNLIMITED, FaultBudget::UNLIMITED);
         Self {
             slow: Vec::new(),
             delayed: Vec::new(),
             closes: cluster.closes_connections(Crash::Clean),
             unreached: vec![ReplicaSet::EMPTY; state.places.len()],
-            cluster: Cluster { protocol, environment, clients: &[], properties: Vec::new(), stop },
+            cluster: Cluster { protocol, environment, clients, properties: Vec::new(), stop },
             state: State {
                 network: Network::empty(),
                 clients: Vec::new(),
                 budget: FaultBudget { repeats, suspicions, ..FaultBudget::NONE },
                 ..state
             },
+            terms: Terms::default(),
             awaited: None,
         }
     }
@@ -148,7 +152,7 @@ impl<P: Protocol> Orderly<P> {
         at: ReplicaId,
     ) -> Option<Outcome> {
         self.awaited = Some((client, id, None));
-        let request = Request { id, token: Token::default(), operation, terms: Terms::default() };
+        let request = Request { id, token: Token::default(), operation, terms: self.terms.clone() };
         let (from, to) = (Address::Client(client), Address::Replica(at));
         let envelope = Envelope { from, to, body: Body::Request(request) };
         self.cluster.send(&mut self.state, [Shared::new(envelope)]);

@@ -78,6 +78,9 @@ pub(super) struct AnyRequests<P: Protocol> {
 /// The client of the first generated request. Scripts and the peers' own histories use lower ids.
 const FIRST_GENERATED: u64 = 10;
 
+/// The ids of generated requests. In a whole cluster they count from 1, because they also index the clients' history.
+const IDS: [u64; 3] = [1, 1 << 32, u64::MAX];
+
 impl<P: Protocol> Peers<P> for AnyRequests<P> {
     fn inputs(&self, replica: &P::Replica) -> Vec<Input<P>> {
         let all = (FIRST_GENERATED..).map(ClientId).zip(&self.operations);
@@ -87,7 +90,7 @@ impl<P: Protocol> Peers<P> for AnyRequests<P> {
         let sent = if taken.len() < self.most { all.collect() } else { taken };
         let request = |(from, operation): (ClientId, &Operation)| Input::Request {
             from,
-            request: Request::new(RequestId(1), operation.clone()),
+            request: Request::new(RequestId(IDS[from.0 as usize % IDS.len()]), operation.clone()),
         };
         self.others.inputs(replica).into_iter().chain(sent.into_iter().map(request)).collect()
     }

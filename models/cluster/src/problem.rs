@@ -54,6 +54,16 @@ impl<P: Protocol> Cluster<P> {
                     "only the first stage of a preparation can start the clocks".to_owned(),
                 );
             }
+            let jumps = self.environment.faults.clock_jumps > 0
+                || stages.iter().any(|it| matches!(it, Stage::SetClock(..)));
+            let misfits =
+                |it: &Stage| matches!(it, Stage::StepWallClock { tick, .. } if jumps || *tick == 0);
+            if stages.iter().any(misfits) {
+                return Some(
+                    "a wall clock can step only from tick 1 on, and only where no clock jumps"
+                        .to_owned(),
+                );
+            }
             let stranger = stages.iter().flat_map(Stage::replicas).find(|id| *id >= replicas)?;
             return Some(format!(
                 "the preparation names replica {stranger}, and the last one is {}",

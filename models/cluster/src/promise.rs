@@ -6,7 +6,8 @@ use super::{
     Stage, Step, preparation,
 };
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, Timed};
+use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Terms, Timed};
+use holdfast_reference::is_about_time;
 
 /// Properties that are promised under one condition. A violation under it is a defect; any other is the price of a setting,
 /// or of a fault that the protocol does not tolerate.
@@ -102,7 +103,10 @@ impl Conditions {
                 Stage::SetClock(..) => more(&mut faults.clock_jumps, 1),
                 Stage::Wait(ticks) => more(&mut faults.ticks, ticks),
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
-                Stage::Reconnect | Stage::Delay(..) | Stage::StartClocks(_) => {}
+                Stage::Reconnect
+                | Stage::Delay(..)
+                | Stage::StartClocks(_)
+                | Stage::StepWallClock { .. } => {}
             }
         }
         let request = |step: &Step| match (step, step.directive()) {
@@ -193,13 +197,13 @@ impl Conditions {
             .max(1)
     }
 
-    /// Whether a key gets a time to live. The guarantees know registers without one only.
+    /// Whether a request sets or reads a TTL or the time. The consistency guarantees know only plain registers.
     #[must_use]
     pub fn expires_keys(&self) -> bool {
-        self.asks(|it| Timed::of(it).is_some() || it.keys().any(Key::is_reserved))
+        self.asks(|it| Timed::of(it).is_some() || it.keys().any(is_about_time))
     }
 
-    /// Whether no key has a TTL, or no clock jumps. A model has one clock for each replica, so a jump would change a TTL.
+    /// Whether no key has a TTL, or no clock jumps. A jump also moves the monotonic clock, so it would change a TTL.
     #[must_use]
     pub fn can_measure_ttls(&self) -> bool {
         self.faults().clock_jumps == 0 || !self.expires_keys()
@@ -209,6 +213,11 @@ impl Conditions {
     #[must_use]
     pub fn all_clients_use(&self, session: Session) -> bool {
         self.clients.iter().all(|client| client.session == session)
+    }
+
+    /// The terms of all requests, with an empty causal context in place of any other.
+    pub fn terms(&self) -> impl Iterator<Item = Terms> {
+        self.clients.iter().flat_map(Client::terms)
     }
 
     /// Whether some request is of this kind.

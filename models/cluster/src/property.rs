@@ -201,7 +201,7 @@ impl<P: Protocol> Cluster<P> {
             Judge::Invariant(is_true)
             | Judge::Witness(is_true)
             | Judge::Eventually(is_true)
-            | Judge::Recoverable(is_true) => is_true(view),
+            | Judge::Recoverable(is_true) => is_true(&view.of_property(index)),
             Judge::Transition(_) => view.broken() & (1 << index) == 0,
         }
     }

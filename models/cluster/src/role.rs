@@ -1,11 +1,12 @@
 //! The role of a property: what the search does with it, beyond calling its judge.
 //!
 //! [`Property`] is a released struct with public fields, so it cannot get a field for the role. The role is stored in its sentence
-//! instead. Only this module knows how.
+//! instead. Only this module knows how. A reworded refinement would check nothing, so [`View::every_step`](super::View::every_step)
+//! panics in a property without that role.
 
 use holdfast_contract::protocol::Protocol;
 
-use super::{Property, interned};
+use super::{Judge, Property, interned};
 
 /// The beginning of the sentence of a witness that must not occur.
 const FORBIDDEN: &str = "Never reached: ";
@@ -51,9 +52,11 @@ impl<P: Protocol> Property<P> {
     pub(super) fn role(&self) -> Role {
         let all = [Strictness::Allowed, Strictness::Required, Strictness::Postconditions];
         match all.into_iter().find(|it| it.sentence() == self.sentence) {
-            Some(strictness) => Role::Steps(strictness),
+            Some(strictness) if matches!(self.judge, Judge::Invariant(_)) => {
+                Role::Steps(strictness)
+            }
             None if self.sentence.starts_with(FORBIDDEN) => Role::Forbidden,
-            None => Role::Plain,
+            Some(_) | None => Role::Plain,
         }
     }
 

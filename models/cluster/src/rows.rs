@@ -62,7 +62,11 @@ fn row<P: Narrate>(cluster: &Cluster<P>, state: &State<P>, replica: ReplicaId) -
     }
     let faults = cluster.environment.faults;
     if (faults.ticks > 0 || faults.clock_jumps > 0) && !cluster.is_peer(replica) {
-        description = description.with("clock", place.reading().0);
+        let readings = cluster.readings(replica, place);
+        description = description.with("clock", readings.monotonic.0);
+        if readings.wall != readings.monotonic {
+            description = description.with("wall clock", readings.wall.0);
+        }
     }
     let description = description.mapped(|text| with_titles(cluster, text));
     let is_down = place.process.is_none() && !cluster.is_peer(replica);

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::{Ask, At, Client, Custom, CustomRequest, Session, Step};
-use holdfast_contract::vocabulary::{Key, Only, Operation, Timed, Token, Until, Value};
+use holdfast_contract::vocabulary::{Key, Only, Operation, Request, Timed, Token, Until, Value};
 
 /// A client that passes nothing on between its requests.
 pub const fn client(script: &'static [Step]) -> Client {
@@ -196,7 +196,8 @@ pub struct Transaction {
 
 impl Transaction {
     /// A write of `None` deletes its key. The transaction commits only if the `watched` keys are unchanged since the client's last
-    /// answer. For a client without session tokens, they must never have been written.
+    /// answer. For a client without session tokens, they must never have been written. If the preparation [starts the
+    /// clocks](super::Stage::StartClocks), a key is watched from the client's last answer about that key, as with `WATCH`.
     #[must_use]
     pub const fn new(
         reads: &'static [&'static str],
@@ -212,7 +213,12 @@ impl CustomRequest for Transaction {
         self.in_session(Token::default())
     }
 
-    fn in_session(&self, Token(position): Token) -> Operation {
+    fn in_session(&self, token: Token) -> Operation {
+        self.after(token, &|_| None)
+    }
+
+    fn after(&self, token: Token, last_seen: &dyn Fn(&Key) -> Option<Token>) -> Operation {
+        let watch = |key: Key| (key.clone(), last_seen(&key).unwrap_or(token).0);
         Operation::Transact {
             reads: self.reads.iter().copied().map(Key::from).collect(),
             writes: self
@@ -220,7 +226,7 @@ impl CustomRequest for Transaction {
                 .iter()
                 .map(|(key, value)| (Key::from(*key), value.map(Value::from)))
                 .collect(),
-            unchanged: self.watched.iter().map(|key| (Key::from(*key), position)).collect(),
+            unchanged: self.watched.iter().map(|key| watch(Key::from(*key))).collect(),
         }
     }
 }
@@ -228,5 +234,77 @@ impl CustomRequest for Transaction {
 impl fmt::Debug for Transaction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Transaction::new(&{:?}, &{:?}, &{:?})", self.reads, self.writes, self.watched)
+    }
+}
+
+/// A request with a token or terms of its own, for [`call`]. Its `Debug` text is the expression that constructs it.
+///
+/// ```text
+/// call(&Amended::new(Ask::Read("x")).quorums(None, Some(1)), 0)
+/// ```
+#[derive(Clone, Copy)]
+pub struct Amended {
+    ask: Ask,
+    token: Option<u64>,
+    quorums: Option<(Option<u8>, Option<u8>)>,
+    has_context: Option<bool>,
+}
+
+impl Amended {
+    /// The request as its client's session would send it.
+    #[must_use]
+    pub const fn new(ask: Ask) -> Self {
+        Self { ask, token: None, quorums: None, has_context: None }
+    }
+
+    /// Raises the session token to this position, as if another client had passed it on.
+    #[must_use]
+    pub const fn token(self, position: u64) -> Self {
+        Self { token: Some(position), ..self }
+    }
+
+    /// Chooses the write quorum and the read quorum.
+    #[must_use]
+    pub const fn quorums(self, write: Option<u8>, read: Option<u8>) -> Self {
+        Self { quorums: Some((write, read)), ..self }
+    }
+
+    /// Sends a causal context, which is empty if the session has none, or else sends none at all.
+    #[must_use]
+    pub const fn context(self, has_context: bool) -> Self {
+        Self { has_context: Some(has_context), ..self }
+    }
+}
+
+impl CustomRequest for Amended {
+    fn operation(&self) -> Operation {
+        self.ask.operation()
+    }
+
+    fn in_session(&self, token: Token) -> Operation {
+        self.after(token, &|_| None)
+    }
+
+    fn after(&self, token: Token, last_seen: &dyn Fn(&Key) -> Option<Token>) -> Operation {
+        self.ask.after(token, last_seen)
+    }
+
+    fn amend(&self, Request { token, terms, .. }: &mut Request) {
+        token.0.0 = token.0.0.max(self.token.unwrap_or_default());
+        if let Some(quorums) = self.quorums {
+            (terms.write_quorum, terms.read_quorum) = quorums;
+        }
+        if let Some(has_context) = self.has_context {
+            terms.context = has_context.then(|| terms.context.take().unwrap_or_default());
+        }
+    }
+}
+
+impl fmt::Debug for Amended {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Amended::new({})", self.ask.source())?;
+        self.token.iter().try_for_each(|it| write!(f, ".token({it})"))?;
+        self.quorums.iter().try_for_each(|it| write!(f, ".quorums{it:?}"))?;
+        self.has_context.iter().try_for_each(|it| write!(f, ".context({it})"))
     }
 }

@@ -2,9 +2,9 @@
 
 use super::{Cluster, Narrate};
 
-/// `text` with the titles of participants in place of their ids.
+/// `text` with the titles of participants in place of their ids, and with long keys and values abbreviated.
 pub(super) fn with_titles<P: Narrate>(cluster: &Cluster<P>, text: &str) -> String {
-    let mut named = text.to_owned();
+    let mut named = holdfast_text::abbreviated(text);
     for id in cluster.replicas() {
         let (title, number) = (cluster.protocol.title(id), id.0);
         let printed = format!("ReplicaId({number})");

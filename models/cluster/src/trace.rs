@@ -136,6 +136,12 @@ pub(super) fn moment<P: Narrate>(
             sends.extend(dropped.map(|envelope| sending(cluster, &envelope) + ending));
         }
     }
+    if let Action::Tick { clocks } = action {
+        changes.extend(clocks.iter().filter_map(|id| {
+            let [was, is] = [before, after].map(|it| cluster.readings(id, it.place(id)).wall.0);
+            (is != was + 1).then(|| format!("the wall clock of {id} steps from {was} to {is}"))
+        }));
+    }
     if let Some(message) = &after.panicked {
         changes.push(format!("the handler panics: {message}"));
     }
@@ -328,9 +334,9 @@ fn sent_by<P: Narrate>(
     };
     if let (Some(process), Some(input)) = (&place.process, input) {
         let mut replica = P::Replica::clone(&process.replica);
-        protocol.step(me, &mut replica, place.reading(), input, &mut effects);
+        protocol.step_at(me, &mut replica, cluster.readings(me, place), input, &mut effects);
     } else if matches!(action, Action::Restart { .. }) {
-        protocol.start(me, written, place.reading(), &mut effects);
+        protocol.start(me, written, cluster.readings(me, place).wall, &mut effects);
     }
     let messages =
         effects.send.into_iter().map(|(to, it)| (Address::Replica(to), Body::Message(it)));

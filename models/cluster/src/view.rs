@@ -10,7 +10,7 @@ use super::handled::{Handled, Trial};
 use super::{Client, Cluster, Disk, Environment, FaultBudget, Place, State, Step};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Terms, Timestamp};
 pub(super) use scene::{Goal, Rules};
 use scene::{Own, Scene};
 
@@ -27,6 +27,8 @@ struct Reads<'a> {
     /// The replicas that a cached judgement has looked at.
     replicas: Option<&'a Cell<ReplicaSet>>,
     memory: Option<&'a dyn Memory>,
+    /// The index of the property that is being evaluated.
+    property: Option<usize>,
 }
 
 /// Evaluates an expression that does not depend on the protocol's types, in the state of a view.
@@ -78,14 +80,14 @@ impl<'a, P: Protocol> View<'a, P> {
     /// A view of `state`.
     #[must_use]
     pub const fn new(cluster: &'a Cluster<P>, state: &'a State<P>) -> Self {
-        let reads = Reads { watch: None, replicas: None, memory: None };
+        let reads = Reads { watch: None, replicas: None, memory: None, property: None };
         Self { scene: Scene::Own(Own::new(cluster, state)), reads }
     }
 
     /// A view of `state` that records what is looked at.
     #[must_use]
     pub const fn watched(cluster: &'a Cluster<P>, state: &'a State<P>, watch: &'a Watch) -> Self {
-        let reads = Reads { watch: Some(watch), replicas: None, memory: None };
+        let reads = Reads { watch: Some(watch), replicas: None, memory: None, property: None };
         Self { scene: Scene::Own(Own::new(cluster, state)), reads }
     }
 
@@ -115,6 +117,19 @@ impl<'a, P: Protocol> View<'a, P> {
     #[must_use]
     pub const fn remembering(self, memory: &'a dyn Memory) -> Self {
         Self { reads: Reads { memory: Some(memory), ..self.reads }, ..self }
+    }
+
+    /// The same view, for the evaluation of the property with this `index`.
+    pub(super) const fn of_property(&self, index: usize) -> Self {
+        Self { scene: self.scene, reads: Reads { property: Some(index), ..self.reads } }
+    }
+
+    /// The name of the property that is being evaluated, if the cluster records no steps for it.
+    pub(super) fn property_without_steps(&self) -> Option<&'static str> {
+        untyped!(self, |own| {
+            let property = &own.cluster.properties[self.reads.property?];
+            (!property.is_refinement()).then_some(property.name)
+        })
     }
 
     /// The erased view that this is a face of, if it is one.
@@ -217,6 +232,14 @@ impl<'a, P: Protocol> View<'a, P> {
         untyped!(self, |own| own.place(replica).reading())
     }
 
+    /// The reading of `replica`'s wall clock. It differs from [`Self::clock`] only after a
+    /// [correction](super::Stage::StepWallClock).
+    #[must_use]
+    pub fn wall_clock(&self, replica: ReplicaId) -> Timestamp {
+        self.reads.look_at(replica);
+        untyped!(self, |own| own.cluster.readings(replica, own.place(replica)).wall)
+    }
+
     /// The timers that `replica` has armed, if it runs.
     #[must_use]
     pub fn timers(&self, replica: ReplicaId) -> &'a [P::Timer] {
@@ -272,6 +295,12 @@ impl<'a, P: Protocol> View<'a, P> {
     /// The clients with their scripts.
     pub(super) const fn clients(&self) -> &'static [Client] {
         untyped!(self, |own| own.cluster.clients)
+    }
+
+    /// The terms of the clients' requests: see [`Conditions::terms`](super::Conditions::terms).
+    #[doc(hidden)]
+    pub fn terms(&self) -> impl Iterator<Item = Terms> + use<P> {
+        self.clients().iter().flat_map(Client::terms)
     }
 
     pub(super) const fn environment(&self) -> Environment {
@@ -348,7 +377,8 @@ impl Reads<'_> {
         }
         let quiescent = self.watch.is_some_and(|watch| watch.quiescent);
         let (watch, looked_at) = (Watch { quiescent, ..Watch::default() }, Cell::default());
-        let answer = judge(Reads { watch: Some(&watch), replicas: Some(&looked_at), memory: None });
+        let answer =
+            judge(Reads { watch: Some(&watch), replicas: Some(&looked_at), memory: None, ..self });
         let (seen, looked_at): (_, ReplicaSet) = (watch.seen.get(), looked_at.get());
         let only_replicas = seen == Seen { places: seen.places, ..Seen::default() };
         if only_replicas && looked_at.iter().all(|replica| replicas.contains(&replica)) {

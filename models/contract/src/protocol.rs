@@ -157,8 +157,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         effects: &mut Effects<Self>,
     );
 
-    /// Handles one input as [`Self::step`] does, on a machine whose wall clock may have been corrected. Nodes call this method. By
-    /// default the protocol gets only the monotonic clock, so override it if you need the time of day.
+    /// Handles one input as [`Self::step`] does, on a machine whose wall clock may have been corrected. Nodes and the model
+    /// checker call this method. By default the protocol gets only the monotonic clock, so override it if you need the time of day.
     fn step_at(
         &self,
         me: ReplicaId,
@@ -172,7 +172,7 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
 }
 
 /// What a machine's two clocks show.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Readings {
     /// The clock for durations. It begins at the time of day, and is never corrected.

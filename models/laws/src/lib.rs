@@ -7,6 +7,8 @@
 //! test that calls each law. Every step runs on a [`Bench`], which checks the protocol's invariants.
 
 pub mod generate;
+#[doc(hidden)]
+pub mod shape;
 
 use std::cell::Cell;
 use std::fmt::Debug;

@@ -4,6 +4,7 @@
 use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::{Moment, have_converged};
 use crate::check::properties::*;
+use crate::proof::coverage::choose_quorums;
 use crate::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, Membership, PartialWrite,
     Safeguards, TieBreak, Timer, Versions, WriteBack,
@@ -11,9 +12,9 @@ use crate::{
 use holdfast_cluster::answers::{Consistency, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Remembering, none_is_recovering};
-use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
+use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, Terms};
 
 /// All promises of leaderless replication.
 pub const PROMISES: &[Promise<Leaderless>] = &[
@@ -36,11 +37,9 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         &[NO_ACKNOWLEDGED_UPDATE_IS_LOST],
         "where later writes get later versions, no stored write is reported as failed, and fewer than w disks are lost or lose synced data",
         |policy, under| {
-            // A refused write may live on with a higher version than the client's next one, and replace that.
-            policy.orders_writes(under)
-                && policy.partial != PartialWrite::Failed
+            policy.orders_stored_writes(under)
                 && under.lost() + usize::from(under.faults().forgets)
-                    < policy.fewest_copies().into()
+                    < policy.fewest_copies(under).into()
         },
     ),
     Promise::new(
@@ -49,9 +48,12 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
             ACKNOWLEDGED_UPDATES_ARE_STORED,
             ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT,
         ],
-        "where later writes get later versions, Paxos is not used, and no disk is lost or loses synced data",
+        "where later writes get later versions, no stored write is reported as failed, w + r > n, no client lowers w, Paxos is not \
+         used, and no disk is lost or loses synced data",
         |policy, under| {
-            policy.orders_writes(under)
+            policy.orders_stored_writes(under)
+                && policy.write_quorum + policy.read_quorum > policy.copies
+                && policy.fewest_copies(under) >= policy.write_quorum
                 && policy.agreement == Agreement::Nothing
                 && under.disks_remember()
                 && under.lost() == 0
@@ -72,8 +74,10 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     ),
     Promise::new(
         &[TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE],
-        "where later writes get later versions, tombstones are kept, and no disk is lost or loses synced data",
-        |policy, under| policy.orders_writes(under) && under.disks_remember() && under.lost() == 0,
+        "where later writes get later versions, no stored write is reported as failed, tombstones are kept, and no disk is lost or loses synced data",
+        |policy, under| {
+            policy.orders_stored_writes(under) && under.disks_remember() && under.lost() == 0
+        },
     ),
     Promise::new(
         &[HINTS_ARE_KEPT_UNTIL_HANDED_OVER],
@@ -101,7 +105,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         |policy, under| {
             policy.safeguards == Safeguards::ALL
                 && policy.membership == Membership::Configured
-                && under.clients.iter().all(|it| !matches!(it.session, Session::ReadQuorum(_)))
+                && !choose_quorums(under.clients)
                 && under.notices_forgetting()
         },
     )
@@ -148,8 +152,20 @@ impl Leaderless {
         self.safeguards == Safeguards::ALL && under.notices_forgetting()
     }
 
-    const fn intersects(&self) -> bool {
-        self.write_quorum + self.read_quorum > self.copies
+    /// The smallest write quorum and the smallest read quorum of any request.
+    fn smallest_quorums(&self, under: &Conditions) -> (u8, u8) {
+        let smallest = |configured: u8, chosen: fn(Terms) -> Option<u8>| {
+            under.terms().map(|it| chosen(it).unwrap_or(configured)).min().unwrap_or(configured)
+        };
+        (
+            smallest(self.write_quorum, |it| it.write_quorum),
+            smallest(self.read_quorum, |it| it.read_quorum),
+        )
+    }
+
+    fn intersects(&self, under: &Conditions) -> bool {
+        let (write, read) = self.smallest_quorums(under);
+        write + read > self.copies
     }
 
     /// Whether all replicas order any two versions alike, and none forgets a deletion.
@@ -169,19 +185,24 @@ impl Leaderless {
         self.orders_alike(under)
             && self.versions == Versions::Query
             && self.ties == TieBreak::Author
-            && self.intersects()
+            && self.intersects(under)
             && matches!(self.fallback, Fallback::Nobody | Fallback::KeepsHints)
             && self.agreement != Agreement::Conditional
             && happens_once
     }
 
+    /// The same for every write that some replica has stored. A write that was reported as failed may live on with a higher version than
+    /// the next one, and replace that.
+    fn orders_stored_writes(&self, under: &Conditions) -> bool {
+        self.orders_writes(under) && self.partial != PartialWrite::Failed
+    }
+
     /// The number of replicas that have stored an update when it is acknowledged.
-    fn fewest_copies(&self) -> u8 {
+    fn fewest_copies(&self, under: &Conditions) -> u8 {
+        let (write, _) = self.smallest_quorums(under);
         match self.agreement {
-            Agreement::Nothing => self.write_quorum,
-            Agreement::Conditional | Agreement::Everything => {
-                self.write_quorum.min(self.copies / 2 + 1)
-            }
+            Agreement::Nothing => write,
+            Agreement::Conditional | Agreement::Everything => write.min(self.copies / 2 + 1),
         }
     }
 
@@ -197,7 +218,7 @@ impl Leaderless {
             && self.write_back == WriteBack::WriteQuorum
             && self.partial == PartialWrite::Indeterminate
             && is_atomic
-            && under.faults().forgets < self.fewest_copies()
+            && under.faults().forgets < self.fewest_copies(under)
     }
 }
 
@@ -229,7 +250,7 @@ impl Recovering for Leaderless {
     /// With commit wait, a coordinator waits until its clock has passed a version, which may come from the fastest clock.
     fn ticks_per_round(view: &Moment<'_>) -> u64 {
         let Versions::CommitWait { uncertainty } = view.protocol().versions else { return 1 };
-        let clocks = || view.ids().map(|id| view.clock(id).0);
+        let clocks = || view.ids().flat_map(|id| [view.clock(id).0, view.wall_clock(id).0]);
         uncertainty.max(1) + clocks().max().unwrap_or(0) - clocks().min().unwrap_or(0)
     }
 

@@ -3,8 +3,8 @@
 use holdfast_contract::consistency::{History, OperationId, Phase};
 use holdfast_contract::vocabulary::{LogPosition, Operation, Outcome, Refusal, ReplicaId};
 
-use crate::model::{Reference, Verdict, WrongAnswer};
-use crate::ttl::{NEVER, Timing, ticks};
+use crate::model::{Freshness, Reference, Verdict, WrongAnswer};
+use crate::ttl::{NEVER, Timing};
 
 /// A request with its answer.
 pub(crate) struct Call<'a> {
@@ -26,6 +26,18 @@ impl Call<'_> {
     /// Whether this call was answered before `other` began.
     pub(crate) fn precedes(&self, other: &Self) -> bool {
         self.returned < other.invoked
+    }
+
+    /// Whether a snapshot with this `freshness` has to include what `earlier` has written or seen.
+    pub(crate) fn includes(&self, earlier: &Self, freshness: Freshness) -> bool {
+        earlier.precedes(self)
+            && match freshness {
+                Freshness::Latest => true,
+                Freshness::Session => {
+                    earlier.id.session == self.id.session && earlier.has_succeeded()
+                }
+                Freshness::Any => false,
+            }
     }
 
     pub(crate) const fn has_succeeded(&self) -> bool {
@@ -50,7 +62,7 @@ pub(crate) fn calls<'a>(history: &'a History, reference: &Reference) -> Vec<Call
         let details = history.details(id);
         let answer = details.and_then(|it| it.answer).filter(|_| record.returned.is_some());
         let recovered = reference.recovered.filter(|(phase, _)| *phase <= record.invoked);
-        let steady_since = recovered.map_or(NEVER, |(_, time)| ticks(time));
+        let steady_since = recovered.map_or(NEVER, |(_, time)| time.into());
         calls.push(Call {
             id,
             operation: &record.operation,
@@ -58,10 +70,10 @@ pub(crate) fn calls<'a>(history: &'a History, reference: &Reference) -> Vec<Call
             invoked: record.invoked,
             returned: record.returned.as_ref().map_or(Phase(u32::MAX), |it| it.at),
             timing: Timing {
-                began: details.map_or(0, |it| ticks(it.invoked)),
-                ended: answer.map_or(NEVER, |it| ticks(it.time)),
+                began: details.map_or(0, |it| it.invoked.into()),
+                ended: answer.map_or(NEVER, |it| it.time.into()),
                 steady_since: if reference.has_one_leader { 0 } else { steady_since },
-                wall_clocks: reference.wall_clocks,
+                wall_clocks: (reference.wall_clocks.0.into(), reference.wall_clocks.1.into()),
             },
             replica: answer.map(|it| it.replica),
             position: answer

@@ -1,7 +1,7 @@
 //! The reference: a specification of the answers that clients may get from a replicated store.
 //!
 //! It sees only a [`History`] of requests and answers, and calls no code of the store or of a protocol. So it cannot share a bug with
-//! them. `store` says what each request does to a single store, and `ttl` how long a key lasts. `ordered` requires one order of all
+//! them. `store` says what each request does to a single store, `ttl` how long a key lasts, and `time_of_day` what time scripts see. `ordered` requires one order of all
 //! updates that explains every answer. `convergent` specifies the replicated data types, which have no such order.
 //!
 //! ```
@@ -24,7 +24,9 @@ mod call;
 mod convergent;
 mod model;
 mod ordered;
+mod register;
 mod store;
+mod time_of_day;
 mod ttl;
 
 #[cfg(test)]
@@ -33,6 +35,7 @@ mod tests;
 use holdfast_contract::consistency::History;
 
 pub use model::{Consistency, Freshness, Overwrites, Reference, Verdict, WrongAnswer};
+pub use register::is_about_time;
 pub use ttl::ttls;
 
 impl Reference {
@@ -46,7 +49,11 @@ impl Reference {
             Consistency::Convergent(overwrites) => return convergent::check(&calls, overwrites),
         };
         if self.has_one_log || calls.iter().any(|it| it.operation.key().is_none()) {
-            return ordered::check(&calls, reads, updates);
+            return ordered::check(&calls, reads, updates).max(time_of_day::check(
+                &calls,
+                reads,
+                updates.unwrap_or(Freshness::Latest),
+            ));
         }
         calls.sort_by_key(|it| it.operation.key());
         let keys = calls.chunk_by(|one, next| one.operation.key() == next.operation.key());

@@ -6,12 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fixedbitset::FixedBitSet;
-use holdfast_contract::vocabulary::{Key, LogPosition, Operation, Outcome, Refusal, Value};
+use holdfast_contract::vocabulary::{Key, LogPosition, Operation, Outcome, Refusal, Timed, Value};
 use rustc_hash::FxHashMap;
 
 use crate::call::{Call, is_read};
 use crate::model::{Freshness, Verdict};
-use crate::store::{Store, Writes, comparable, execute, keys};
+use crate::register::is_about_time;
+use crate::store::{Store, Writes, execute, keys};
 
 /// The search is exponential in the number of updates without an answer, so it gives up after this many detours.
 const MOST_DETOURS: usize = 20_000;
@@ -19,7 +20,6 @@ const MOST_DETOURS: usize = 20_000;
 /// A call, with the constraints on its place in the order.
 struct Constrained<'a> {
     call: &'a Call<'a>,
-    answer: Option<Outcome>,
     keys: Vec<Key>,
     /// The calls that must be explained before it reads.
     before_snapshot: FixedBitSet,
@@ -37,6 +37,8 @@ enum Access {
     Atomic,
     /// Its answer shows that it has only read.
     ReadOnly,
+    /// It reads a key that a transaction watches from there on. It is a step of the order, so that a later expiry counts as a change.
+    Watched,
     /// It reads a snapshot, and writes later.
     Transaction,
     /// It either reads and writes in one place, or its condition fails in a snapshot. Its answer does not show which.
@@ -53,6 +55,8 @@ struct Prefix {
     prepared: FixedBitSet,
     /// For each key that some transaction watches, a lower bound for the log position of its last change.
     changed: BTreeMap<Key, LogPosition>,
+    /// A lower bound for the log position of the prefix's end. It stays 0 if no transaction watches a key.
+    position: LogPosition,
 }
 
 struct Search<'a> {
@@ -66,7 +70,13 @@ pub(crate) fn check(calls: &[Call<'_>], reads: Freshness, updates: Option<Freshn
     let none = FixedBitSet::with_capacity(calls.iter().filter(|it| it.outcome.is_some()).count());
     let watched = calls.iter().flat_map(watches).map(|(key, _)| (key.clone(), LogPosition::ZERO));
     let (explained, prepared) = (none.clone(), none);
-    let empty = Prefix { explained, prepared, changed: watched.collect(), store: Store::new() };
+    let empty = Prefix {
+        explained,
+        prepared,
+        changed: watched.collect(),
+        position: LogPosition::ZERO,
+        store: Store::new(),
+    };
     // Each prefix comes with the unanswered updates in it. Of two equal prefixes, one that has used more of them is no better.
     let mut stack = vec![(search.with_reads(empty), FixedBitSet::with_capacity(calls.len()))];
     let mut known: FxHashMap<Prefix, Vec<FixedBitSet>> = FxHashMap::default();
@@ -99,20 +109,23 @@ fn constrained<'a>(
     let those = |is_one: &dyn Fn(&Call<'a>) -> bool| {
         (0..all.len()).filter(|at| is_one(&all[*at])).collect()
     };
+    let keys = keys(call.operation);
     let snapshot = if is_read(call.operation) { Some(reads) } else { updates };
     let snapshot = snapshot.filter(|_| !call.is_final);
-    let is_required = |other: &Call<'a>| match snapshot {
-        None | Some(Freshness::Latest) => true,
-        Some(Freshness::Session) => other.id.session == call.id.session && other.has_succeeded(),
-        Some(Freshness::Any) => false,
-    };
     // `WATCH` names the position of a read. It protects what was read only if the read includes all updates up to that position.
     let is_watched = is_read(call.operation)
         && all.iter().flat_map(watches).any(|(_, since)| *since == call.position);
     let is_logged_by = |other: &Call<'a>, position| {
         !is_read(other.operation) && (1..=position).contains(&other.position.0)
     };
+    let is_before_an_expiry = is_watched
+        && all
+            .iter()
+            .flat_map(watches)
+            .any(|(key, since)| *since == call.position && keys.contains(key))
+        && all.iter().any(|it| sets_a_ttl(it.operation));
     let access = match (call.operation, call.outcome) {
+        (_, _) if is_before_an_expiry => Access::Watched,
         (_, Some(Outcome::Swapped(false) | Outcome::Found(None) | Outcome::Refused(_))) => {
             Access::ReadOnly
         }
@@ -123,10 +136,10 @@ fn constrained<'a>(
     };
     Constrained {
         call,
-        answer: call.outcome.map(|it| comparable(call.operation, it)),
-        keys: keys(call.operation),
+        keys,
         before_snapshot: those(&|it| {
-            it.precedes(call) && is_required(it) || is_watched && is_logged_by(it, call.position.0)
+            call.includes(it, snapshot.unwrap_or(Freshness::Latest))
+                || is_watched && is_logged_by(it, call.position.0)
         }),
         before_commit: those(&|it| {
             it.precedes(call) || is_logged_by(it, call.position.0.saturating_sub(1))
@@ -134,6 +147,10 @@ fn constrained<'a>(
         access,
         may_find_expired: updates.is_none() && snapshot.is_some_and(|it| it != Freshness::Latest),
     }
+}
+
+fn sets_a_ttl(operation: &Operation) -> bool {
+    Timed::of(operation).is_some() || operation.is_update() && operation.keys().any(is_about_time)
 }
 
 fn watches<'a>(call: &Call<'a>) -> &'a [(Key, LogPosition)] {
@@ -151,19 +168,19 @@ impl Constrained<'_> {
         } else if watches(self.call).iter().any(|(key, since)| prefix.changed[key] > *since) {
             vec![(Outcome::Refused(Refusal::Conflict), Vec::new())]
         } else {
-            execute(&prefix.store, self.call.operation, self.call.timing)
+            execute(&prefix.store, self.call)
         }
     }
 
     /// The writes with which the call may come next after `prefix`.
     fn commits(&self, prefix: &Prefix, is_prepared: bool) -> impl Iterator<Item = Writes> {
         let needs_no_answer =
-            self.answer.is_none() || is_prepared && self.access == Access::Transaction;
+            self.call.outcome.is_none() || is_prepared && self.access == Access::Transaction;
         let fitting =
             self.results(prefix).into_iter().filter(
                 move |(outcome, writes)| match needs_no_answer {
                     true => !writes.is_empty(),
-                    false => Some(outcome) == self.answer.as_ref(),
+                    false => Some(outcome) == self.call.outcome,
                 },
             );
         let has_failed = is_prepared && self.access == Access::Conditional;
@@ -181,25 +198,28 @@ impl Search<'_> {
     fn successors(&self, prefix: &Prefix, used: &FixedBitSet) -> Vec<(Prefix, Option<usize>)> {
         let mut successors = Vec::new();
         for (at, it) in self.calls.iter().enumerate() {
-            if prefix.explained[at] || used[at] || !it.before_commit.is_subset(&prefix.explained) {
+            let before =
+                if it.access == Access::Watched { &it.before_snapshot } else { &it.before_commit };
+            if prefix.explained[at] || used[at] || !before.is_subset(&prefix.explained) {
                 continue;
             }
             for writes in it.commits(prefix, prefix.prepared[at]) {
                 let mut longer = prefix.clone();
-                if it.answer.is_some() {
+                if it.call.outcome.is_some() {
                     longer.explained.insert(at);
                     longer.prepared.remove(at);
                 }
                 let longer = self.with_writes(longer, writes, it.call.position);
-                successors.push((longer, it.answer.is_none().then_some(at)));
+                successors.push((longer, it.call.outcome.is_none().then_some(at)));
             }
         }
         let now = prefix.explained.zeroes().map(|at| self.calls[at].call.timing.ended).min();
         for (key, entry) in &prefix.store {
-            if entry.expiry.is_some_and(|it| Some(it.earliest) <= now) {
-                let deletion = vec![(key.clone(), None)];
-                successors
-                    .push((self.with_writes(prefix.clone(), deletion, LogPosition::ZERO), None));
+            if let Some(expiry) = entry.expiry.filter(|it| Some(it.earliest) <= now) {
+                let written = prefix.changed.get(key).filter(|_| expiry.may_be_past);
+                let (deletion, position) =
+                    (vec![(key.clone(), None)], written.copied().unwrap_or_default());
+                successors.push((self.with_writes(prefix.clone(), deletion, position), None));
             }
         }
         successors.sort_by_key(|(it, unanswered)| {
@@ -208,8 +228,14 @@ impl Search<'_> {
         successors
     }
 
-    /// Applies `writes`, which are at `position` of the log if that is not 0.
+    /// Applies `writes`, which are at `position` of the log if that is not 0. An expiry is such a write, too. Its position is not known,
+    /// but comes after all positions of the prefix.
     fn with_writes(&self, mut prefix: Prefix, writes: Writes, position: LogPosition) -> Prefix {
+        let written_at =
+            if position == LogPosition::ZERO { prefix.position.next() } else { position };
+        if !prefix.changed.is_empty() {
+            prefix.position = prefix.position.max(position);
+        }
         for (key, entry) in writes {
             if let Some(entry) = entry {
                 prefix.store.insert(key.clone(), entry);
@@ -217,7 +243,7 @@ impl Search<'_> {
                 continue;
             }
             if let Some(changed) = prefix.changed.get_mut(&key) {
-                *changed = position.max(*changed).max(LogPosition(1));
+                *changed = written_at.max(*changed);
             }
             for at in prefix.prepared.clone().ones() {
                 prefix
@@ -234,21 +260,21 @@ impl Search<'_> {
             let before = prefix.explained.clone();
             for at in before.zeroes() {
                 let it = &self.calls[at];
-                if it.access == Access::Atomic
+                if matches!(it.access, Access::Atomic | Access::Watched)
                     || prefix.prepared[at]
                     || !it.before_snapshot.is_subset(&prefix.explained)
                 {
                     continue;
                 }
                 let mut results = it.results(&prefix);
-                results.retain(|(outcome, _)| Some(outcome) == it.answer.as_ref());
+                results.retain(|(outcome, _)| Some(outcome) == it.call.outcome);
                 match it.access {
                     Access::ReadOnly => prefix.explained.set(at, !results.is_empty()),
                     Access::Transaction => prefix.prepared.set(at, !results.is_empty()),
                     Access::Conditional => {
                         prefix.prepared.set(at, results.iter().any(|(_, writes)| writes.is_empty()))
                     }
-                    Access::Atomic => {}
+                    Access::Atomic | Access::Watched => {}
                 }
             }
             if prefix.explained == before {
@@ -262,10 +288,7 @@ impl Search<'_> {
         let results = longest.iter().flat_map(|prefix| self.calls[at].results(prefix));
         let allowed: BTreeSet<_> = results.map(|(outcome, _)| format!("\"{outcome}\"")).collect();
         if allowed.is_empty()
-            || self.calls[at]
-                .answer
-                .as_ref()
-                .is_some_and(|it| allowed.contains(&format!("\"{it}\"")))
+            || self.calls[at].call.outcome.is_some_and(|it| allowed.contains(&format!("\"{it}\"")))
         {
             return self.calls[at].call.is_wrong(
                 "no order of the requests explains it together with the other answers".to_owned(),

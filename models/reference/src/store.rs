@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 
 use holdfast_contract::vocabulary::{Key, Only, Operation, Outcome, Refusal, Timed, Until, Value};
 
-use crate::ttl::{Expiry, Timing, owner, written_ttl};
-
-/// Clients cannot predict the number in which a deadline is stored. So a read of a TTL only shows whether there is one.
-const SOME_TTL: &str = "a TTL";
+use crate::call::Call;
+use crate::register::{Register, TIME_OF_DAY, number};
+use crate::ttl::{Expiry, Timing};
 
 pub(crate) type Store = BTreeMap<Key, Entry>;
 
@@ -21,8 +20,9 @@ pub(crate) struct Entry {
 /// New entries, in order. `None` deletes a key.
 pub(crate) type Writes = Vec<(Key, Option<Entry>)>;
 
-/// The answers that `operation` may get, each with its writes. There are several only if it compares deadlines.
-pub(crate) fn execute(store: &Store, operation: &Operation, at: Timing) -> Vec<(Outcome, Writes)> {
+/// The answers that `call` may get, each with its writes. There are several only if it compares deadlines.
+pub(crate) fn execute(store: &Store, call: &Call<'_>) -> Vec<(Outcome, Writes)> {
+    let (operation, at) = (call.operation, call.timing);
     let get = |key| store.get(key).map(|it: &Entry| it.value.clone());
     let set = |key: &Key, value: Option<Value>| vec![(key.clone(), entry(value, None))];
     let keeping_ttl = |key: &Key, value| {
@@ -47,7 +47,9 @@ pub(crate) fn execute(store: &Store, operation: &Operation, at: Timing) -> Vec<(
             (Outcome::Swapped(true), keeping_ttl(key, value.clone()))
         }
         Operation::CompareAndSet { .. } => (Outcome::Swapped(false), Vec::new()),
-        Operation::Transact { reads, writes, unchanged: _ } => transact(store, reads, writes, at),
+        Operation::Transact { reads, writes, unchanged: _ } => {
+            (Outcome::Transacted(read(store, reads, call)), write(writes, at))
+        }
         Operation::AddReplica(_) | Operation::RemoveReplica(_) => (Outcome::Done, Vec::new()),
         Operation::Edit { .. } | Operation::Certify(_) | Operation::Custom(_) => {
             match Timed::of(operation) {
@@ -62,30 +64,46 @@ fn entry(value: Option<Value>, expiry: Option<Expiry>) -> Option<Entry> {
     value.map(|value| Entry { value, expiry })
 }
 
-/// As in Redis, only the shortest decimal text is a number, so `07` is none.
-fn number(value: &Value) -> Option<i64> {
-    let text = str::from_utf8(value.as_bytes()).ok()?;
-    text.parse().ok().filter(|number: &i64| number.to_string() == text)
+/// What a transaction reads, before it writes. A TTL or a clock may show any of several numbers. The result then has the number of the
+/// call's own answer if that is one of them, and otherwise describes them.
+fn read(store: &Store, names: &[Key], call: &Call<'_>) -> Vec<Option<Value>> {
+    let answered = |at: usize| {
+        let Some(Outcome::Transacted(values)) = call.outcome else { return None };
+        number(values.get(at)?.as_ref()?)
+    };
+    let clock = names.iter().position(|name| Register::of(name) == Register::ClusterTime);
+    let one = |(at, name): (usize, &Key)| {
+        let allowed = match Register::of(name) {
+            Register::Plain => return Some(store.get(name)?.value.clone()),
+            Register::TimeRequest => return None,
+            Register::Ttl(key) => {
+                call.timing.shown(store.get(&key)?.expiry?, clock.and_then(answered))
+            }
+            Register::TimeOfDay => store.get(name).map(|_| 0..=i64::MAX.into())?,
+            Register::ClusterTime => 0..=i64::MAX.into(),
+        };
+        let described = || format!("a time from {} to {}", allowed.start(), allowed.end());
+        let fitting = answered(at).filter(|it| allowed.contains(&(*it).into()));
+        Some(fitting.map_or_else(|| described().as_str().into(), Value::from))
+    };
+    names.iter().enumerate().map(one).collect()
 }
 
-/// A transaction reads before it writes. A written key loses its TTL, unless the transaction also writes that.
-fn transact(
-    store: &Store,
-    reads: &[Key],
-    writes: &[(Key, Option<Value>)],
-    at: Timing,
-) -> (Outcome, Writes) {
-    let read = |name| match owner(name) {
-        Some(key) => store.get(&key)?.expiry.map(|_| SOME_TTL.into()),
-        None => Some(store.get(name)?.value.clone()),
+/// What a transaction writes. A written key loses its TTL, unless the transaction also writes that.
+fn write(writes: &[(Key, Option<Value>)], at: Timing) -> Writes {
+    let expiry = |key: &Key| {
+        let register = Register::Ttl(key.clone());
+        at.written(writes.iter().rfind(|(name, _)| Register::of(name) == register)?.1.as_ref()?)
     };
-    let expiry = |key| {
-        let (_, ttl) = writes.iter().rfind(|(name, _)| owner(name).as_ref() == Some(key))?;
-        Some(at.after(written_ttl(ttl.as_ref()?)?))
+    let one = |(name, value): &(Key, Option<Value>)| match Register::of(name) {
+        Register::Ttl(_) => None,
+        // `time_of_day` specifies the number.
+        Register::TimeRequest => Some((TIME_OF_DAY.into(), entry(Some("".into()), None))),
+        Register::Plain | Register::ClusterTime | Register::TimeOfDay => {
+            Some((name.clone(), entry(value.clone(), expiry(name))))
+        }
     };
-    let values = writes.iter().filter(|(name, _)| owner(name).is_none());
-    let entries = values.map(|(key, value)| (key.clone(), entry(value.clone(), expiry(key))));
-    (Outcome::Transacted(reads.iter().map(read).collect()), entries.collect())
+    writes.iter().filter_map(one).collect()
 }
 
 /// Redis's `SET`, `EXPIRE`, `PERSIST` and `GETEX`, with their conditions.
@@ -95,7 +113,7 @@ fn set_with_ttl(old: Option<&Entry>, timed: &Timed, at: Timing) -> Vec<(Outcome,
     let expiry = match until {
         Until::Never => None,
         Until::Kept => old_expiry,
-        Until::At(time) => Some(at.at(time.0)),
+        Until::At(time) => Some(at.at(time.0.into())),
         Until::After(ttl) => Some(at.after(*ttl)),
     };
     let (new, old) = (at.remaining(expiry), at.remaining(old_expiry));
@@ -129,19 +147,7 @@ fn set_with_ttl(old: Option<&Entry>, timed: &Timed, at: Timing) -> Vec<(Outcome,
 
 /// The keys that `operation` names.
 pub(crate) fn keys(operation: &Operation) -> Vec<Key> {
-    let names = operation.keys().map(|name| owner(name).unwrap_or_else(|| name.clone()));
-    names.chain(Timed::of(operation).map(|it| it.key)).collect()
-}
-
-/// A cluster's answer to `operation`, in the form in which [`execute`] gives it.
-pub(crate) fn comparable(operation: &Operation, outcome: &Outcome) -> Outcome {
-    let mut outcome = outcome.clone();
-    if let (Operation::Transact { reads, .. }, Outcome::Transacted(found)) =
-        (operation, &mut outcome)
-    {
-        for (_, ttl) in reads.iter().zip(found).filter(|(name, _)| owner(name).is_some()) {
-            *ttl = ttl.take().map(|_| SOME_TTL.into());
-        }
-    }
-    outcome
+    let owner =
+        |name: &Key| if let Register::Ttl(key) = Register::of(name) { key } else { name.clone() };
+    operation.keys().map(owner).chain(Timed::of(operation).map(|it| it.key)).collect()
 }

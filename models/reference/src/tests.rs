@@ -2,8 +2,8 @@
 
 use holdfast_contract::consistency::History;
 use holdfast_contract::vocabulary::{
-    Edit, Key, LogPosition, Only, Operation, Outcome, Place, Refusal, ReplicaId, Timed, Timestamp,
-    Token, Until, Value, deadline_in,
+    Edit, Key, LogPosition, Only, Operation, Outcome, Place, Refusal, ReplicaId, Reserved, Timed,
+    Timestamp, Token, Until, Value, deadline_in,
 };
 
 use crate::{Consistency, Freshness, Overwrites, Reference, Verdict};
@@ -255,4 +255,60 @@ fn only_a_stale_read_under_a_single_leader_may_find_an_expired_key() {
         allows(Reference::new(it).with_wall_clocks(0, 0), &lock, [read(1, 9, Some("1"))])
     });
     assert_eq!(allowed, [[true], [false], [false]]);
+}
+
+#[test]
+fn an_expiry_changes_a_watched_key() {
+    let exec = |time| {
+        let (client, _, operation, outcome) = transact(1, "y", "y", &[(x(), LogPosition(1))]);
+        (client, time, operation, outcome)
+    };
+    let watched = [set(Until::After(5), Only::Always, true), read(1, 1, Some("1"))];
+    assert_eq!(allows(ATOMIC.with_one_leader(), &watched, [exec(4), exec(5)]), [true, false]);
+}
+
+/// A transaction that only reads, and finds these numbers.
+fn finds(time: u64, found: &[(Key, i64)]) -> Call {
+    let (reads, values) =
+        found.iter().map(|(key, it)| (key.clone(), Some(Value::from(*it)))).unzip();
+    (
+        1,
+        time,
+        Operation::Transact { reads, writes: Vec::new(), unchanged: Vec::new() },
+        Outcome::Transacted(values),
+    )
+}
+
+#[test]
+fn a_read_of_a_ttl_returns_what_remains() {
+    let last = || {
+        [2, 3, 5, 6].map(|ttl| finds(2, &[(x().deadline(), 700 + ttl), (Key::cluster_time(), 700)]))
+    };
+    let lock = [set(Until::After(5), Only::Always, true)];
+    assert_eq!(allows(ATOMIC, &lock, last()), [false, true, true, false]);
+    assert_eq!(allows(ATOMIC.with_one_leader(), &lock, last()), [false, true, false, false]);
+    let last = [9, 10].map(|time| finds(2, &[(x().deadline(), 5_000_000_000_000_000_000 + time)]));
+    assert_eq!(
+        allows(ATOMIC, &[set(Until::At(Timestamp(9)), Only::Always, true)], last),
+        [true, false]
+    );
+}
+
+#[test]
+fn the_logged_time_of_day_goes_back_only_if_wall_clocks_differ_by_over_a_second() {
+    let writes = vec![(Reserved::TimeRequest.key(), Some("0".into()))];
+    let request = Operation::Transact { reads: Vec::new(), writes, unchanged: Vec::new() };
+    let request = || (0, 0, request.clone(), Outcome::Transacted(Vec::new()));
+    let time = |time| finds(0, &[(Reserved::TimeOfDay.key(), time)]);
+    let (earlier, last) = ([request(), time(5_900_000), request()], || {
+        [4_999_999, 5_000_000, 5_900_000, 9_000_000].map(time)
+    });
+    assert_eq!(
+        allows(ATOMIC.with_wall_clocks(5_000, 5_900), &earlier, last()),
+        [false, false, true, false]
+    );
+    assert_eq!(
+        allows(ATOMIC.with_wall_clocks(5_000, 6_001), &earlier, last()),
+        [false, true, true, false]
+    );
 }

@@ -24,13 +24,18 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
         "where the conditions for `logs-match` are met, no committed entry can be lost, in-sync replicas sync before they acknowledge \
-         or never restart, and, if a member is lost, new replicas join as learners",
+         or never restart, and, if a member is lost, new replicas join as learners and no removal is forced",
         SingleLeader::promises_progress,
     ),
     Promise::new(
         &[NO_ACKNOWLEDGED_UPDATE_IS_LOST, LEADERS_ARE_COMPLETE, ACKNOWLEDGED_LOGS_AGREE],
-        "where every commit quorum overlaps every election quorum, and a replica whose disk loses synced data goes through recovery",
+        "where every commit quorum overlaps every election quorum, and a replica whose disk loses synced data recovers from other members",
         SingleLeader::keeps_commits,
+    ),
+    Promise::new(
+        &[QUORUMS_INTERSECT],
+        "where no committed entry can be lost, and a membership change takes effect as soon as it is in the log",
+        SingleLeader::has_intersecting_quorums,
     ),
     Promise::new(
         &[NO_READ_IS_UNDONE, READERS_SEE_A_PREFIX],
@@ -46,7 +51,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     Promise::new(
         &[ONE_LEADER_PER_EPOCH, LOGS_MATCH, REQUESTS_ARE_APPENDED_ONCE],
         "where a majority or a controller chooses leaders, followers truncate conflicting entries, and a replica whose \
-         disk loses synced data goes through recovery",
+         disk loses synced data recovers from other members",
         SingleLeader::keeps_logs,
     ),
     Promise::new(
@@ -223,7 +228,12 @@ impl SingleLeader {
                 && self.writes_log()
                 && self.persistence != Persistence::LogOnly;
         let is_bound = self.needs_no_binding(under.faults().forgets);
-        let is_doubted = self.rejoin != Rejoin::Trusted && under.notices_forgetting() && is_bound;
+        // An only member has nobody to recover from, and cannot know that others have joined since its disk was copied.
+        let may_be_alone = under.changes_members() && under.fewest_members(self.members) == 1;
+        let is_doubted = self.rejoin != Rejoin::Trusted
+            && under.notices_forgetting()
+            && is_bound
+            && !may_be_alone;
         !under.restarts()
             || is_written
                 && self.truncation != Truncation::HighWatermark
@@ -268,6 +278,14 @@ impl SingleLeader {
         // Followers would take what a majority holds for committed, and the next leader need not be among it.
         let is_misled = self.visibility == Visibility::Committed && self.controller().is_some();
         self.keeps_logs(under) && are_inherited && !is_misled && self.outlasts_losses(under)
+    }
+
+    /// Whether the property `quorums-intersect` holds. It counts the members that a candidate's whole log names.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_intersecting_quorums(&self, under: &Conditions) -> bool {
+        self.keeps_commits(under)
+            && (self.changing != Changing::JointlyOnceCommitted || !under.changes_members())
     }
 
     /// Whether more replicas keep the data of an acknowledged update than may be lost or may lose synced data.
@@ -321,7 +339,8 @@ impl SingleLeader {
             && self.ack == AckRule::Majority
             && self.elects_by_majority()
             && self.without_data().is_empty()
-            && self.lag_limit.is_none();
+            && self.lag_limit.is_none()
+            && !under.terms().any(|it| it.is_forced());
         // A replica that may have lost entries leaves the in-sync set when it restarts, so that set can become empty.
         let may_empty_the_set =
             self.controller().is_some() && self.may_forget() && under.restarts();

@@ -1,10 +1,12 @@
 //! Helpers that parse and format text for people, so that all of Holdfast's programs accept and print the same forms.
 
+mod abbreviate;
 mod html;
 mod style;
 mod units;
 mod wrap;
 
+pub use abbreviate::abbreviated;
 pub use html::escaped;
 pub use style::{BAD, GOOD, LOUD, OPEN, QUIET, styled};
 pub use units::{duration, size};

@@ -118,7 +118,8 @@ fn long_run<'a>(
     let (scenario, checked) = &scenarios[(seed % scenarios.len() as u64) as usize];
     let mut checked = checked.clone();
     checked.retain(|at| {
-        options.properties.is_empty() || options.properties.contains(&scenario.claims[*at].0.name)
+        options.properties.is_empty()
+            || options.properties.iter().any(|it| scenario.property(it).is_ok_and(|it| it == *at))
     });
     checked.extend(scenario.claims.iter().position(|(it, _)| it.kind == Kind::Foundation));
     (

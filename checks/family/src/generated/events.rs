@@ -33,6 +33,8 @@ pub(super) enum Event {
     Repetition,
     Tick,
     ClockJump,
+    WallClockAhead,
+    WallClockBack,
     MessageLoss,
     Partition,
     Retry,
@@ -41,6 +43,7 @@ pub(super) enum Event {
     Reordering,
     Read,
     ReadElsewhere,
+    Watch,
     TwoWriters,
     AnotherKey,
     Delete,
@@ -49,6 +52,8 @@ pub(super) enum Event {
     Take,
     Transaction,
     TimeToLive,
+    Empty,
+    TimeOfDay,
     Set,
     Text,
     Join,
@@ -138,7 +143,9 @@ pub(super) const EVENTS: &[Described] = {
         event(Event::SecondTimeout, "second-timeout", Events::SecondTimeout, 2, Sign::LastSuspicion),
         event(Event::Repetition, "repetition", Common, 3, Sign::Repetition),
         event(Event::Tick, "tick", Clocks, 2, Step(Kind::Tick)),
-        event(Event::ClockJump, "clock-jump", Clocks, 2, Step(Kind::SetClock)),
+        event(Event::ClockJump, "clock-jump", Clocks, 2, Step(Kind::SetClock)).of("clock"),
+        event(Event::WallClockAhead, "wall-clock-ahead", Clocks, 2, Step(Kind::Tick)).of("clock"),
+        event(Event::WallClockBack, "wall-clock-back", Clocks, 2, Step(Kind::Tick)).of("clock"),
         event(Event::MessageLoss, "message-loss", Common, 2, Step(Kind::Loss)),
         event(Event::Partition, "partition", Common, 2, Step(Kind::Cut)),
         event(Event::Retry, "retry", Common, 2, Step(Kind::Retry)),
@@ -147,6 +154,7 @@ pub(super) const EVENTS: &[Described] = {
         event(Event::Reordering, "reordering", Common, 1, Given).of("network"),
         event(Event::Read, "read", Common, 4, Requests),
         event(Event::ReadElsewhere, "read-elsewhere", Common, 1, Requests),
+        event(Event::Watch, "watch", Transactions, 1, Requests),
         event(Event::TwoWriters, "two-writers", Common, 5, Requests),
         event(Event::AnotherKey, "another-key", Common, 0, Requests).of("update"),
         event(Event::Delete, "delete", Common, 1, Requests).of("update"),
@@ -155,6 +163,8 @@ pub(super) const EVENTS: &[Described] = {
         event(Event::Take, "take", Common, 1, Requests).of("update"),
         event(Event::Transaction, "transaction", Transactions, 1, Requests).of("update"),
         event(Event::TimeToLive, "ttl", Transactions, 1, Requests).of("update"),
+        event(Event::Empty, "empty", Common, 1, Requests).of("update"),
+        event(Event::TimeOfDay, "time-of-day", Transactions, 2, Requests).of("update"),
         event(Event::Set, "set", Collections, 1, Requests).of("update"),
         event(Event::Text, "text", Collections, 1, Requests).of("update"),
         event(Event::Join, "join", Members, 8, Requests),
@@ -182,7 +192,14 @@ impl Event {
     pub(super) fn have_a_writer(events: &[Described]) -> bool {
         let has = |wanted: &[Self]| events.iter().any(|it| wanted.contains(&it.event));
         let is_about_requests = events.iter().any(|it| it.subject == "update")
-            || has(&[Self::Read, Self::ReadElsewhere, Self::TwoWriters, Self::Retry, Self::GiveUp]);
+            || has(&[
+                Self::Read,
+                Self::ReadElsewhere,
+                Self::Watch,
+                Self::TwoWriters,
+                Self::Retry,
+                Self::GiveUp,
+            ]);
         !has(&Self::CHANGES)
             && (is_about_requests || !(has(&Self::ELECTING) && has(&[Self::Failover])))
     }
@@ -196,8 +213,8 @@ impl Event {
                 | (Self::Add, Operation::Add { .. })
                 | (Self::CompareAndSet, Operation::CompareAndSet { .. })
                 | (Self::Take, Operation::Take { .. })
-                | (Self::Transaction, Operation::Transact { .. })
-                | (Self::TimeToLive, Operation::Custom(_))
+                | (Self::Transaction | Self::Watch | Self::TimeOfDay, Operation::Transact { .. })
+                | (Self::TimeToLive | Self::TimeOfDay, Operation::Custom(_))
                 | (Self::Set | Self::Text, Operation::Edit { .. })
         )
     }

@@ -1,6 +1,6 @@
 //! Adds the network, the faults and the clients to the outline (sketch) of a generated scenario, so that the search can explore it.
 
-use holdfast_cluster::script::Limited;
+use holdfast_cluster::script::{Limited, Transaction};
 use holdfast_cluster::{
     Ask, At, Client, Custom, Directive, Environment, Links, NetworkKind, Session, Stage, Step,
 };
@@ -12,6 +12,8 @@ use crate::repertoire::Failover;
 
 /// The time of day at which a run begins, in milliseconds since 1970.
 pub(super) const TIME_OF_DAY: i64 = 1_800_000_000_000;
+
+const MINUTE: i64 = 60_000;
 
 /// How often a client sends a request that is refused. The first request to add a learner is always refused.
 const ATTEMPTS: u8 = 2;
@@ -33,11 +35,7 @@ impl Sketch {
         if failover.ticks > 0 {
             self.stages.push(Stage::Wait(failover.ticks));
         }
-        if self.has(Event::TimeToLive) {
-            // Each successor's clock is a minute further ahead.
-            let times = (0..self.replicas).map(|id| TIME_OF_DAY + 60_000 * i64::from(id));
-            self.stages.insert(0, Stage::StartClocks(Vec::leak(times.collect())));
-        }
+        self.set_clocks();
         let mut scripts = self.scripts();
         if !self.stages.is_empty() {
             let prepare = directive(Directive::Prepare(self.stages.clone().leak()), At::Replica(0));
@@ -52,6 +50,42 @@ impl Sketch {
             clients.push(Client { session, script: script.leak() });
         }
         Setup { environment, clients: clients.leak(), server: ReplicaId(self.server()), requests }
+    }
+
+    /// By how much the serving replica's wall clock is corrected, if it is.
+    fn correction(&self) -> Option<i64> {
+        let steps = [(Event::WallClockAhead, MINUTE), (Event::WallClockBack, -MINUTE)];
+        steps.into_iter().find_map(|(event, by)| self.has(event).then_some(by))
+    }
+
+    /// Whether a wall clock is corrected, or a watched key has a TTL. Neither could matter if no time passed.
+    fn needs_a_tick(&self) -> bool {
+        self.correction().is_some() || self.has(Event::Watch) && self.has(Event::TimeToLive)
+    }
+
+    fn set_clocks(&mut self) {
+        // A successor's clock is further ahead where that could shorten a TTL, and behind where it could turn the logged time back.
+        let lead = if self.has(Event::TimeToLive) {
+            MINUTE
+        } else if self.has(Event::TimeOfDay) {
+            -100
+        } else {
+            0
+        };
+        if let Some(by) = self.correction() {
+            // The correction comes with the first tick after those that the preparation waits for.
+            let waits =
+                self.stages.iter().map(|it| if let Stage::Wait(ticks) = it { *ticks } else { 0 });
+            self.stages.insert(
+                0,
+                Stage::StepWallClock { replica: self.server(), tick: waits.sum::<u8>() + 1, by },
+            );
+        }
+        // With these clocks, the history also records the tokens from which keys are watched.
+        if lead != 0 || self.correction().is_some() || self.has(Event::Watch) {
+            let times = (0..self.replicas).map(|id| TIME_OF_DAY + lead * i64::from(id));
+            self.stages.insert(0, Stage::StartClocks(Vec::leak(times.collect())));
+        }
     }
 
     fn environment(&self, failover: Failover) -> Environment {
@@ -100,7 +134,7 @@ impl Sketch {
                 suspecting.len() as u8 + count(Event::Timeout) + count(Event::SecondTimeout),
             )
             .with_repeats(count(Event::Repetition))
-            .with_ticks(count(Event::Tick))
+            .with_ticks(u8::from(self.has(Event::Tick) || self.needs_a_tick()))
             .with_clock_jumps(count(Event::ClockJump))
             .with_losses(count(Event::MessageLoss))
             .with_partitions(count(Event::Partition))
@@ -143,9 +177,13 @@ impl Sketch {
             self.has(Event::RestartAll) || self.has(Event::Failover) && self.has(Event::Read);
         let [first, other] =
             if self.has_leader && is_taken_over { [second, server] } else { [server, second] };
-        let read = Ask::Read(if self.has(Event::AnotherKey) { "y" } else { "x" });
+        let read = self.read();
         let reader = if self.has(Event::RestartAll) { first } else { server };
         let mut writer = vec![(kind, ask(update, first))];
+        if self.has(Event::Watch) {
+            const WATCHING: Transaction = Transaction::new(&[], &[("z", Some("3"))], &["x"]);
+            writer.push((Some(Event::Watch), ask(Ask::Custom(Custom(&WATCHING)), first)));
+        }
         if self.has(Event::ReadElsewhere) {
             writer.push((Some(Event::ReadElsewhere), ask(read, other)));
         }
@@ -190,9 +228,20 @@ impl Sketch {
         scripts
     }
 
+    /// A read of what the updates write.
+    fn read(&self) -> Ask {
+        if self.has(Event::TimeOfDay) {
+            return Ask::Transact(&["\0expires\0time"], &[]);
+        }
+        let keys = [(Event::AnotherKey, "y"), (Event::Empty, "")];
+        Ask::Read(keys.into_iter().find(|(event, _)| self.has(*event)).map_or("x", |(_, key)| key))
+    }
+
     /// The event that chooses the kind of updates, and the updates of the two writers.
     fn updates(&self) -> (Option<Event>, [Ask; 2]) {
         const SHORT: Limited = Limited { key: "x", value: Some("1"), ticks: 1 };
+        // It outlasts the tick at which a wall clock is corrected.
+        const LONGER: Limited = Limited { ticks: 2, ..SHORT };
         let latest = self.written.checked_sub(1).map(|last| PREPARED[last]);
         let write = Ask::Write("x", "2");
         let kinds = [
@@ -208,7 +257,15 @@ impl Sketch {
                     Ask::Transact(&["x", "y"], &[("y", "2")]),
                 ],
             ),
-            (Event::TimeToLive, [Ask::Custom(Custom(&SHORT)), write]),
+            (
+                Event::TimeToLive,
+                [
+                    Ask::Custom(Custom(if self.correction().is_some() { &LONGER } else { &SHORT })),
+                    write,
+                ],
+            ),
+            (Event::Empty, [Ask::Write("", ""), Ask::Write("", "2")]),
+            (Event::TimeOfDay, [Ask::Transact(&[], &[("\0expires\0time?", "1")]); 2]),
             (Event::Set, [Ask::Exclude("x", PREPARED[0]), Ask::Include("x", PREPARED[0])]),
             (Event::Text, [Ask::Insert("x", 0, "1"), Ask::Insert("x", 0, "2")]),
         ];

@@ -5,10 +5,12 @@ use std::fs;
 use std::path::Path;
 
 use clap::Args;
-use holdfast_check::catalog::families;
+use holdfast_check::catalog::{Family, families};
 use holdfast_check::changed::Changed;
 use holdfast_check::faults::{Fault as Listed, about, listed as read};
 use holdfast_check::mutation::bounded::quick_scenarios;
+use holdfast_family::generated::{SEED, SEPARATOR};
+use holdfast_family::runs::RandomRuns;
 
 use crate::protocols::{PROTOCOLS, SHARED, Scope, protocol};
 use holdfast_mutants::Fault;
@@ -109,7 +111,7 @@ impl Selection {
     }
 }
 
-/// The quick scenarios, single-replica checks and generated scenarios for `faults`, without those of other protocols.
+/// The quick scenarios, single-replica checks, generated scenarios and random runs for `faults`, without those of other protocols.
 pub(crate) fn scenarios<'a>(
     scope: &Scope,
     faults: impl IntoIterator<Item = &'a Fault>,
@@ -121,5 +123,13 @@ pub(crate) fn scenarios<'a>(
         let is_touched = of_family.is_some_and(|(_, feature, _)| touched.contains(feature));
         compiled.contains(&family) && (is_touched || touched.contains(SHARED))
     };
-    families().iter().filter(|family| is_wanted(family.name)).flat_map(quick_scenarios).collect()
+    let mut families = families();
+    families.retain(|family| is_wanted(family.name));
+    families.iter().flat_map(|it| quick_scenarios(it).into_iter().chain(random_runs(it))).collect()
+}
+
+/// The names of the random runs that `check` takes for a protocol of nodes.
+fn random_runs(family: &Family) -> impl Iterator<Item = String> {
+    let count = family.generated().map_or(0, |it| RandomRuns::Drawn(it).usual_count());
+    (0..count).map(|seed| format!("{}{SEPARATOR}{SEED}{seed}", family.name))
 }

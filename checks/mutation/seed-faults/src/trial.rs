@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use holdfast_family::alone::ALONE;
-use holdfast_family::generated::SEPARATOR;
+use holdfast_family::generated::{SEED, SEPARATOR};
 
 use crate::process::{Worker, in_parallel, warn_of_lost_trial};
 use crate::reached::{Cost, Reached};
@@ -128,7 +128,7 @@ impl Trials<'_> {
     }
 
     /// Looks for harm in the single-replica check, then in the cheapest scenarios, then in those that are special to the mutant's function,
-    /// and last in generated scenarios.
+    /// and then in generated scenarios. A mutant that none of them detects gets the random runs.
     fn try_fault(
         &self,
         worker: &mut Worker,
@@ -156,8 +156,10 @@ impl Trials<'_> {
                 Some(if needs_all { usize::MAX } else { self.effort.steps })
             }
         };
+        let (runs, searches): (Scenarios<'_>, Scenarios<'_>) =
+            reaching.into_iter().partition(|(name, _)| name.contains(SEED));
         let (alone, whole): (Scenarios<'_>, _) =
-            reaching.into_iter().partition(|(name, _)| name.contains(ALONE));
+            searches.into_iter().partition(|(name, _)| name.contains(ALONE));
         let (worlds, mut scenarios): (Scenarios<'_>, _) =
             whole.into_iter().partition(|(name, _)| name.contains(SEPARATOR));
         let mut stage = |fate: Fate, scenarios: &[(&str, Cost)]| match effort(&fate) {
@@ -179,7 +181,8 @@ impl Trials<'_> {
         }
         let some = if effort(&fate) == Some(usize::MAX) { worlds.clone() } else { spread(&worlds) };
         let left = worlds.len() - some.len();
-        Ok(stage(fate, &some)?.and(Fate::Survived { tried: 0, unfinished: 0, left }))
+        fate = stage(fate, &some)?.and(Fate::Survived { tried: 0, unfinished: 0, left });
+        if fate.is_noticed() { Ok(fate) } else { stage(fate, &runs) }
     }
 }
 

@@ -11,6 +11,8 @@ use holdfast_check::verdict::{Finding, Judged, Judgement, Kind, Status, words};
 use holdfast_cluster::Verdict;
 use holdfast_cluster::diagnosis::Concern;
 use holdfast_family::alone::ALONE;
+use holdfast_family::generated::random::Options;
+use holdfast_family::runs::RandomRuns;
 use serde::{Deserialize, Serialize};
 
 use crate::replaying::{Done, Replayer, Task};
@@ -100,6 +102,11 @@ pub(crate) fn work() -> Result<(), String> {
             Question::Vectors { protocol, task } => {
                 Answer::Vectors(replayer.answer(&protocol, task))
             }
+            Question::Scenario(asked)
+                if let Some((_, runs, seed)) = RandomRuns::named(&families, &asked.scenario) =>
+            {
+                answer_of_run(&runs, seed, asked.fault)
+            }
             Question::Scenario(asked) => {
                 if !entries.contains_key(&asked.scenario) {
                     let entry =
@@ -153,6 +160,40 @@ fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Result<Answe
         Some(Answer::Noticed(harm)) if harm.by <= By::Panic => Answer::Noticed(harm),
         Some(_) | None => found,
     })
+}
+
+/// A random run has a fixed number of steps, so it needs no further limit.
+fn answer_of_run(runs: &RandomRuns, seed: u64, fault: Option<(u32, Work)>) -> Answer {
+    let (mut steps, mut failure) = (0, None);
+    let mut take = || {
+        let run = runs.run(seed, Options::USUAL);
+        (steps, failure) = (run.steps, run.failure);
+    };
+    let reached = if let Some((fault, _)) = fault {
+        holdfast_switch::act(fault);
+        take();
+        holdfast_switch::act(0);
+        None
+    } else {
+        Some(holdfast_switch::reached(take))
+    };
+    match (failure, reached) {
+        (Some(failure), _) => {
+            let by = match failure.concern() {
+                None => By::Panic,
+                Some(Concern::Guarantee | Concern::Proof) => By::Verdict,
+                Some(Concern::Behaviour) => By::Behaviour,
+            };
+            Answer::Noticed(Noticed {
+                by,
+                because: failure.property.unwrap_or("a panic").to_owned(),
+            })
+        }
+        (None, Some(holdfast_switch::Reached { passed, matters })) => {
+            Answer::Reached(Reach { passed, matters, steps, work: Work::default() })
+        }
+        (None, None) => Answer::AsClaimed,
+    }
 }
 
 /// Fails if anything but its counted limit has stopped a search. How far it got would then depend on this worker's earlier searches.

@@ -11,10 +11,12 @@ mod shrink;
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use holdfast_cluster::answers::ANSWERS_ARE_ALLOWED;
+use holdfast_cluster::answers::{ANSWERS_ARE_ALLOWED, noting_undecided};
 use holdfast_cluster::calm::{FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER};
 use holdfast_cluster::diagnosis::Concern;
+use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Address, Crash, FaultBudget, Judge, Kind, View, Watch, possible};
+use holdfast_contract::protocol::{Input, Readings};
 use holdfast_search::silence::{message, silently};
 
 use crate::action::next_state;
@@ -50,6 +52,8 @@ pub struct Run {
     pub answers: usize,
     /// The most serious violation or panic, if there was any.
     pub failure: Option<Failure>,
+    /// Whether the reference could not decide one of the run's histories.
+    pub is_undecided: bool,
 }
 
 /// A violation or a panic in a run.
@@ -68,7 +72,7 @@ impl Run {
         let answers = end.history.operations().filter(|(_, it)| it.is_acknowledged()).count();
         let mut kinds = BTreeSet::new();
         kinds.extend(actions.iter().map(Kind::of));
-        Self { steps: actions.len(), kinds, answers, failure }
+        Self { steps: actions.len(), kinds, answers, failure, is_undecided: false }
     }
 }
 
@@ -78,6 +82,12 @@ impl Failure {
     pub fn news(&self) -> String {
         let what = self.property.map_or("panics".to_owned(), |it| format!("violates {it}"));
         format!("✗ A random run {what} within {} steps. Its trace is being shortened.", self.steps)
+    }
+
+    /// What the violation means. `None` for a panic.
+    #[must_use]
+    pub const fn concern(&self) -> Option<Concern> {
+        self.rank.0
     }
 
     const fn panic(steps: usize) -> Self {
@@ -97,14 +107,38 @@ impl AnyCluster {
     /// Takes the run of `seed`, with up to `longest` steps.
     #[must_use]
     pub fn run(&self, seed: u64, longest: usize) -> Run {
-        quietly(seed, || take(&self.0, seed, longest)).0
+        let ((run, _), is_undecided) =
+            quietly(seed, || noting_undecided(|| take(&self.0, seed, longest, &mut |_, _| ())));
+        Run { is_undecided, ..run }
+    }
+
+    /// Takes the same run, and passes each input that a replica handles to `observe`, with the replica's clocks.
+    pub fn inputs(
+        &self,
+        seed: u64,
+        longest: usize,
+        observe: &mut dyn FnMut(&Input<Erased>, Readings),
+    ) {
+        let cluster = Cluster { properties: Vec::new(), ..self.0.clone() };
+        take(&cluster, seed, longest, &mut |state, action| {
+            let input = match action {
+                Action::Deliver(envelope) => envelope.input(),
+                Action::Fire { replica, timer } => Some((*replica, Input::Timeout(*timer))),
+                _ => None,
+            };
+            if let Some((replica, input)) =
+                input.filter(|(it, _)| state.place(*it).process.is_some())
+            {
+                observe(&input, cluster.readings(replica, state.place(replica)));
+            }
+        });
     }
 
     /// Repeats the run of `seed`, and shrinks its failure if it has one.
     #[must_use]
     pub fn counterexample(&self, seed: u64, longest: usize) -> Option<Counterexample> {
         quietly(seed, || {
-            let (run, actions) = take(&self.0, seed, longest);
+            let (run, actions) = take(&self.0, seed, longest, &mut |_, _| ());
             shrink::shrink(&self.0, &actions, run.failure?, SHRINKING)
         })
     }
@@ -112,14 +146,19 @@ impl AnyCluster {
 
 /// Runs `work` without printing panics of handlers, which are reported as findings. Any other panic is passed on.
 fn quietly<T>(seed: u64, work: impl FnOnce() -> T) -> T {
-    let result = silently(|| catch_unwind(AssertUnwindSafe(work)));
+    let (result, _) = noting_undecided(|| silently(|| catch_unwind(AssertUnwindSafe(work))));
     result
         .unwrap_or_else(|payload| panic!("the run with seed {seed} failed: {}", message(&*payload)))
 }
 
 /// Takes the run of `seed`, and also returns the steps to its failure. The run continues after a violation, because a wrong step may harm
 /// clients only later.
-fn take(cluster: &Cluster, seed: u64, longest: usize) -> (Run, Vec<Action>) {
+fn take(
+    cluster: &Cluster,
+    seed: u64,
+    longest: usize,
+    observe: &mut dyn FnMut(&State, &Action),
+) -> (Run, Vec<Action>) {
     let (mut schedule, mut state) =
         (Schedule::new(cluster, seed, Pace::Patient), cluster.initial_state());
     let (mut actions, mut checks) =
@@ -128,6 +167,7 @@ fn take(cluster: &Cluster, seed: u64, longest: usize) -> (Run, Vec<Action>) {
     for _ in 0..longest {
         let Some(action) = schedule.next(&state) else { break };
         if let Some(next) = next_state(cluster, &state, &action) {
+            observe(&state, &action);
             state = next;
             actions.push(action);
             checks.after_step(&state, &actions);

@@ -31,6 +31,7 @@ use std::time::{Duration, Instant};
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_family::invariants::required;
 use holdfast_products::{Chosen, Product, Promise};
 
 use super::Limits;
@@ -39,7 +40,6 @@ pub use crate::decide;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::filter::search;
-use crate::suggest::unknown;
 use crate::verdict::Status;
 use basis::Basis;
 use holdfast_ask::advice::Search;
@@ -318,10 +318,7 @@ impl Ask {
                 promise::KEPT if is_product => Promise::Kept.property(family.name).to_owned(),
                 _ => name.clone(),
             };
-            return wanted(
-                &properties(family),
-                &Vec::from_iter(self.options.properties.iter().map(own)),
-            );
+            return wanted(family, &Vec::from_iter(self.options.properties.iter().map(own)));
         }
         if is_product {
             return Ok(Promise::ALL.map(|promise| promise.property(family.name)).to_vec());
@@ -360,11 +357,8 @@ fn known<'a>(families: &'a [Family], name: &str) -> Result<&'a Family, Failure> 
     })
 }
 
-/// The properties called `names`, among the `known` ones.
-fn wanted(known: &[&'static str], names: &[String]) -> Result<Vec<&'static str>, Failure> {
-    let find = |name: &String| {
-        let found = known.iter().find(|known| **known == name).copied();
-        found.ok_or_else(|| Failure::Usage(unknown("property", name, known.iter().copied())))
-    };
-    names.iter().map(find).collect()
+/// The properties of `family` that `names` select.
+fn wanted(family: &Family, names: &[String]) -> Result<Vec<&'static str>, Failure> {
+    let known = properties(family);
+    names.iter().map(|name| required(name, family.name, known.iter().copied())).collect()
 }

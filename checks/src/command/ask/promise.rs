@@ -1,6 +1,7 @@
 //! Describes guarantees to clients (`Promise` in the code) in words that need no knowledge of Holdfast.
 
 use holdfast_contract::consistency::Guarantee;
+use holdfast_family::invariants::NO_ACKNOWLEDGED_WRITE_IS_LOST;
 use holdfast_products::Promise;
 
 use super::words::Words;
@@ -45,11 +46,7 @@ pub(super) fn says(words: &Words, family: &str, statement: &Statement, is_kept: 
     }
     let subject = &words.subject;
     let (kept, broken) = match statement.name {
-        "no-acknowledged-update-is-lost"
-        | "no-write-gives-way-unseen"
-        | "acknowledged-transactions-are-remembered"
-        | "everybody-has-what-was-acknowledged"
-        | "homes-count-what-was-acknowledged" => {
+        name if NO_ACKNOWLEDGED_WRITE_IS_LOST.properties(family).next() == Some(name) => {
             ("keeps every acknowledged write", "can lose acknowledged writes")
         }
         "read-your-writes" => {

@@ -75,9 +75,11 @@ impl Reenact {
                 out,
             );
         }
-        let entry = find(&families, &self.scenario)?;
+        let (scenario, property) =
+            super::explain::meant(&self.scenario, self.property.first().map(String::as_str))?;
+        let entry = find(&families, &scenario)?;
         let family = family(&families, entry.family)?;
-        let property = chosen(entry, self.property.first().map(String::as_str))?;
+        let property = chosen(entry, property)?;
         interrupt::listen();
         let judgement = nearest(entry, property, &self.limits);
         let judged @ Judged { statement, finding, trace, .. } = &judgement.judged[property];

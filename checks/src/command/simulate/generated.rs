@@ -18,7 +18,7 @@ use crate::random::Runs;
 use crate::report::differences::differences;
 use crate::report::html::trace::Exhibit;
 use crate::report::locate::Locate;
-use crate::report::random::Tried;
+use crate::report::random::{Tried, undecided};
 use crate::report::{Length, Remarks, in_full, width};
 use crate::schedule::cores;
 use crate::suggest::unknown;
@@ -155,6 +155,7 @@ fn summarise(tried: &[Tried], out: &mut dyn Write) -> Result<(), Failure> {
     let took = seconds(tried.iter().map(|it| it.time).sum());
     Ok(writeln!(
         out,
-        "{runs} walks in {runs} scenarios, {steps} steps of {kinds} kinds, in {took}: {result}"
+        "{runs} walks in {runs} scenarios, {steps} steps of {kinds} kinds, in {took}: {result}{}",
+        undecided(tried)
     )?)
 }

@@ -102,7 +102,7 @@ fn has_budgets<P: Subject>(policy: P, lines: &Lines) -> bool {
 }
 
 /// A plan without faults or clients, in which the replicas behind narrow links are a `distance` away.
-fn calm<P: Subject>(seed: u64, policy: P, distance: Duration) -> Plan<P> {
+pub(crate) fn calm<P: Subject>(seed: u64, policy: P, distance: Duration) -> Plan<P> {
     let distances = (0..usize::from(policy.replicas())).map(|site| {
         if [FAR, NEW].contains(&site) { (distance, distance) } else { Default::default() }
     });

@@ -16,7 +16,7 @@ use holdfast_node::redis::resp::Response;
 use holdfast_reference::{Consistency, Freshness, Reference, Verdict};
 
 use super::session::Link;
-use super::{What, World};
+use super::{UNDECIDED, What, World};
 use crate::simulation::chance::{any, millis};
 use crate::simulation::commands::{Words, words};
 use crate::simulation::plan::Plan;
@@ -192,7 +192,9 @@ impl Lock {
             }
         }
         let reference = reference.with_wall_clocks(i64::MIN / 2, self.fastest.as_millis() as i64);
-        let Verdict::Wrong(wrong) = reference.check(&self.history) else { return Ok(()) };
+        let verdict = reference.check(&self.history);
+        UNDECIDED.set(UNDECIDED.get() + usize::from(verdict == Verdict::Undecided));
+        let Verdict::Wrong(wrong) = verdict else { return Ok(()) };
         let mut records: Vec<_> = self
             .history
             .operations()

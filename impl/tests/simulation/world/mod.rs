@@ -99,6 +99,8 @@ pub(crate) enum What {
 thread_local! {
     /// The time of all runs on this thread.
     pub(crate) static SIMULATED: Cell<Duration> = const { Cell::new(Duration::ZERO) };
+    /// The number of locks on this thread whose histories the reference could not decide.
+    pub(crate) static UNDECIDED: Cell<usize> = const { Cell::new(0) };
 }
 
 /// Datagrams that arrive within such a span are handled together, as on a node.

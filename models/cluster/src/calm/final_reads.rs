@@ -6,8 +6,10 @@
 use std::collections::BTreeSet;
 
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, RequestId, Timed, Token};
-use holdfast_reference::{Reference, ttls};
+use holdfast_contract::vocabulary::{
+    Key, Operation, Outcome, ReplicaId, RequestId, Terms, Timed, Token,
+};
+use holdfast_reference::{Reference, is_about_time, ttls};
 
 use super::{Calm, recovery};
 use crate::orderly::is_success;
@@ -27,9 +29,13 @@ pub(super) fn check<P: Protocol>(
     let now = |calm: &Calm<'_, P>| passed + clock(calm) - start;
     let operations = || view.history().operations().map(|(_, record)| &record.operation);
     let keys = operations().flat_map(|it| it.keys().cloned().chain(Timed::of(it).map(|it| it.key)));
-    let keys: BTreeSet<_> = keys.filter(|key| !key.is_reserved()).collect();
+    let keys: BTreeSet<_> = keys.filter(|key| !is_about_time(key)).collect();
     let waits: BTreeSet<_> =
         operations().flat_map(ttls).filter(|it| *it <= LONGEST_TTL).chain([0]).collect();
+    // The guarantees may rest on the quorums that the clients choose.
+    if let Some(terms) = view.clients().first().and_then(|it| it.terms().next()) {
+        calm.run.terms = Terms { context: None, ..terms };
+    }
     if reference.is_linearizable() {
         check_without_each_replica(view, &calm, &keys, reference)?;
     }

@@ -10,7 +10,7 @@ use crate::{
     Cluster, Conditions, Description, Environment, Judge, Kind, Narrate, Past, Property, View,
     Violation,
 };
-use holdfast_contract::protocol::{Effects, Input, Persist, Purpose};
+use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, Readings};
 use holdfast_contract::renaming::Renaming;
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
 
@@ -29,7 +29,7 @@ pub(super) trait Machine: Send + Sync {
         &self,
         me: ReplicaId,
         replica: &AnyValue,
-        now: Timestamp,
+        now: Readings,
         input: &Input<Erased>,
     ) -> Stepped;
     fn doubting(&self, durable: &AnyValue, is_short: bool, nonce: u64) -> Option<AnyValue>;
@@ -110,12 +110,12 @@ impl<P: Narrate> Machine for Typed<P> {
         &self,
         me: ReplicaId,
         replica: &AnyValue,
-        now: Timestamp,
+        now: Readings,
         input: &Input<Erased>,
     ) -> Stepped {
         let before: &P::Replica = replica.typed();
         let (mut after, mut effects) = (before.clone(), Effects::none());
-        self.protocol.step(me, &mut after, now, typed_input(input), &mut effects);
+        self.protocol.step_at(me, &mut after, now, typed_input(input), &mut effects);
         let replica =
             if after == *before { replica.clone() } else { AnyValue::replica::<P>(after) };
         Stepped { replica, effects: erased(effects) }

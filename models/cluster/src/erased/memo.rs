@@ -13,8 +13,8 @@ use rustc_hash::FxBuildHasher;
 
 use super::machine::Machine;
 use super::{AnyValue, Erased, Stepped};
-use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
+use holdfast_contract::protocol::{Input, Readings};
+use holdfast_contract::vocabulary::ReplicaId;
 
 /// The number of steps after which a memo starts anew. Each takes about a kilobyte.
 const MOST_STEPS: usize = 1 << 18;
@@ -25,7 +25,7 @@ pub(super) struct Memo(Mutex<Tables>);
 
 #[derive(Default)]
 struct Tables {
-    steps: HashMap<(ReplicaId, AnyValue, Timestamp, Input<Erased>), Stepped, FxBuildHasher>,
+    steps: HashMap<(ReplicaId, AnyValue, Readings, Input<Erased>), Stepped, FxBuildHasher>,
     replicas: Values,
     durables: Values,
     messages: Values,
@@ -41,7 +41,7 @@ impl Memo {
         machine: &dyn Machine,
         me: ReplicaId,
         replica: &AnyValue,
-        now: Timestamp,
+        now: Readings,
         input: Input<Erased>,
     ) -> Stepped {
         let question = (me, replica.clone(), now, input);

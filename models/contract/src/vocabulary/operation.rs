@@ -203,30 +203,30 @@ impl Operation {
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Read { key } => write!(f, "read {key}"),
-            Self::Write { key, value } => write!(f, "write {key} = {value}"),
-            Self::Delete { key } => write!(f, "delete {key}"),
-            Self::Add { key, amount } => write!(f, "add {amount} to {key}"),
+            Self::Read { key } => write!(f, "read {key:#}"),
+            Self::Write { key, value } => write!(f, "write {key:#} = {value:#}"),
+            Self::Delete { key } => write!(f, "delete {key:#}"),
+            Self::Add { key, amount } => write!(f, "add {amount} to {key:#}"),
             Self::CompareAndSet { key, expected: Some(expected), value } => {
-                write!(f, "change {key} from {expected} to {value}")
+                write!(f, "change {key:#} from {expected:#} to {value:#}")
             }
             Self::CompareAndSet { key, expected: None, value } => {
-                write!(f, "create {key} = {value}")
+                write!(f, "create {key:#} = {value:#}")
             }
             Self::AddReplica(replica) => write!(f, "add {replica}"),
             Self::RemoveReplica(replica) => write!(f, "remove {replica}"),
-            Self::Take { key } => write!(f, "take {key}"),
+            Self::Take { key } => write!(f, "take {key:#}"),
             Self::Clear => write!(f, "clear"),
             Self::Edit { key, edit } => match edit {
-                Edit::Include(element) => write!(f, "include {element} in {key}"),
-                Edit::Exclude(element) => write!(f, "exclude {element} from {key}"),
+                Edit::Include(element) => write!(f, "include {element:#} in {key:#}"),
+                Edit::Exclude(element) => write!(f, "exclude {element:#} from {key:#}"),
                 Edit::Insert { place, element } => {
-                    write!(f, "insert {element} at {} of {key}", place.0)
+                    write!(f, "insert {element:#} at {} of {key:#}", place.0)
                 }
-                Edit::Erase { place } => write!(f, "erase what is at {} of {key}", place.0),
+                Edit::Erase { place } => write!(f, "erase what is at {} of {key:#}", place.0),
             },
             Self::Transact { reads, writes, unchanged } => {
-                let reads = reads.iter().map(|key| format!("read {key}"));
+                let reads = reads.iter().map(|key| format!("read {}", key.in_words()));
                 let parts: Vec<_> =
                     reads.chain(written(writes)).chain(unwritten(unchanged)).collect();
                 write!(f, "{} in one transaction", parts.join(", "))
@@ -250,19 +250,16 @@ impl fmt::Display for Operation {
 
 fn written(writes: &[(Key, Option<Value>)]) -> impl Iterator<Item = String> {
     writes.iter().map(|(key, value)| {
-        let name = match key.timed() {
-            Some(key) => format!("the deadline of {key}"),
-            None => key.to_string(),
-        };
+        let name = key.in_words();
         match value {
-            Some(value) => format!("write {name} = {value}"),
+            Some(value) => format!("write {name} = {value:#}"),
             None => format!("delete {name}"),
         }
     })
 }
 
 fn unwritten(unchanged: &[(Key, LogPosition)]) -> impl Iterator<Item = String> {
-    unchanged.iter().map(|(key, at)| format!("find {key} unwritten since {at}"))
+    unchanged.iter().map(|(key, at)| format!("find {} unwritten since {at}", key.in_words()))
 }
 
 /// The reply to an operation.
@@ -294,7 +291,7 @@ impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Done => write!(f, "done"),
-            Self::Found(Some(value)) => write!(f, "{value}"),
+            Self::Found(Some(value)) => write!(f, "{value:#}"),
             Self::Found(None) => write!(f, "nothing"),
             Self::Siblings(values) => write_list(f, values, " beside "),
             Self::Counted(number) => write!(f, "{number}"),
@@ -320,7 +317,7 @@ fn write_list(
     between: &str,
 ) -> fmt::Result {
     for (index, value) in values.iter().enumerate() {
-        write!(f, "{}{value}", if index == 0 { "" } else { between })?;
+        write!(f, "{}{value:#}", if index == 0 { "" } else { between })?;
     }
     Ok(())
 }

@@ -42,6 +42,24 @@ impl Reserved<'_> {
     /// The name of the cluster time. Scans rely on all other names sorting before it.
     pub(super) const LAST: &'static [u8] = b"\0expires;";
 
+    /// One reserved key of each kind, from which the model checker draws its requests. A new kind does not compile until it is
+    /// listed here.
+    #[cfg(feature = "model-checking")]
+    #[doc(hidden)]
+    pub fn examples(key: &Key) -> impl Iterator<Item = Reserved<'_>> {
+        std::iter::successors(Some(Reserved::Deadline(key)), |last| match last {
+            Reserved::Deadline(_) => Some(Reserved::ClusterTime),
+            Reserved::ClusterTime => Some(Reserved::Turn(1)),
+            Reserved::Turn(_) => Some(Reserved::Release(ReplicaId(0), 0)),
+            Reserved::Release(..) => Some(Reserved::InDatabase(1, key.as_bytes())),
+            Reserved::InDatabase(..) => Some(Reserved::Salt),
+            Reserved::Salt => Some(Reserved::Barrier),
+            Reserved::Barrier => Some(Reserved::TimeOfDay),
+            Reserved::TimeOfDay => Some(Reserved::TimeRequest),
+            Reserved::TimeRequest => None,
+        })
+    }
+
     /// The key under which this item is stored.
     #[must_use]
     pub fn key(self) -> Key {
@@ -94,6 +112,20 @@ impl Key {
     #[must_use]
     pub fn cluster_time() -> Self {
         Reserved::ClusterTime.key()
+    }
+
+    /// The key as a transaction's description names it.
+    pub(super) fn in_words(&self) -> String {
+        let clocks = [
+            (Reserved::ClusterTime, "the cluster time"),
+            (Reserved::TimeOfDay, "the time of day"),
+            (Reserved::TimeRequest, "the time request"),
+        ];
+        match (self.timed(), clocks.iter().find(|(it, _)| it.key() == *self)) {
+            (Some(key), _) => format!("the deadline of {key:#}"),
+            (None, Some((_, name))) => (*name).to_owned(),
+            (None, None) => format!("{self:#}"),
+        }
     }
 
     pub(super) fn is_cluster_time(&self) -> bool {

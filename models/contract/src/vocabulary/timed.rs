@@ -86,8 +86,8 @@ impl Timed {
 impl fmt::Display for Timed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.value {
-            Some(value) => write!(f, "write {} = {value}", self.key)?,
-            None => write!(f, "keep {}", self.key)?,
+            Some(value) => write!(f, "write {:#} = {value:#}", self.key)?,
+            None => write!(f, "keep {:#}", self.key)?,
         }
         match self.until {
             Until::Never => f.write_str(" without a deadline")?,

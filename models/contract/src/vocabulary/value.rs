@@ -85,15 +85,23 @@ impl From<i64> for Value {
     }
 }
 
+/// With `{:#}`, no bytes are written as `""`, so that a sentence has no gap.
+fn write_escaped(bytes: &[u8], f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    if bytes.is_empty() && f.alternate() {
+        return f.write_str("\"\"");
+    }
+    fmt::Display::fmt(&bytes.escape_ascii(), f)
+}
+
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.as_bytes().escape_ascii().fmt(f)
+        write_escaped(self.as_bytes(), f)
     }
 }
 
 impl fmt::Display for Value {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.as_bytes().escape_ascii().fmt(f)
+        write_escaped(self.as_bytes(), f)
     }
 }
 

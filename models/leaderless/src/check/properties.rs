@@ -41,7 +41,9 @@ properties! { for Leaderless;
     pub const ACKNOWLEDGED_UPDATES_ARE_STORED = invariant("acknowledged-updates-are-stored", |view| {
         let policy = view.protocol();
         held(view).all(|(_, key, holders)| {
-            holders.len() >= usize::from(policy.enough(policy.write_quorum, homes(view, key)))
+            let configured = policy.enough(policy.write_quorum, homes(view, key));
+            let chosen = view.terms().map(|it| it.write_quorum.unwrap_or(configured)).min();
+            holders.len() >= usize::from(chosen.unwrap_or(configured))
         })
     });
 

@@ -1,12 +1,12 @@
 //! Decides which configurations each theorem applies to, and which properties follow from it.
 
-use holdfast_cluster::{Ask, Client, Conditions, Environment, NetworkKind, Session, Step};
+use holdfast_cluster::{Ask, Client, Conditions, Environment, NetworkKind, Step};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_prove::theorem::Theorem;
 
 use crate::check::properties::{
     ACKNOWLEDGED_UPDATES_ARE_STORED, ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT,
-    EQUAL_VERSIONS_ARE_EQUAL, NO_ACKNOWLEDGED_UPDATE_IS_LOST, READ_QUORUMS_MEET_WRITE_QUORUMS,
+    EQUAL_VERSIONS_ARE_EQUAL, NO_ACKNOWLEDGED_UPDATE_IS_LOST,
 };
 use crate::proof::{QUORUM_READS, QUORUM_REGISTER};
 use crate::{Fallback, Leaderless, WriteBack};
@@ -29,11 +29,9 @@ impl Leaderless {
         }
         // The theorem is about what disks have held. Those of replicas that are lost for good are gone.
         let lost = environment.faults.permanent_crashes;
-        let about_disks = [
-            READ_QUORUMS_MEET_WRITE_QUORUMS,
-            ACKNOWLEDGED_UPDATES_ARE_STORED,
-            ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT,
-        ];
+        // That quorums intersect is an assumption of the theorem, and not one of its conclusions.
+        let about_disks =
+            [ACKNOWLEDGED_UPDATES_ARE_STORED, ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT];
         if about_disks.iter().any(|it| it.name == property) {
             return (lost == 0).then_some(&QUORUM_READS);
         }
@@ -78,7 +76,7 @@ impl Leaderless {
         };
         *self == usual
             && matches!(self.fallback, Fallback::Nobody | Fallback::KeepsHints)
-            && clients.iter().all(|client| !matches!(client.session, Session::ReadQuorum(_)))
+            && !choose_quorums(clients)
     }
 
     /// Whether a write quorum holds what a read returns. Answers that agree show that only if they are w.
@@ -105,4 +103,9 @@ fn only_reads_and_writes(clients: &[Client]) -> bool {
         Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => true,
     };
     clients.iter().flat_map(|client| client.script).all(is_plain)
+}
+
+/// Whether a request of `clients` overrides a configured quorum.
+pub(crate) fn choose_quorums(clients: &[Client]) -> bool {
+    clients.iter().flat_map(Client::terms).any(|it| it.write_quorum.or(it.read_quorum).is_some())
 }

@@ -9,7 +9,7 @@
 //! request is answered if replicas take their required actions.
 
 mod actions;
-mod coverage;
+pub(crate) mod coverage;
 pub(crate) mod progress;
 pub(crate) mod recovery;
 pub(crate) mod refinement;

@@ -32,13 +32,31 @@ pub const PROMISES: &[Promise<Certification>] = &[
             FIRST_COMMITTER_WINS,
             WATCHED_REGISTERS_ARE_UNCHANGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED,
-            Property::guarantee(Guarantee::SnapshotIsolation),
         ],
         "where the log never loses a committed entry, and replicas apply only committed entries",
         Certification::certifies,
     ),
     Promise::new(
-        &[NO_WRITE_SKEW, NO_READ_ONLY_ANOMALY, Property::guarantee(Guarantee::Serializable)],
+        &[Property::guarantee(Guarantee::SnapshotIsolation)],
+        "where the log never loses a committed entry, and replicas apply only committed entries; with TTLs, `answers-are-allowed` checks it",
+        |policy, under| policy.certifies(under) && !under.expires_keys(),
+    ),
+    Promise::new(
+        &[QUORUMS_INTERSECT],
+        "where the quorums of the log intersect, and replicas apply only committed entries",
+        |policy, under| policy.certifies(under) && policy.log.has_intersecting_quorums(under),
+    ),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Serializable)],
+        "where the conflict check also covers the keys that a transaction has read; with TTLs, `answers-are-allowed` checks it",
+        |policy, under| {
+            policy.certifies(under)
+                && policy.certificate == Certificate::ReadsAndWrites
+                && !under.expires_keys()
+        },
+    ),
+    Promise::new(
+        &[NO_WRITE_SKEW, NO_READ_ONLY_ANOMALY],
         "where the conflict check also covers the keys that a transaction has read",
         |policy, under| {
             policy.certifies(under) && policy.certificate == Certificate::ReadsAndWrites

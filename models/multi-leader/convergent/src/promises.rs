@@ -97,7 +97,7 @@ pub const PROMISES: &[Promise<Convergent>] = &[
             policy.steps_as_proved(under.asks(Convergent::edits_text)) && under.disks_remember()
         },
     ),
-    Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, PARTS_FIT_TOGETHER]),
+    Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, DISKS_CAN_KEEP_DIFFERENCES, PARTS_FIT_TOGETHER]),
     Promise::new(
         &[
             QUIET_MEANS_AGREED,
@@ -124,7 +124,7 @@ pub const PROMISES: &[Promise<Convergent>] = &[
 ];
 
 fn has_contexts(under: &Conditions) -> bool {
-    under.clients.iter().any(|it| it.session == Session::WithContext)
+    under.terms().any(|it| it.context.is_some())
 }
 
 impl Specified for Convergent {
@@ -132,7 +132,10 @@ impl Specified for Convergent {
 
     fn reference(&self, under: &Conditions) -> Option<Reference> {
         let overwrites = match self.register {
-            RegisterRule::KeepAll if under.all_clients_use(Session::WithContext) => {
+            RegisterRule::KeepAll
+                if under.all_clients_use(Session::WithContext)
+                    && under.terms().all(|it| it.context.is_some()) =>
+            {
                 Overwrites::Seen
             }
             _ if has_contexts(under) => Overwrites::Any,

@@ -8,7 +8,7 @@ use crate::{Conflict, LockLife, Locking, ReadRule, Safeguards, Timer};
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
-use holdfast_cluster::{Conditions, Promise, Property, expect_that};
+use holdfast_cluster::{Conditions, FaultBudget, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -30,9 +30,12 @@ pub const PROMISES: &[Promise<Locking>] = &[
     // A restored disk may still be prepared for a finished transaction, and so may a replica that an abort has not reached.
     Promise::new(
         &[ONE_PROMISE_A_KEY],
-        "where locks do not expire, and no disk loses synced data",
+        "where locks do not expire, no disk loses synced data, and at most one timeout or crash releases locks",
         |policy, under| {
+            // Two transactions that have each lost a lock may both be prepared, until the replica that released it refuses.
+            let FaultBudget { suspicions, crashes, unclean_crashes, .. } = under.faults();
             policy.remembers(under)
+                && suspicions.saturating_add(crashes).saturating_add(unclean_crashes) <= 1
                 && under.disks_remember()
                 && policy.life == LockLife::UntilReleased
         },
@@ -48,7 +51,7 @@ pub const PROMISES: &[Promise<Locking>] = &[
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
     Promise::new(
-        &[Property::guarantee(Guarantee::Linearizable)],
+        &[Property::guarantee(Guarantee::Linearizable), QUORUMS_INTERSECT],
         "where reads respect locks, no disk loses synced data undetected, and one disk loses none",
         |policy, under| policy.keeps_a_copy(under) && policy.read == ReadRule::Respectful,
     ),

@@ -6,6 +6,7 @@ mod rewriting;
 mod succession;
 mod fencing;
 mod quorums;
+mod intersection;
 pub mod recovering;
 pub mod witnesses;
 pub(crate) mod predicates;

@@ -17,6 +17,7 @@ use holdfast_contract::consistency::{no_dirty_read, no_lost_acknowledged_write};
 use holdfast_contract::vocabulary::LogPosition;
 
 pub use super::fencing::*;
+pub use super::intersection::*;
 pub use super::quorums::*;
 pub use super::rewriting::*;
 pub use super::succession::*;
@@ -328,6 +329,7 @@ pub const ABOUT_ACKNOWLEDGED: &[Property<SingleLeader>] = &[
     NO_ACKNOWLEDGED_UPDATE_IS_LOST,
     ACKNOWLEDGED_LOGS_AGREE,
     LEADERS_ARE_COMPLETE,
+    QUORUMS_INTERSECT,
     READERS_SEE_A_PREFIX,
     ACKNOWLEDGED_UPDATES_ARE_ON_DISK,
     SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE,

@@ -50,7 +50,7 @@ impl Turn<'_> {
     /// 1. A leader reads the timestamp from `tip`, and any other replica from `exposed`. The replica remembers which log entry
     ///    wrote the timestamp. Whenever that entry changes, set `offset := arrival − timestamp`. Here `arrival` is the reading of
     ///    the monotonic clock when the replica last started, or appended an entry with a timestamp. After installing a snapshot,
-    ///    it is the present reading until the next such entry. So time also counts while the cluster has no leader.
+    ///    it is the present reading until the next such entry. A leader keeps `offset` while only `exposed` has a timestamp. So time also counts while the cluster has no leader.
     /// 2. The replica's cluster time is its monotonic clock minus `offset`. But it is the wall clock while no TTL depends on the
     ///    offset: if there is no timestamp, or if `exposed` includes the timestamp's entry and has no TTL register.
     /// 3. Also recompute `offset` in three cases: after a restart, after installing a snapshot from the leader, and after
@@ -62,9 +62,12 @@ impl Turn<'_> {
         };
         let known = self.replica.replayed.anchor;
         let arrival = self.replica.replayed.stamped_by.unwrap_or(self.now.monotonic);
-        self.replica.replayed.anchor = store.timestamp().map(|(position, timestamp)| {
+        let logged = store.timestamp().map(|(position, timestamp)| {
             let offset = arrival.0.wrapping_sub(timestamp.0).cast_signed();
             known.filter(|it| it.position == position).unwrap_or(Anchor { position, offset })
         });
+        // Until a `Clear` is committed, the leader still answers reads of the TTLs that it removes.
+        let is_clearing = self.replica.exposed.timestamp().is_some();
+        self.replica.replayed.anchor = logged.or(known.filter(|_| is_clearing));
     }
 }

@@ -4,8 +4,8 @@ use super::turn::Leading;
 use super::turn::Turn;
 use crate::{Leader, Message, PendingRead, Progress, ReadRule, Safeguard};
 use holdfast_contract::vocabulary::{
-    ClientId, Clocks, Epoch, Operation, Refusal, ReplicaId, ReplicaSet, Reply, Request, RequestId,
-    StateMachine, Timestamp, Token,
+    Author, ClientId, Clocks, Epoch, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply,
+    Request, RequestId, StateMachine, Timestamp, Token,
 };
 
 impl Turn<'_> {
@@ -161,6 +161,8 @@ impl Leading<'_> {
     /// 1. If `commit_position ≥ epoch_start`, answer each read in `reads` whose round a majority has confirmed. A follower has
     ///    confirmed all rounds up to the `round` in its `Progress`, and the leader counts as having confirmed every round. Answer
     ///    from `exposed`, in the order of arrival. Remove each answered read from `reads`, and record its reply in `served`.
+    ///    But if a key of the read has expired in `exposed` and not in `tip`, refuse with `Behind` and record nothing, unless the
+    ///    client table already has that outcome for the read. Rule 5.5 then logs the repeated read.
     /// 2. If reads remain queued, and all of them wait for `round + 1`, start that round: set `round := round + 1`, and send
     ///    `Confirm` with `asked_at = 0` to the other members.
     /// 3. While reads are queued, the leader repeats its current `Confirm` (with the same `round`) on each `Heartbeat`, in case it was
@@ -237,8 +239,16 @@ impl Leader {
     ) -> Vec<(ClientId, Reply)> {
         let mut replies = Vec::new();
         for read in self.reads.extract_if(.., |read| read.round <= confirmed) {
-            let answer = answer(store, read.request, &read.operation, clocks);
-            self.served.insert(read.client, answer.clone());
+            let mut answer = answer(store, read.request, &read.operation, clocks);
+            let is_deleting = store.finds_expired(&read.operation, clocks)
+                && !self.tip.finds_expired(&read.operation, clocks);
+            if is_deleting
+                && !store.has_deferred(Author { client: read.client, request: read.request })
+            {
+                answer.outcome = Outcome::Refused(Refusal::Behind);
+            } else {
+                self.served.insert(read.client, answer.clone());
+            }
             replies.push((read.client, answer));
         }
         replies

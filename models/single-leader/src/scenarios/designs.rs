@@ -21,7 +21,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
         "Does an acknowledged write survive a crash and a timeout if the leader waits for no follower?"
         standbys(AckRule::Asynchronous), A_CRASH, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
-        violated LEADERS_ARE_COMPLETE 3, NO_ACKNOWLEDGED_UPDATE_IS_LOST 4;
+        violated LEADERS_ARE_COMPLETE 3, QUORUMS_INTERSECT 3, NO_ACKNOWLEDGED_UPDATE_IS_LOST 4;
 
     "design-asynchronous-convergence"
         "Do replicas converge after a lost message if the leader waits for no follower?"
@@ -39,7 +39,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
         "Does an acknowledged write survive a crash and a timeout if the leader waits for one of two followers?"
         standbys(AckRule::Followers(1)), A_CRASH, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
-        violated LEADERS_ARE_COMPLETE 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
+        violated LEADERS_ARE_COMPLETE 5, QUORUMS_INTERSECT 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
 
     "design-semi-synchronous-convergence"
         "Do replicas converge after a lost message if the leader waits for one of two followers?"
@@ -57,7 +57,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
         "Does an acknowledged write survive a crash and a timeout if the leader waits until all followers have applied a write?"
         SYNCHRONOUS, A_CRASH, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
-        holds LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        holds LEADERS_ARE_COMPLETE, QUORUMS_INTERSECT, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "design-synchronous-convergence"
         "Do replicas converge after a lost message if the leader waits until all followers have applied a write?"
@@ -75,7 +75,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
         "Does an acknowledged write survive a crash and a timeout if majorities commit, elect and confirm reads?"
         MAJORITY, A_CRASH, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
-        holds LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+        holds LEADERS_ARE_COMPLETE, QUORUMS_INTERSECT, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
     "design-majority-convergence"
         "Do replicas converge after a lost message if majorities commit, elect and confirm reads?"

@@ -8,7 +8,7 @@ use crate::SingleLeader;
 use holdfast_contract::bench::outcome;
 use holdfast_contract::protocol::Readings;
 use holdfast_contract::vocabulary::{
-    Deadline, Key, LogEntry, Operation, Outcome, Refusal, Timestamp,
+    Deadline, Epoch, Key, LogEntry, Operation, Outcome, Refusal, Timestamp,
 };
 
 const POLICY: SingleLeader = SingleLeader::majority(3);
@@ -191,4 +191,48 @@ fn a_write_takes_effect_while_the_deletion_of_its_expired_key_is_not_committed()
     bench.ask(3, 1, Operation::Read { key: key.clone() });
     bench.ask(4, 1, Operation::Write { key: key.clone(), value: value(7) });
     assert_eq!(bench.leading().tip.read(&key), Some(&value(7)));
+}
+
+#[test]
+fn a_read_of_a_ttl_waits_until_the_deletion_of_its_expired_key_is_committed() {
+    let policy = SingleLeader { read: crate::ReadRule::LeaderLocal, ..POLICY };
+    let (mut bench, key) = (Bench::leader(policy, 0), Key::from("lock"));
+    bench.ask(2, 1, logging(0));
+    bench.receive(1, appended(1, 1));
+    bench.now = Timestamp(2_000);
+    bench.ask(3, 1, Operation::Read { key: key.clone() });
+    let (reads, writes, unchanged) = (vec![key.deadline()], Vec::new(), Vec::new());
+    assert_eq!(bench.ask(4, 1, Operation::Transact { reads, writes, unchanged }).reply, []);
+    let replies = bench.receive(1, appended(1, 3)).reply;
+    assert_eq!(replies[1].1.outcome, Outcome::Transacted(vec![None]));
+}
+
+#[test]
+fn a_key_that_is_written_with_a_deadline_in_the_past_is_deleted_at_once() {
+    let (mut bench, key) = (Bench::leader(POLICY, 0), Key::from("lock"));
+    bench.now = Timestamp(2_000);
+    bench.ask(2, 1, logging(0));
+    assert_eq!(bench.leading().tip.read(&key), None);
+}
+
+#[test]
+fn a_queued_read_does_not_find_a_key_that_expired_before_its_write_was_committed() {
+    let (mut bench, key) = (Bench::leader(POLICY, 0), Key::from("lock"));
+    bench.ask(2, 1, logging(0));
+    bench.now = Timestamp(2_000);
+    bench.ask(3, 1, Operation::Read { key: key.clone() });
+    bench.ask(4, 1, Operation::Read { key });
+    bench.receive(1, appended(1, 1));
+    let confirmed = crate::Message::Confirmed { epoch: Epoch(1), round: 1, asked_at: Timestamp(0) };
+    assert_eq!(bench.receive(1, confirmed).reply[0].1.outcome, Outcome::Refused(Refusal::Behind));
+}
+
+#[test]
+fn a_leader_keeps_its_cluster_time_until_a_clear_is_committed() {
+    let mut bench = Bench::leader(POLICY, 0);
+    bench.ask(2, 1, logging(0));
+    bench.receive(1, appended(1, 1));
+    bench.ask(2, 2, Operation::Clear);
+    let corrected = Readings::new(Timestamp(5), 60_000);
+    assert_eq!(POLICY.clocks_at(bench.replica(), corrected).cluster(), Some(Timestamp(5)));
 }

@@ -2,7 +2,7 @@
 
 use super::bench::{Bench, Roles, compacted};
 use super::messages::{append, appended, at, mark, refused, request_vote, to, vote};
-use crate::{Contact, Election, Leaving, Message, SingleLeader, Timer};
+use crate::{Contact, Election, Leaving, Message, Persistence, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{Epoch, Operation, Refusal, ReplicaId, ReplicaSet};
 
 const TWO: ReplicaSet = ReplicaSet::of(&[2]);
@@ -21,6 +21,19 @@ fn a_witness_refuses_candidates_that_lack_what_it_acknowledged() {
     bench.restart();
     assert!(!bench.receive(1, request_vote(2, mark(1, 2))).send.contains(&to(1, vote(2, true))));
     assert_eq!(bench.receive(1, request_vote(3, mark(1, 3))).send, [to(1, vote(3, true))]);
+}
+
+#[test]
+fn a_witness_hears_of_an_entry_only_once_the_leaders_disk_has_it() {
+    let write = || Operation::Write { key: "x".into(), value: "1".into() };
+    let mut bench =
+        Bench::start(SingleLeader { persistence: Persistence::InParallel, ..WITNESSED }, 0);
+    assert!(bench.ask(1, 1, write()).send.contains(&to(2, append(1, mark(0, 0), &[], 0))));
+    assert_eq!(bench.receive(0, appended(1, 1)).send, [to(2, append(1, mark(1, 1), &[], 0))]);
+
+    let mut bench =
+        Bench::start(SingleLeader { persistence: Persistence::WhileSending, ..WITNESSED }, 0);
+    assert_eq!(bench.ask(1, 1, write()).persist, bench.synced());
 }
 
 #[test]

@@ -10,10 +10,12 @@ use holdfast_cluster::requests::operations;
 use holdfast_cluster::script::{Expiring, Transaction};
 use holdfast_cluster::{Ask, Custom, interned};
 use holdfast_contract::vocabulary::{
-    Edit, Key, Only, Operation, Request, RequestId, Timed, Timestamp, Until,
+    Deadline, Edit, Key, Only, Operation, Request, RequestId, Reserved, Timed, Timestamp, Until,
+    deadline_in,
 };
 
 use super::TIME_OF_DAY;
+use super::data::{Data, name};
 use crate::explore::Random;
 use crate::generated::events::Event;
 use crate::repertoire::Events;
@@ -27,9 +29,6 @@ macro_rules! all {
     }};
 }
 
-/// With few keys, requests conflict. With many, replicas hold different keys, and a lost update is not soon overwritten.
-const KEYS: &[&str] = &["x", "y", "z", "w", "k", "l", "m", "n", "p", "q", "r", "s"];
-
 static EXAMPLES: LazyLock<Vec<Operation>> = LazyLock::new(|| operations(0));
 
 /// The source of one run's requests.
@@ -40,15 +39,13 @@ pub(super) struct Requests {
     variants: Vec<Vec<&'static Operation>>,
     /// The relative frequency of each variant.
     weights: Vec<usize>,
-    keys: &'static [&'static str],
-    /// Whether counters, sets and texts have keys of their own.
-    has_typed_keys: bool,
+    data: Data,
+    /// The keys of a counter, a set and a text, if these have keys of their own.
+    typed_keys: Option<[&'static str; 3]>,
     /// The TTLs that the run uses, if any.
     ttls: Vec<u64>,
-    /// Whether the run has non-numeric values, sums that overflow, and absolute deadlines.
-    has_edge_cases: bool,
-    /// The keys and values written so far. Each value is different, so that a read shows which write it has seen.
-    values: Vec<(&'static str, &'static str)>,
+    /// Whether transactions ask for the leader's time of day, as scripts do.
+    has_time_of_day: bool,
 }
 
 impl Requests {
@@ -67,7 +64,7 @@ impl Requests {
                 Operation::Read { .. } => true,
                 Operation::AddReplica(_) | Operation::RemoveReplica(_) => false,
                 Operation::Clear => random.one_in(6),
-                Operation::Edit { .. } if !has_collections => random.one_in(20),
+                Operation::Edit { .. } if !has_collections => random.one_in(8),
                 _ => random.below(2 + options) > 0,
             };
             let is_used = is_drawn || events.iter().any(|it| it.sends(&examples[0]));
@@ -87,24 +84,29 @@ impl Requests {
         }
         let (variants, weights): (Vec<_>, _) = variants.into_iter().unzip();
         let has_ttls = variants.iter().any(|it| Timed::of(it[0]).is_some());
+        let data = Data::new(&mut random);
+        let typed_keys =
+            (has_collections && !random.one_in(6)).then(|| data.typed_keys(&mut random));
         Self {
             replicas,
             variants,
             weights,
-            keys: &KEYS[..random.pick(&[1, 2, 2, 3, 4, KEYS.len()])],
-            has_typed_keys: has_collections && !random.one_in(6),
+            data,
+            typed_keys,
             ttls: if has_ttls {
                 vec![random.pick(&[1, 2, 3, 50]), random.pick(&[2, 8, 10_000])]
             } else {
                 Vec::new()
             },
-            has_edge_cases: random.one_in(3),
-            values: Vec::new(),
+            has_time_of_day: has_ttls && random.one_in(2),
             random,
         }
     }
 
     pub(super) fn on_data(&mut self) -> Ask {
+        if self.has_time_of_day && self.random.one_in(4) {
+            return Ask::Custom(Custom(Box::leak(Box::new(self.transaction()))));
+        }
         let examples = &self.variants[self.random.weighted(&self.weights).unwrap_or_default()];
         let example = self.random.pick(examples);
         self.redraw(example)
@@ -119,10 +121,10 @@ impl Requests {
     }
 
     fn redraw(&mut self, example: &Operation) -> Ask {
-        let key = self.random.pick(self.keys);
-        let [counter, set, text] =
-            if self.has_typed_keys { ["counter", "set", "text"] } else { [key; 3] };
-        let (element, place) = (self.random.pick(&["a", "b"]), self.random.below(4) as u32);
+        let key = self.random.pick(&self.data.keys);
+        let [counter, set, text] = self.typed_keys.unwrap_or([key; 3]);
+        let element = self.data.element(&mut self.random);
+        let place = if self.is_edge_case() { u32::MAX } else { self.random.below(4) as u32 };
         let replica = self.random.below(self.replicas.into()) as u8;
         match example {
             Operation::Read { key: _ } => {
@@ -140,8 +142,7 @@ impl Requests {
             }
             Operation::CompareAndSet { key: _, expected: _, value: _ } => {
                 // Expect a recent value, because a comparison that can never succeed tests nothing.
-                let mut of_key = self.values.iter().rev().filter(|(written, _)| *written == key);
-                let recent = of_key.nth(self.random.pick(&[0, 0, 1, 2])).map(|(_, value)| *value);
+                let recent = self.data.recent(key, &mut self.random);
                 Ask::CompareAndSet(key, recent.filter(|_| !self.random.one_in(4)), self.value(key))
             }
             Operation::Edit { key: _, edit } => match edit {
@@ -164,52 +165,103 @@ impl Requests {
     }
 
     fn is_edge_case(&mut self) -> bool {
-        self.has_edge_cases && self.random.one_in(4)
+        self.data.is_edge_case(&mut self.random)
     }
 
     fn value(&mut self, key: &'static str) -> &'static str {
-        let prefix = if self.is_edge_case() { self.random.pick(&["v", "0", "-"]) } else { "" };
-        let value = interned(&format!("{prefix}{}00", self.values.len() + 1));
-        self.values.push((key, value));
-        value
+        self.data.value(key, &mut self.random)
     }
 
     fn some_keys(&mut self, counts: &[usize]) -> Vec<&'static str> {
-        (0..self.random.pick(counts)).map(|_| self.random.pick(self.keys)).collect()
+        (0..self.random.pick(counts)).map(|_| self.random.pick(&self.data.keys)).collect()
     }
 
-    /// Draws a transaction on any keys, possibly repeated. In a run with TTLs, it also reads and writes TTLs, and logs the cluster time as
-    /// nodes do.
+    /// Draws a transaction on any keys, possibly repeated. In a run with TTLs, it also uses the registers of TTLs and clocks.
     fn transaction(&mut self) -> Transaction {
-        let name = |key: Key| interned(&String::from_utf8_lossy(key.as_bytes()));
+        // A larger transaction mostly reads or writes the keys that it watches, which could hide that a watch is ignored.
+        if self.random.one_in(3) {
+            let (key, watched) =
+                (self.random.pick(&["other", self.data.keys[0]]), self.some_keys(&[1, 2]));
+            return Transaction::new(
+                &[],
+                vec![(key, Some(self.value(key)))].leak(),
+                watched.leak(),
+            );
+        }
         let (mut reads, mut writes) = (self.some_keys(&[0, 1, 2]), Vec::new());
-        for key in self.some_keys(&[0, 1, 2, 2, 3]) {
+        for key in self.some_keys(&[0, 0, 1, 2, 2, 3]) {
             reads.extend(self.random.one_in(2).then_some(key));
             writes.push((key, (!self.random.one_in(3)).then(|| self.value(key))));
         }
         if !self.ttls.is_empty() {
-            reads.extend(
-                self.some_keys(&[0, 1]).into_iter().map(|key| name(Key::from(key).deadline())),
-            );
-            if let Some(&(key, Some(_))) = writes.last().filter(|_| self.random.one_in(2)) {
-                let ttl = interned(&format!("+{}", self.random.pick(&self.ttls)));
-                writes.push((name(Key::from(key).deadline()), Some(ttl)));
+            let ttl_of = |key| name(&Key::from(key).deadline());
+            reads.extend(self.some_keys(&[0, 1, 2]).into_iter().map(ttl_of));
+            if let Some(&(key, value)) = writes.last().filter(|_| self.random.one_in(2)) {
+                writes.push((ttl_of(key), value.and_then(|_| self.written_ttl())));
             }
-            writes.extend(self.random.one_in(8).then(|| (name(Key::cluster_time()), Some("0"))));
+            let cluster_time = name(&Key::cluster_time());
+            reads.extend((!self.random.one_in(3)).then_some(cluster_time));
+            writes.extend(
+                self.random.one_in(8).then(|| (cluster_time, self.random.pick(&[None, Some("0")]))),
+            );
+        }
+        if self.has_time_of_day {
+            let [time, request] =
+                [Reserved::TimeOfDay, Reserved::TimeRequest].map(|it| name(&it.key()));
+            reads.extend([time, request].into_iter().take(self.random.pick(&[0, 1, 1, 2])));
+            if self.random.one_in(2) {
+                writes.push((request, self.least_time()));
+            } else if self.random.one_in(2) {
+                writes.clear();
+            }
         }
         Transaction::new(reads.leak(), writes.leak(), self.some_keys(&[0, 0, 0, 1, 1, 2]).leak())
     }
 
+    /// What a transaction writes to a TTL register: a TTL, an absolute deadline, the cluster time of a TTL that it keeps, or nothing.
+    fn written_ttl(&mut self) -> Option<&'static str> {
+        let value = match self.random.below(8) {
+            0 => return None,
+            1 => Deadline::Wall(self.deadline()).value(),
+            2 => Deadline::Cluster(self.deadline()).value(),
+            _ => deadline_in(self.ttl()),
+        };
+        Some(interned(&value.to_string()))
+    }
+
+    /// The time of day that a transaction asks the leader to log at least, in microseconds.
+    fn least_time(&mut self) -> Option<&'static str> {
+        let soon = TIME_OF_DAY * 1_000 + self.random.below(600_000) as i64;
+        let least = if self.is_edge_case() {
+            self.random.pick(&[i64::MIN, i64::MAX])
+        } else {
+            self.random.pick(&[0, soon])
+        };
+        (!self.random.one_in(8)).then(|| interned(&least.to_string()))
+    }
+
+    fn ttl(&mut self) -> u64 {
+        let is_extreme = self.is_edge_case();
+        self.random.pick(if is_extreme {
+            &[0, 1 << 32, i64::MAX as u64, u64::MAX]
+        } else {
+            &self.ttls
+        })
+    }
+
+    fn deadline(&mut self) -> Timestamp {
+        let soon = TIME_OF_DAY.unsigned_abs() + self.random.below(40) as u64;
+        let times =
+            if self.is_edge_case() { [0, 1, i64::MAX as u64] } else { [soon, soon, 2 * soon] };
+        Timestamp(self.random.pick(&times))
+    }
+
     fn expiring(&mut self, key: &'static str, example: &Timed) -> Expiring {
         let Timed { key: _, value: _, until, only: _, tells: _ } = example;
-        let ttl = self.random.pick(&self.ttls);
         let until = match until {
             Until::Never | Until::Kept => *until,
-            Until::After(_) if !self.is_edge_case() => Until::After(ttl),
-            Until::After(_) | Until::At(_) => {
-                let soon = TIME_OF_DAY.unsigned_abs() + self.random.below(40) as u64;
-                Until::At(Timestamp(self.random.pick(&[1, soon, soon, 2 * soon])))
-            }
+            Until::After(_) if !self.random.one_in(10) => Until::After(self.ttl()),
+            Until::After(_) | Until::At(_) => Until::At(self.deadline()),
         };
         let conditions = all![
             Only::Always,

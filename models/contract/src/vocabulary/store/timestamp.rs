@@ -71,12 +71,15 @@ impl StateMachine {
     /// The store on which to execute an `operation` that reads the cluster time. Returns `None` if this store can be used unchanged.
     #[must_use]
     pub fn shown_to(&self, operation: &Operation, clocks: Clocks) -> Option<Self> {
-        let Operation::Transact { reads, .. } = operation else { return None };
-        reads.iter().any(Key::is_cluster_time).then(|| self.showing(clocks))
+        operation.reads_cluster_time().then(|| self.showing(clocks))
     }
 }
 
 impl Operation {
+    pub(super) fn reads_cluster_time(&self) -> bool {
+        matches!(self, Self::Transact { reads, .. } if reads.iter().any(Key::is_cluster_time))
+    }
+
     /// Whether this update, as a leader has logged it, writes the cluster time.
     #[must_use]
     pub fn is_stamped(&self) -> bool {

@@ -33,6 +33,11 @@ properties! { for Certification;
         })
     });
 
+    /// Every set of replicas that can now elect a leader includes one that holds each acknowledged write.
+    pub const QUORUMS_INTERSECT = invariant("quorums-intersect", |view| {
+        holdfast_single_leader::properties::quorums_intersect(&view.protocol().log, view, |it| &it.log)
+    });
+
     /// Of two concurrent transactions in a log that write the same key, at most one commits.
     pub const FIRST_COMMITTER_WINS = invariant("first-committer-wins", |view| {
         memories(view).all(|durable| {
@@ -137,7 +142,7 @@ properties! { for Certification;
 
 /// Invariants of acknowledged updates.
 pub const ABOUT_ACKNOWLEDGED: &[Property<Certification>] =
-    &[ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED];
+    &[ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, QUORUMS_INTERSECT];
 
 /// Anomalies that transactions over several registers must not show.
 pub const ABOUT_TRANSACTIONS: &[Property<Certification>] =

@@ -14,7 +14,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Well-known desi
         "Does an acknowledged write survive a crash and a timeout if transactions are certified in a Raft log?"
         Certification::write_sets(3), A_CRASH, ONE_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
-        holds DECISIONS_AGREE, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
+        holds DECISIONS_AGREE, QUORUMS_INTERSECT, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
 
     "design-certification-convergence"
         "Do replicas converge after a lost message if transactions are certified in a Raft log?"

@@ -97,6 +97,13 @@ fn a_read_that_finds_an_expired_key_logs_no_value_and_is_answered_when_it_is_rep
     }
 }
 
+/// The reply would carry the position of its entry, and a client that watched the absent key from there would miss a write before it.
+#[test]
+fn a_logged_read_of_a_key_that_is_not_certified_is_repeated() {
+    let executed = submitted(Certificate::Writes, 6, transact(&["x", "absent"], &[]));
+    assert_eq!(executed.outcome, Outcome::Refused(Refusal::Behind));
+}
+
 #[test]
 fn a_condition_on_a_key_that_was_overwritten_fails_without_the_log() {
     let mut bench = with_an_expired_key();

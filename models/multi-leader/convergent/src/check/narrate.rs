@@ -158,10 +158,10 @@ fn change(event: &Event) -> String {
         Change::Bring(sum) => {
             format!("{key}: {} added and {} taken by {}", sum.plus, sum.minus, event.dot.replica)
         }
-        Change::Include(element) => format!("include {element} in {key}"),
+        Change::Include(element) => format!("include {element:#} in {key}"),
         Change::Exclude { element, additions } => {
             let additions = additions.iter().map(ToString::to_string).collect::<Vec<_>>();
-            format!("exclude {element} from {key} ({})", additions.join(", "))
+            format!("exclude {element:#} from {key} ({})", additions.join(", "))
         }
         Change::Insert { between, element } => format!(
             "insert {element} in {key}, {} between {} and {}",

@@ -3,6 +3,9 @@
 //! In a state in which a disk has a copy, the replica returns to that copy, executes a few updates alone, recovers and repeats them.
 //! The result has to be the same as if a further replica had started on the copy. That replica has ids of its own, so ordinary merging
 //! is right for it.
+//!
+//! If the copy may have reached a peer, an update may also be set aside for the operator, but it must not be lost or applied twice. That
+//! is checked only where the copy reuses no id, because its updates can otherwise displace those of the lost disk.
 
 use std::collections::BTreeSet;
 
@@ -28,8 +31,12 @@ pub(super) fn keeps_its_updates(view: &Moment<'_>) -> bool {
             .filter_map(|id| Some((id, view.disk(id).synced.as_deref()?)));
         let trial = Trial { policy: view.protocol(), me, copy, peers: peers.collect() };
         scripts.iter().all(|script| {
-            let is_kept =
-                trial.repeated(script).is_some_and(|it| shown(&it) == shown(&trial.merged(script)));
+            let expected = trial.merged(script);
+            let is_right = |state: Durable| shown(&state) == shown(&expected);
+            let may_have_sent = |contact| trial.repeated(script, contact).is_none_or(is_right);
+            let is_kept = trial.repeated(script, Contact::None).is_some_and(is_right)
+                && (trial.reuses_an_id()
+                    || may_have_sent(Contact::Unheard) && may_have_sent(Contact::Heard));
             expect_that(
                 is_kept,
                 format_args!("{me} keeps {script:?} if it executes that on its old copy"),
@@ -48,6 +55,17 @@ pub(super) fn would_reuse_an_id(view: &Moment<'_>) -> bool {
     })
 }
 
+/// What the peers have received from the old copy.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Contact {
+    /// Nothing, and the node knows that.
+    None,
+    /// Nothing, but the node has sent its updates.
+    Unheard,
+    /// All its updates.
+    Heard,
+}
+
 struct Trial<'a> {
     policy: &'a Convergent,
     me: ReplicaId,
@@ -57,16 +75,27 @@ struct Trial<'a> {
 
 impl Trial<'_> {
     /// The state after the recovery and the repetitions, unless an update is set aside.
-    fn repeated(&self, script: &[&Operation]) -> Option<Durable> {
+    fn repeated(&self, script: &[&Operation], contact: Contact) -> Option<Durable> {
         let Self { policy, me, copy, .. } = *self;
-        let (fork, baseline) = (Fork::new(copy.taken, copy.taken, true), Baseline::of(copy, me));
-        let saved =
-            policy.save(me, &self.executing(me, copy, script).durable, fork, Some(&baseline));
+        let (fork, baseline) =
+            (Fork::new(copy.taken, copy.taken, contact == Contact::None), Baseline::of(copy, me));
+        let on_copy = self.executing(me, copy, script).durable;
+        let saved = policy.save(me, &on_copy, fork, Some(&baseline));
+        let state_of = |id, peer: &Durable| {
+            let mut peer = self.executing(id, peer, &[]);
+            let message = Message::Recover {
+                nonce: 1,
+                told: (contact == Contact::Heard).then(|| on_copy.told()),
+            };
+            self.step(id, &mut peer, Input::Message { from: me, message });
+            peer.durable.told()
+        };
         let mut replica =
             self.executing(me, &Durable { doubt: Some(1), ..Durable::default() }, &[]);
         for has_state in [true, false] {
             for &(from, peer) in &self.peers {
-                let message = Message::Recovered { nonce: 1, told: has_state.then(|| peer.told()) };
+                let message =
+                    Message::Recovered { nonce: 1, told: has_state.then(|| state_of(from, peer)) };
                 self.step(me, &mut replica, Input::Message { from, message });
             }
         }
@@ -75,6 +104,10 @@ impl Trial<'_> {
             self.step(me, &mut replica, Input::Request { from, request });
         }
         plan.set_aside.is_empty().then_some(replica.durable)
+    }
+
+    fn reuses_an_id(&self) -> bool {
+        self.peers.iter().any(|(_, peer)| peer.seen.latest(self.me) > self.copy.taken)
     }
 
     fn merged(&self, script: &[&Operation]) -> Durable {

@@ -204,6 +204,16 @@ properties! { for Convergent;
         }
     );
 
+    /// A disk that stores only what each step has changed holds the same as one that stores everything.
+    pub const DISKS_CAN_KEEP_DIFFERENCES = transition("disks-can-keep-differences", |before, after| {
+        before.running().filter_map(|(id, was)| Some((was, after.replica(id)?))).all(|(was, is)| {
+            was.durable.cells.differences(&is.durable.cells).all(|(key, cell)| {
+                let old = was.durable.cells.get(key).cloned().unwrap_or_default();
+                cell.is_none_or(|new| old.clone().after_difference(old.difference(new)).as_ref() == Some(new))
+            })
+        })
+    });
+
     /// An addition that a replica has applied and no longer shows never returns.
     pub const NO_RESURRECTION = transition("no-resurrection", |before, after| {
         before.running().all(|(id, was)| {

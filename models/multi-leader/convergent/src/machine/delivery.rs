@@ -162,9 +162,9 @@ impl Turn<'_> {
     ///    apply each replica's received sum (rule 3.2), and keep the larger total of escrow quota transferred between each pair
     ///    of replicas. For a text, apply the insertions and erasures in the order of the elements' stamps (rule 3.4).
     /// 2. For each set, keep the additions of both replicas, except those that either replica has removed. An addition counts as
-    ///    removed by a replica if, before the merge, it was in that replica's `delivered` but not in its set.
+    ///    removed by a replica if, before the merge, it was in that replica's `removed`, or in its `delivered` but not in its set.
     /// 3. Add the received `delivered` to the local `delivered` and `seen`. Keep the higher `time`, the later request of each
-    ///    client in `answered`, and the tombstones of both states in `removed`.
+    ///    client in `answered`, and the tombstones of both states in `removed` whose addition is not yet in `delivered`.
     /// 4. Drop each event in `waiting` whose dot is in `delivered`. Persist if the durable state has changed.
     pub(crate) fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
@@ -189,6 +189,12 @@ impl Turn<'_> {
         }
         for (addition, removal) in told.removed.iter() {
             note_removal(&mut durable.removed, *addition, *removal);
+        }
+        if self.policy.set == SetRule::Context {
+            // Such a tombstone only waits for its addition, which the state may have brought.
+            let all = durable.removed.clone();
+            let arrived = all.iter().filter(|(addition, _)| durable.delivered.contains(**addition));
+            arrived.for_each(|(addition, _)| durable.removed.remove(addition));
         }
         for (client, last) in told.answered.iter() {
             note(&mut durable.answered, *client, last);

@@ -5,7 +5,7 @@ use crate::{Delivery, Durable, Event, Message, Propagation, Timer, Topology};
 use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 
 /// The nonce of a `Recover` that only passes on a state. No recovery has it.
-const RELAY: u64 = 0;
+pub(crate) const RELAY: u64 = 0;
 
 impl Turn<'_> {
     /// # Rule 2.3: On timer `Gossip`

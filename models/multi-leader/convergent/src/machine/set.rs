@@ -80,7 +80,11 @@ impl Set {
             SetRule::Elements | SetRule::Additions => false,
             SetRule::Tombstones => memory.removed.get(&addition).is_some(),
             // If a replica has applied the addition but its set does not contain it, the replica must have applied a removal too.
-            SetRule::Context => memory.delivered.contains(addition) && !set.has(element, addition),
+            // A removal that has overtaken its addition has left a tombstone instead.
+            SetRule::Context => {
+                memory.delivered.contains(addition) && !set.has(element, addition)
+                    || memory.removed.get(&addition).is_some()
+            }
         };
         for (element, additions) in own.0.iter() {
             let stay = additions.iter().copied();

@@ -24,29 +24,29 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Updates on an old 
         "Do writes and deletions on an old copy of a disk replace exactly the values that the copy had?"
         Convergent::keeping_all(2), COPIED, WRITES;
         reached A_COPY_WOULD_REUSE_AN_ID;
-        holds OLD_COPY_KEEPS_ITS_UPDATES;
+        holds OLD_COPY_KEEPS_ITS_UPDATES, DISKS_CAN_KEEP_DIFFERENCES;
 
     "additions-on-an-old-copy"
         "Does each addition on an old copy of a disk count exactly once?"
         Convergent::keeping_all(2), COPIED, ADDITIONS;
         reached A_COPY_WOULD_REUSE_AN_ID;
-        holds OLD_COPY_KEEPS_ITS_UPDATES;
+        holds OLD_COPY_KEEPS_ITS_UPDATES, DISKS_CAN_KEEP_DIFFERENCES;
 
     "set-on-an-old-copy"
         "Does a removal on an old copy of a disk spare the additions that the copy lacked?"
         Convergent::keeping_all(2), COPIED, SET;
         reached A_COPY_WOULD_REUSE_AN_ID;
-        holds OLD_COPY_KEEPS_ITS_UPDATES;
+        holds OLD_COPY_KEEPS_ITS_UPDATES, DISKS_CAN_KEEP_DIFFERENCES;
 
     "text-on-an-old-copy"
         "Does a text keep the insertions and erasures that were made on an old copy of a disk?"
         Convergent::keeping_all(2), COPIED, TEXT;
         reached A_COPY_WOULD_REUSE_AN_ID;
-        holds OLD_COPY_KEEPS_ITS_UPDATES;
+        holds OLD_COPY_KEEPS_ITS_UPDATES, DISKS_CAN_KEEP_DIFFERENCES;
 
     "states-on-an-old-copy"
         "Are the updates on an old copy of a disk kept if replicas exchange whole states?"
         BY_STATES, COPIED, MIXED;
         reached A_COPY_WOULD_REUSE_AN_ID;
-        holds OLD_COPY_KEEPS_ITS_UPDATES;
+        holds OLD_COPY_KEEPS_ITS_UPDATES, DISKS_CAN_KEEP_DIFFERENCES;
 };

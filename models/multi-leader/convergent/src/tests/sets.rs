@@ -171,3 +171,14 @@ fn a_removal_that_comes_before_its_addition_is_never_collected() {
     one.hear(0, &[&included]);
     assert_eq!(one.text(), "");
 }
+
+#[test]
+fn a_state_that_brings_a_removed_addition_ends_its_tombstone_and_adds_nothing() {
+    let policy = Convergent { replicas: 3, delivery: Delivery::Fifo, ..ruled(SetRule::Context) };
+    let [mut zero, mut one, mut two] = [0, 1, 2].map(|id| Bench::start(policy, id));
+    one.hear(0, &[&made(&zero.ask(1, 1, include("a")))]);
+    two.hear(1, &[&made(&one.ask(2, 1, exclude("a")))]);
+    assert_eq!(two.replica.durable.removed.len(), 1);
+    two.receive(0, Message::Recover { nonce: 1, told: Some(zero.replica.durable.told()) });
+    assert_eq!((two.replica.durable.removed.len(), two.text()), (0, String::new()));
+}

@@ -2,10 +2,13 @@
 
 use crate::machine::state::{Durable, Transaction};
 use crate::{Locking, Replica};
-use holdfast_cluster::View;
 use holdfast_cluster::judging::{Converging, Remembering, counted, pairs};
+use holdfast_cluster::{View, probe};
 use holdfast_contract::consistency::{History, OperationId, Record};
-use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, Value};
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{
+    Author, ClientId, Key, Operation, Outcome, ReplicaId, Request, RequestId, Value,
+};
 
 pub(crate) type Moment<'a> = View<'a, Locking>;
 
@@ -69,9 +72,36 @@ pub(crate) fn promised(durable: &Durable, key: &Key) -> Option<i128> {
     Some(counted(prepared.change.value.as_ref()))
 }
 
-/// Whether a replica is prepared for an acknowledged update, or has applied it. In the second case, the key has the value of that update,
-/// or of another one that may have come later.
+/// Whether a replica is prepared for an acknowledged update, or has applied it.
 pub(crate) fn has_update(
+    history: &History,
+    durable: &Durable,
+    (id, update): (OperationId, &Record),
+) -> bool {
+    let author = Author { client: id.client(), request: id.request() };
+    let prepared =
+        update.operation.key().and_then(|key| durable.prepared.get(key)).map(|it| &it.change);
+    prepared.is_some_and(|it| it.author == author && may_leave(update, it.value.as_ref()))
+        || has_applied(history, durable, (id, update))
+}
+
+/// Whether `replica` would now answer a read of the key of `operation`. One replica is a read quorum.
+pub(crate) fn answers_a_read(
+    view: &Moment<'_>,
+    id: ReplicaId,
+    replica: &Replica,
+    operation: &Operation,
+) -> bool {
+    let Some(key) = operation.key().cloned() else { return false };
+    let request = Request::new(RequestId(1), Operation::Read { key });
+    let read = Input::Request { from: ClientId(u64::MAX), request };
+    let effects = probe(view.protocol(), (id, view.clock(id)), &mut replica.clone(), read);
+    effects.reply.iter().any(|(_, it)| matches!(it.outcome, Outcome::Found(_)))
+}
+
+/// Whether a replica has applied an acknowledged update. The key then has the value of that update, or of another one that may have come
+/// later.
+pub(crate) fn has_applied(
     history: &History,
     durable: &Durable,
     (id, update): (OperationId, &Record),
@@ -79,13 +109,8 @@ pub(crate) fn has_update(
     let Some(key) = update.operation.key().filter(|_| !update.changed_nothing()) else {
         return true;
     };
-    let author = Author { client: id.client(), request: id.request() };
-    let prepared = durable.prepared.get(key).map(|it| &it.change);
-    if prepared.is_some_and(|it| it.author == author && may_leave(update, it.value.as_ref())) {
-        return true;
-    }
     let value = durable.cells.get(key).and_then(|cell| cell.value.as_ref());
-    durable.answered.get(&author.client).is_some_and(|last| last.request >= author.request)
+    durable.answered.get(&id.client()).is_some_and(|last| last.request >= id.request())
         && history.operations().any(|(_, other)| {
             let is_earlier = other.is_acknowledged() && other.precedes(update);
             other.operation.key() == Some(key) && !is_earlier && may_leave(other, value)

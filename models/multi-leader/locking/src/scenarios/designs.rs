@@ -14,7 +14,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Well-known designs";
         "Does an acknowledged write survive a crash and a timeout if a write locks all replicas?"
         Locking::wait_die(3), A_CRASH, ONE_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        holds ONE_PROMISE_A_KEY, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
+        holds ONE_PROMISE_A_KEY, QUORUMS_INTERSECT, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
 
     "design-locking-convergence"
         "Do replicas converge after a lost message if a write locks all replicas?"

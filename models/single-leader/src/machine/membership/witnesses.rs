@@ -4,7 +4,7 @@
 //! candidate whose log ends before that entry. An arbiter saves no log id. It therefore votes for any candidate, and so it must not
 //! acknowledge entries.
 
-use crate::machine::turn::Turn;
+use crate::machine::turn::{Leading, Turn};
 use crate::{AckRule, Contact, Election, FIRST_LEADER, Message, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
     Epoch, Log, LogMark, LogPosition, ReplicaId, ReplicaSet, Sequence,
@@ -18,6 +18,32 @@ impl SingleLeader {
             self.witnesses.union(self.arbiters).without(FIRST_LEADER)
         } else {
             ReplicaSet::EMPTY
+        }
+    }
+
+    /// Whether the leader syncs each entry before it sends anything, because its disk would not report when a witness may hear of it.
+    pub(crate) const fn syncs_for_witnesses(&self) -> bool {
+        !self.awaits_own_disk() && !self.without_data().difference(self.arbiters).is_empty()
+    }
+}
+
+impl Leading<'_> {
+    /// The last position of which a witness may hear. If it recorded an entry that the leader then lost in a crash, it would refuse
+    /// its vote to every replica for ever.
+    ///
+    /// # Other settings
+    /// - `witnesses`: with `persistence in-parallel`, a witness hears only of the position `max(synced, commit_position)`, and the
+    ///   leader *replicates* to it whenever `synced` grows. With `persistence while-sending`, the leader syncs each entry first.
+    pub(crate) fn witnessed_position(&self) -> LogPosition {
+        let last = self.replica.durable.log.last_position();
+        let stored = self.leader.synced.max(self.replica.commit_position);
+        if self.policy.awaits_own_disk() { stored.min(last) } else { last }
+    }
+
+    pub(crate) fn replicate_to_witnesses(&mut self) {
+        let witnesses = self.policy.without_data().difference(self.policy.arbiters);
+        for witness in self.others().union(self.leader.learners).intersection(witnesses).iter() {
+            self.send_entries(witness);
         }
     }
 }

@@ -3,7 +3,7 @@
 //! A leader sends each entry as soon as it appends it, and a follower answers each message. When a node handles many inputs in one
 //! batch, a message therefore often continues the previous one, and the two can be merged. That is safe because the protocol could
 //! have sent the merged message itself, and the network could have lost the original ones. The model checker explores the messages
-//! without merging them.
+//! without merging them, and the property `messages-copy-the-log` tries the merge.
 
 use crate::{Message, SingleLeader};
 use holdfast_contract::vocabulary::{Command, Key, LogEntry, LogMark, Operation, Outcome, Value};

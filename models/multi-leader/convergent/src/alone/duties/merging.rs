@@ -33,8 +33,10 @@ impl Duties<'_> {
             is.answered.get(client).map(|it| it.request) >= Some(last.request)
         });
         let is_counted = is.delivered == delivered && is.time == was.time.max(told.time);
-        let are_remembered =
-            told.removed.iter().all(|(addition, _)| is.removed.get(addition).is_some());
+        let are_remembered = told.removed.iter().all(|(addition, _)| {
+            is.removed.get(addition).is_some()
+                || self.policy.set == crate::SetRule::Context && delivered.contains(*addition)
+        });
         demand(
             is_counted && are_known && are_remembered,
             "record the updates, requests and tombstones of a state that it merges",

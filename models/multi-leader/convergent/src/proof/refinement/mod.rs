@@ -19,6 +19,7 @@ use holdfast_prove::refinement::{Refinement, Side, Thing};
 
 use super::CONVERGENCE;
 use super::state::OWN;
+use crate::machine::gossip::RELAY;
 use crate::{
     Answered, Cell, Change, Convergent, Delivery, Durable, Event, Kind, Message, RegisterRule,
 };
@@ -34,6 +35,10 @@ impl Convergent {
         let empty = Durable::default();
         let was = step.before.disk.synced.as_deref().unwrap_or(&empty);
         let is = step.after.disk.synced.as_deref().ok_or("its disk has lost synced data")?;
+        if let Some((_, Message::Recover { nonce: RELAY, told: Some(told) })) = step.message() {
+            // In a ring or a star, a replica that has restarted may relay its state. The theorem has no action for that.
+            return merge::is_right(step.protocol, [&was.told(), told], &is.cells);
+        }
         let things =
             Things::new(REFINEMENT.as_ref()?.account(step.is_told), step.protocol, step.me);
         let heard = match step.input {
