@@ -8,6 +8,7 @@ use holdfast_check::catalog::{entries, families};
 use holdfast_check::command::Limits;
 use holdfast_check::command::run::explore;
 use holdfast_check::document::{Pages, REWRITE, Records};
+use holdfast_family::invariants::INVARIANTS;
 use holdfast_judge::data::Data;
 use holdfast_models::cluster::Tier;
 use holdfast_models::consistency::Guarantee;
@@ -141,6 +142,7 @@ fn every_mentioned_scenario_and_property_exists() {
         "cluster-time",
     ];
     let mut known: BTreeSet<String> = others.map(str::to_owned).into();
+    known.extend(INVARIANTS.iter().map(|invariant| invariant.name.to_owned()));
     for family in &families {
         known.insert(family.name.to_owned());
         known.extend(family.name.strip_prefix("multi-leader-").map(str::to_owned));

@@ -59,10 +59,12 @@ fn a_reworded_refinement_fails_instead_of_checking_nothing() {
     let reworded = Property { name: "reworded", sentence: "Every step is fine.", ..refinement };
     for properties in [vec![reworded], vec![refinement, reworded]] {
         let exploration = explored(&cluster(Where::Nowhere, properties), &Sought::Everything, 1);
+        let End::Panicked { message, .. } = &exploration.end else {
+            panic!("{:?}", exploration.end)
+        };
         assert!(
-            panicked(&exploration)
-                .0
-                .contains("reworded calls `every_step`, but would check no step")
+            message.contains("reworded calls `every_step`, but would check no step"),
+            "{message}"
         );
     }
 }

@@ -81,8 +81,8 @@ const LEGEND: [(&str, &str); 3] = [
 const FAULTS: &str = "The first two columns allow late and lost messages, one timeout or failover, and one crash. The third allows one lost \
                       message, and the fourth all but the crash. No disk is lost. A fresh read returns the last acknowledged write.";
 
-/// The cell that the table suggests to look at first.
-pub(super) const EXAMPLE: &str = "design-asynchronous no-acknowledged-write-is-lost";
+/// The row whose first cell the table suggests to look at first.
+pub(super) const EXAMPLE: &str = "design-asynchronous";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Cell {

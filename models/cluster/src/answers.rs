@@ -1,6 +1,6 @@
 //! The properties that compare the clients' answers with [the reference](holdfast_reference).
 
-pub use holdfast_reference::{Consistency, Freshness, Overwrites, Reference, is_about_time};
+pub use holdfast_reference::{Consistency, Freshness, Overwrites, Reference, is_special};
 
 #[doc(hidden)]
 pub use super::wrong_answer::noting_undecided;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::answers::is_about_time;
+use crate::answers::is_special;
 use crate::{View, expect_that};
 use holdfast_contract::consistency::{History, Record};
 use holdfast_contract::protocol::Protocol;
@@ -105,10 +105,10 @@ pub fn counted(value: Option<&Value>) -> i128 {
     value.and_then(Value::as_number).map_or(0, i128::from)
 }
 
-/// The keys of clients' requests, without the registers of TTLs and clocks.
+/// The keys of clients' requests, without the registers of TTLs, clocks and databases.
 pub fn keys<'a, P: Protocol>(view: &View<'a, P>) -> impl Iterator<Item = &'a Key> + use<'a, P> {
     let names = records(view).flat_map(|record| record.operation.keys());
-    names.filter(|name| !is_about_time(name)).collect::<BTreeSet<_>>().into_iter()
+    names.filter(|name| !is_special(name)).collect::<BTreeSet<_>>().into_iter()
 }
 
 /// The sum of all additions at `key` that were acknowledged.
@@ -143,7 +143,9 @@ pub fn is_counter<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_) => true,
         Operation::Clear | Operation::Certify(_) | Operation::Custom(_) => false,
-        Operation::Transact { writes, .. } => writes.iter().all(|(other, _)| other != key),
+        Operation::Transact { writes, .. } => {
+            writes.iter().all(|(other, _)| other != key && other.flushes().is_none())
+        }
         Operation::Write { key: other, .. }
         | Operation::Delete { key: other }
         | Operation::Take { key: other }

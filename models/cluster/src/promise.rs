@@ -7,7 +7,7 @@ use super::{
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Terms, Timed};
-use holdfast_reference::is_about_time;
+use holdfast_reference::is_special;
 
 /// Properties that are promised under one condition. A violation under it is a defect; any other is the price of a setting,
 /// or of a fault that the protocol does not tolerate.
@@ -197,10 +197,10 @@ impl Conditions {
             .max(1)
     }
 
-    /// Whether a request sets or reads a TTL or the time. The consistency guarantees know only plain registers.
+    /// Whether a request sets or reads a TTL or the time, or flushes a database. The consistency guarantees know only plain registers.
     #[must_use]
     pub fn expires_keys(&self) -> bool {
-        self.asks(|it| Timed::of(it).is_some() || it.keys().any(is_about_time))
+        self.asks(|it| Timed::of(it).is_some() || it.keys().any(is_special))
     }
 
     /// Whether no key has a TTL, or no clock jumps. A jump also moves the monotonic clock, so it would change a TTL.

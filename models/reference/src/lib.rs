@@ -35,7 +35,7 @@ mod tests;
 use holdfast_contract::consistency::History;
 
 pub use model::{Consistency, Freshness, Overwrites, Reference, Verdict, WrongAnswer};
-pub use register::is_about_time;
+pub use register::is_special;
 pub use ttl::ttls;
 
 impl Reference {

@@ -11,7 +11,7 @@ use rustc_hash::FxHashMap;
 
 use crate::call::{Call, is_read};
 use crate::model::{Freshness, Verdict};
-use crate::register::is_about_time;
+use crate::register::is_special;
 use crate::store::{Store, Writes, execute, keys};
 
 /// The search is exponential in the number of updates without an answer, so it gives up after this many detours.
@@ -150,7 +150,7 @@ fn constrained<'a>(
 }
 
 fn sets_a_ttl(operation: &Operation) -> bool {
-    Timed::of(operation).is_some() || operation.is_update() && operation.keys().any(is_about_time)
+    Timed::of(operation).is_some() || operation.is_update() && operation.keys().any(is_special)
 }
 
 fn watches<'a>(call: &Call<'a>) -> &'a [(Key, LogPosition)] {

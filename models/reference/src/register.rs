@@ -1,4 +1,4 @@
-//! Specifies the names under which a transaction reads and writes TTLs and clocks, and what counts as a number.
+//! Specifies the names under which a transaction reads and writes TTLs, clocks and whole databases, and what counts as a number.
 
 use holdfast_contract::vocabulary::{Key, Value};
 
@@ -18,6 +18,8 @@ pub(crate) enum Register {
     TimeOfDay,
     /// A write makes the leader log its time of day, and at least the written number.
     TimeRequest,
+    /// A deletion empties this database, before the transaction's other writes.
+    Database(u8),
 }
 
 impl Register {
@@ -27,14 +29,24 @@ impl Register {
             Some(b";") => Self::ClusterTime,
             Some(b"\0time") => Self::TimeOfDay,
             Some(b"\0time?") => Self::TimeRequest,
+            Some([0, b'f', b'l', b'u', b's', b'h', number]) => Self::Database(*number),
             Some(_) | None => Self::Plain,
         }
     }
 }
 
-/// Whether `name` stands for a TTL or a clock, and not for a key with a value.
+/// The database of a key with a value. The keys that nodes keep for themselves are in none.
+pub(crate) fn database(key: &Key) -> Option<u8> {
+    match key.as_bytes().strip_prefix(b"\0expires") {
+        None => Some(0),
+        Some([0, b'd', b'b', number, ..]) => Some(*number),
+        Some(_) => None,
+    }
+}
+
+/// Whether `name` stands for a TTL, a clock or a database, and not for a key with a value.
 #[must_use]
-pub fn is_about_time(name: &Key) -> bool {
+pub fn is_special(name: &Key) -> bool {
     Register::of(name) != Register::Plain
 }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use holdfast_contract::vocabulary::{Key, Only, Operation, Outcome, Refusal, Timed, Until, Value};
 
 use crate::call::Call;
-use crate::register::{Register, TIME_OF_DAY, number};
+use crate::register::{Register, TIME_OF_DAY, database, number};
 use crate::ttl::{Expiry, Timing};
 
 pub(crate) type Store = BTreeMap<Key, Entry>;
@@ -48,7 +48,7 @@ pub(crate) fn execute(store: &Store, call: &Call<'_>) -> Vec<(Outcome, Writes)> 
         }
         Operation::CompareAndSet { .. } => (Outcome::Swapped(false), Vec::new()),
         Operation::Transact { reads, writes, unchanged: _ } => {
-            (Outcome::Transacted(read(store, reads, call)), write(writes, at))
+            (Outcome::Transacted(read(store, reads, call)), write(store, writes, at))
         }
         Operation::AddReplica(_) | Operation::RemoveReplica(_) => (Outcome::Done, Vec::new()),
         Operation::Edit { .. } | Operation::Certify(_) | Operation::Custom(_) => {
@@ -75,7 +75,7 @@ fn read(store: &Store, names: &[Key], call: &Call<'_>) -> Vec<Option<Value>> {
     let one = |(at, name): (usize, &Key)| {
         let allowed = match Register::of(name) {
             Register::Plain => return Some(store.get(name)?.value.clone()),
-            Register::TimeRequest => return None,
+            Register::TimeRequest | Register::Database(_) => return None,
             Register::Ttl(key) => {
                 call.timing.shown(store.get(&key)?.expiry?, clock.and_then(answered))
             }
@@ -90,20 +90,27 @@ fn read(store: &Store, names: &[Key], call: &Call<'_>) -> Vec<Option<Value>> {
 }
 
 /// What a transaction writes. A written key loses its TTL, unless the transaction also writes that.
-fn write(writes: &[(Key, Option<Value>)], at: Timing) -> Writes {
+fn write(store: &Store, writes: &[(Key, Option<Value>)], at: Timing) -> Writes {
     let expiry = |key: &Key| {
         let register = Register::Ttl(key.clone());
         at.written(writes.iter().rfind(|(name, _)| Register::of(name) == register)?.1.as_ref()?)
     };
     let one = |(name, value): &(Key, Option<Value>)| match Register::of(name) {
         Register::Ttl(_) => None,
+        Register::Database(_) => Some((name.clone(), None)),
         // `time_of_day` specifies the number.
         Register::TimeRequest => Some((TIME_OF_DAY.into(), entry(Some("".into()), None))),
         Register::Plain | Register::ClusterTime | Register::TimeOfDay => {
             Some((name.clone(), entry(value.clone(), expiry(name))))
         }
     };
-    writes.iter().filter_map(one).collect()
+    let is_flushed = |key: &&Key| {
+        writes.iter().any(|(name, value)| {
+            value.is_none() && Some(Register::of(name)) == database(key).map(Register::Database)
+        })
+    };
+    let flushed = store.keys().filter(is_flushed).map(|key| (key.clone(), None));
+    flushed.chain(writes.iter().filter_map(one)).collect()
 }
 
 /// Redis's `SET`, `EXPIRE`, `PERSIST` and `GETEX`, with their conditions.

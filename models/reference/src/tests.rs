@@ -312,3 +312,17 @@ fn the_logged_time_of_day_goes_back_only_if_wall_clocks_differ_by_over_a_second(
         [false, true, true, false]
     );
 }
+
+#[test]
+fn a_flush_empties_only_its_own_database() {
+    for (database, allowed) in [(0, [false, true]), (1, [true, false])] {
+        let (reads, unchanged) = Default::default();
+        let flush = Operation::Transact {
+            reads,
+            writes: vec![(Reserved::Flush(database).key(), None)],
+            unchanged,
+        };
+        let earlier = [write(0, "1"), (0, 0, flush, Outcome::Transacted(Vec::new()))];
+        assert_eq!(allows(ATOMIC, &earlier, [read(1, 0, Some("1")), read(1, 0, None)]), allowed);
+    }
+}

@@ -228,7 +228,7 @@ impl SingleLeader {
                 && self.writes_log()
                 && self.persistence != Persistence::LogOnly;
         let is_bound = self.needs_no_binding(under.faults().forgets);
-        // An only member has nobody to recover from, and cannot know that others have joined since its disk was copied.
+        // A replica that was the only member has no peer to recover from, and cannot know that others have joined since its disk was copied.
         let may_be_alone = under.changes_members() && under.fewest_members(self.members) == 1;
         let is_doubted = self.rejoin != Rejoin::Trusted
             && under.notices_forgetting()

@@ -9,7 +9,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
     Key, Operation, Outcome, ReplicaId, RequestId, Terms, Timed, Token,
 };
-use holdfast_reference::{Reference, is_about_time, ttls};
+use holdfast_reference::{Reference, is_special, ttls};
 
 use super::{Calm, recovery};
 use crate::orderly::is_success;
@@ -29,7 +29,7 @@ pub(super) fn check<P: Protocol>(
     let now = |calm: &Calm<'_, P>| passed + clock(calm) - start;
     let operations = || view.history().operations().map(|(_, record)| &record.operation);
     let keys = operations().flat_map(|it| it.keys().cloned().chain(Timed::of(it).map(|it| it.key)));
-    let keys: BTreeSet<_> = keys.filter(|key| !is_about_time(key)).collect();
+    let keys: BTreeSet<_> = keys.filter(|key| !is_special(key)).collect();
     let waits: BTreeSet<_> =
         operations().flat_map(ttls).filter(|it| *it <= LONGEST_TTL).chain([0]).collect();
     // The guarantees may rest on the quorums that the clients choose.

@@ -28,6 +28,9 @@ pub enum Reserved<'a> {
     /// A transaction that writes a number here makes the leader log its time of day, and at least that number. Only a leader of
     /// release 0.3.0 or earlier stores the request instead.
     TimeRequest,
+    /// It is never written. A transaction that deletes it first empties this Redis database. A replica of release 0.4.0 or earlier
+    /// would keep the keys, so a client may send this only if no member runs such a release.
+    Flush(u8),
 }
 
 impl Reserved<'_> {
@@ -38,6 +41,7 @@ impl Reserved<'_> {
     /// A name that sorts directly before the deadlines. No key has it.
     pub(super) const BEFORE_DEADLINES: &'static [u8] = b"\0expires9";
     const DATABASES: &'static [u8] = b"\0expires\0db";
+    const FLUSHES: &'static [u8] = b"\0expires\0flush";
     pub(super) const TIME_REQUEST: &'static [u8] = b"\0expires\0time?";
     /// The name of the cluster time. Scans rely on all other names sorting before it.
     pub(super) const LAST: &'static [u8] = b"\0expires;";
@@ -56,7 +60,8 @@ impl Reserved<'_> {
             Reserved::Salt => Some(Reserved::Barrier),
             Reserved::Barrier => Some(Reserved::TimeOfDay),
             Reserved::TimeOfDay => Some(Reserved::TimeRequest),
-            Reserved::TimeRequest => None,
+            Reserved::TimeRequest => Some(Reserved::Flush(0)),
+            Reserved::Flush(_) => None,
         })
     }
 
@@ -75,7 +80,15 @@ impl Reserved<'_> {
             Self::Barrier => joined(Self::PREFIX, b"\0barrier"),
             Self::TimeOfDay => joined(Self::PREFIX, b"\0time"),
             Self::TimeRequest => Key::from(Self::TIME_REQUEST),
+            Self::Flush(number) => joined(Self::FLUSHES, &[number]),
         }
+    }
+}
+
+fn in_database(key: &[u8]) -> Option<(u8, &[u8])> {
+    match key.strip_prefix(Reserved::DATABASES) {
+        Some(rest) => rest.split_first().map(|(number, name)| (*number, name)),
+        None => (!key.starts_with(Reserved::PREFIX)).then_some((0, key)),
     }
 }
 
@@ -89,10 +102,20 @@ impl Key {
     /// The key's Redis database and its name in that database. Returns `None` for a key that holds no client data.
     #[must_use]
     pub fn in_database(&self) -> Option<(u8, &[u8])> {
-        match self.as_bytes().strip_prefix(Reserved::DATABASES) {
-            Some(rest) => rest.split_first().map(|(number, name)| (*number, name)),
-            None => (!self.is_reserved()).then(|| (0, self.as_bytes())),
-        }
+        in_database(self.as_bytes())
+    }
+
+    /// The Redis database of this key, or of the key whose deadline this register holds.
+    pub(super) fn database(&self) -> Option<u8> {
+        let name = self.as_bytes();
+        Some(in_database(name.strip_prefix(Reserved::DEADLINES).unwrap_or(name))?.0)
+    }
+
+    /// The database that a deletion of this key empties.
+    #[must_use]
+    pub fn flushes(&self) -> Option<u8> {
+        let [number] = self.as_bytes().strip_prefix(Reserved::FLUSHES)? else { return None };
+        Some(*number)
     }
 
     /// The register with the deadline of this key.
@@ -116,6 +139,9 @@ impl Key {
 
     /// The key as a transaction's description names it.
     pub(super) fn in_words(&self) -> String {
+        if let Some(number) = self.flushes() {
+            return format!("database {number}");
+        }
         let clocks = [
             (Reserved::ClusterTime, "the cluster time"),
             (Reserved::TimeOfDay, "the time of day"),

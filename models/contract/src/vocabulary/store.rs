@@ -6,6 +6,7 @@
 
 mod absence;
 mod expiry;
+mod flush;
 mod timestamp;
 
 use serde::{Deserialize, Serialize};
@@ -206,6 +207,7 @@ impl StateMachine {
         if unchanged.iter().any(|(key, at)| self.written(key) > *at) {
             return Outcome::Refused(Refusal::Conflict);
         }
+        flush::flushed(writes).for_each(|database| self.flush(database));
         writes.iter().for_each(|(key, value)| self.put(key, value.clone()));
         outcome
     }

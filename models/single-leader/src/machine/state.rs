@@ -250,7 +250,7 @@ pub struct Progress {
     #[doc(alias("match_index", "matchIndex"))]
     pub matched: LogPosition,
     /// The position up to which a recovering follower has copied the log. That copy does not count towards commits. For a witness
-    /// or arbiter, which never stores entries, it is the end of the leader's log.
+    /// or arbiter, which never stores entries, it is the last position of which it was told.
     pub held: LogPosition,
     /// The position of the next entry to send to the follower (Raft's `nextIndex`).
     #[doc(alias("next_index", "nextIndex"))]

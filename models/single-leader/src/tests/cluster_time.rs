@@ -223,8 +223,7 @@ fn a_queued_read_does_not_find_a_key_that_expired_before_its_write_was_committed
     bench.ask(3, 1, Operation::Read { key: key.clone() });
     bench.ask(4, 1, Operation::Read { key });
     bench.receive(1, appended(1, 1));
-    let confirmed = crate::Message::Confirmed { epoch: Epoch(1), round: 1, asked_at: Timestamp(0) };
-    assert_eq!(bench.receive(1, confirmed).reply[0].1.outcome, Outcome::Refused(Refusal::Behind));
+    assert_eq!(bench.receive(1, confirmed()).reply[0].1.outcome, Outcome::Refused(Refusal::Behind));
 }
 
 #[test]
@@ -235,4 +234,39 @@ fn a_leader_keeps_its_cluster_time_until_a_clear_is_committed() {
     bench.ask(2, 2, Operation::Clear);
     let corrected = Readings::new(Timestamp(5), 60_000);
     assert_eq!(POLICY.clocks_at(bench.replica(), corrected).cluster(), Some(Timestamp(5)));
+    bench.receive(1, appended(1, 2));
+    assert_eq!(bench.replica().replayed.anchor, None);
+}
+
+fn confirmed() -> crate::Message {
+    crate::Message::Confirmed { epoch: Epoch(1), round: 1, asked_at: Timestamp(0) }
+}
+
+#[test]
+fn a_queued_read_finds_a_key_that_has_expired_only_since_it_arrived() {
+    let mut bench = Bench::leader(POLICY, 0);
+    bench.ask(2, 1, logging(0));
+    bench.receive(1, appended(1, 1));
+    bench.ask(3, 1, Operation::Read { key: "lock".into() });
+    bench.now = Timestamp(2_000);
+    assert_eq!(bench.receive(1, confirmed()).reply[0].1.outcome, Outcome::Found(Some(value(1))));
+}
+
+#[test]
+fn a_repeated_read_is_not_refused_again_while_another_key_is_being_deleted() {
+    let (mut bench, other) = (Bench::leader(POLICY, 0), Key::from("other"));
+    let (reads, writes, unchanged) = (vec!["lock".into(), other.clone()], Vec::new(), Vec::new());
+    let both = Operation::Transact { reads, writes, unchanged };
+    bench.ask(2, 1, logging(0));
+    bench.ask(2, 2, writing(&[(other.clone(), Some(1)), (other.deadline(), Some(3_000))]));
+    bench.now = Timestamp(2_000);
+    bench.ask(3, 1, both.clone());
+    bench.receive(1, appended(1, 3));
+    bench.now = Timestamp(4_000);
+    bench.ask(4, 1, Operation::Read { key: other });
+    bench.ask(3, 1, both);
+    assert_eq!(
+        bench.receive(1, confirmed()).reply[0].1.outcome,
+        Outcome::Transacted(vec![None, Some(value(1))])
+    );
 }

@@ -30,6 +30,7 @@ fn a_witness_hears_of_an_entry_only_once_the_leaders_disk_has_it() {
         Bench::start(SingleLeader { persistence: Persistence::InParallel, ..WITNESSED }, 0);
     assert!(bench.ask(1, 1, write()).send.contains(&to(2, append(1, mark(0, 0), &[], 0))));
     assert_eq!(bench.receive(0, appended(1, 1)).send, [to(2, append(1, mark(1, 1), &[], 0))]);
+    assert_eq!(bench.leading().followers[&ReplicaId(2)].held, at(1));
 
     let mut bench =
         Bench::start(SingleLeader { persistence: Persistence::WhileSending, ..WITNESSED }, 0);

@@ -1,6 +1,6 @@
 //! Draws the keys and values of a random run: mostly short ones, but also empty, long and reserved ones, and numbers at their limits.
 
-use holdfast_cluster::answers::is_about_time;
+use holdfast_cluster::answers::is_special;
 use holdfast_cluster::interned;
 use holdfast_contract::vocabulary::{Key, Reserved};
 
@@ -41,7 +41,7 @@ impl Data {
         // Replicas store the other reserved keys of the gateway like any key.
         let reserved = Reserved::examples(&"x".into())
             .map(Reserved::key)
-            .filter(|it| !is_about_time(it))
+            .filter(|it| !is_special(it))
             .collect::<Vec<_>>();
         let has_unusual_keys = random.one_in(2);
         for key in keys.iter_mut().filter(|_| has_unusual_keys) {

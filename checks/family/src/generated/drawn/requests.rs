@@ -176,7 +176,7 @@ impl Requests {
         (0..self.random.pick(counts)).map(|_| self.random.pick(&self.data.keys)).collect()
     }
 
-    /// Draws a transaction on any keys, possibly repeated. In a run with TTLs, it also uses the registers of TTLs and clocks.
+    /// Draws a transaction on any keys, possibly repeated. In a run with TTLs, it also uses the registers of TTLs, clocks and databases.
     fn transaction(&mut self) -> Transaction {
         // A larger transaction mostly reads or writes the keys that it watches, which could hide that a watch is ignored.
         if self.random.one_in(3) {
@@ -204,6 +204,8 @@ impl Requests {
             writes.extend(
                 self.random.one_in(8).then(|| (cluster_time, self.random.pick(&[None, Some("0")]))),
             );
+            let database = name(&Reserved::Flush(self.random.pick(&[0, 0, 1])).key());
+            writes.extend(self.random.one_in(8).then_some((database, None)));
         }
         if self.has_time_of_day {
             let [time, request] =

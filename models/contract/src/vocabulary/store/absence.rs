@@ -10,16 +10,17 @@
 use std::collections::BTreeMap;
 
 use super::StateMachine;
+use super::flush::flushed;
 use crate::vocabulary::{Command, Executed, Key, Log, LogPosition, Operation};
 
 impl StateMachine {
-    /// Like [`Self::discount_deletions`], but needs no snapshot, and so treats every `Clear` as a conflict.
+    /// Like [`Self::discount_deletions`], but needs no snapshot, and so treats every `Clear` and every flush of the key's database as a conflict.
     pub fn discount_other_deletions(&self, log: &Log, operation: &mut Operation) {
         self.discount(log, operation, |_, _| true);
     }
 
     /// Relaxes the conditions of a transaction that only deletions of other registers would violate. `log` leads from `snapshot`
-    /// to this store, and may go on after it. A `Clear` does not count for a register that was absent anyway.
+    /// to this store, and may go on after it. A `Clear` or a flush does not count for a register that was absent anyway.
     pub fn discount_deletions(&self, snapshot: &Self, log: &Log, operation: &mut Operation) {
         let mut earlier = BTreeMap::new();
         self.discount(log, operation, |key, since| {
@@ -33,7 +34,7 @@ impl StateMachine {
         });
     }
 
-    /// Relaxes the conditions on absent keys. After a `Clear`, it calls `may_have_existed` to learn whether a key could have existed at
+    /// Relaxes the conditions on absent keys. After a `Clear` or a flush, it calls `may_have_existed` to learn whether a key could have existed at
     /// a position.
     fn discount(
         &self,
@@ -71,25 +72,32 @@ impl StateMachine {
         (since.0 + 1..=self.applied.position.0).all(|position| {
             log.get(LogPosition(position)).is_some_and(|entry| match &entry.command {
                 Command::NewEpoch => true,
-                Command::Update { operation: Operation::Clear, .. } => !may_have_existed(),
-                Command::Update { operation, .. } => !may_write(operation, key),
+                Command::Update { operation, .. } => {
+                    !(may_write(operation, key) || empties(operation, key) && may_have_existed())
+                }
             })
         })
     }
 }
 
+/// Whether `operation` deletes `key`, if it exists, without naming it.
+fn empties(operation: &Operation, key: &Key) -> bool {
+    *operation == Operation::Clear
+        || flushed(operation.writes()).any(|it| key.database() == Some(it))
+}
+
 fn may_write(operation: &Operation, key: &Key) -> bool {
-    let is_among = |writes: &[(Key, _)]| writes.iter().any(|(written, _)| written == key);
     match operation {
         Operation::Write { key: written, .. }
         | Operation::Delete { key: written }
         | Operation::Add { key: written, .. }
         | Operation::CompareAndSet { key: written, .. }
         | Operation::Take { key: written } => written == key,
-        Operation::Clear => true,
-        Operation::Transact { writes, .. } => is_among(writes),
-        Operation::Certify(executed) => is_among(&executed.writes),
+        Operation::Transact { .. } | Operation::Certify(_) => {
+            operation.writes().iter().any(|(written, _)| written == key)
+        }
         Operation::Read { .. }
+        | Operation::Clear
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
         | Operation::Edit { .. }
@@ -100,7 +108,7 @@ fn may_write(operation: &Operation, key: &Key) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::vocabulary::{ClientId, Epoch, LogEntry, Outcome, RequestId};
+    use crate::vocabulary::{ClientId, Epoch, LogEntry, Outcome, RequestId, Reserved};
 
     fn delete(key: &str) -> Operation {
         Operation::Delete { key: Key::from(key) }
@@ -144,10 +152,18 @@ mod tests {
     #[test]
     fn clearing_the_store_counts_only_for_a_register_that_it_removes() {
         let write = |key| Operation::Write { key: Key::from(key), value: "1".into() };
-        for compacted in [0, 1] {
-            assert_eq!(commits(&[write("y"), Operation::Clear], compacted), [true; 2]);
-            assert_eq!(commits(&[write("x"), Operation::Clear], compacted), [false; 2]);
-            assert_eq!(commits(&[write("y"), write("x"), Operation::Clear], compacted), [false; 2]);
+        let (reads, unchanged) = Default::default();
+        let flush = Operation::Transact {
+            reads,
+            writes: vec![(Reserved::Flush(0).key(), None)],
+            unchanged,
+        };
+        for (compacted, clear) in
+            [(0, &Operation::Clear), (1, &Operation::Clear), (0, &flush), (1, &flush)]
+        {
+            assert_eq!(commits(&[write("y"), clear.clone()], compacted), [true; 2]);
+            assert_eq!(commits(&[write("x"), clear.clone()], compacted), [false; 2]);
+            assert_eq!(commits(&[write("y"), write("x"), clear.clone()], compacted), [false; 2]);
         }
     }
 }

@@ -83,9 +83,7 @@ impl Operation {
     /// Whether this update, as a leader has logged it, writes the cluster time.
     #[must_use]
     pub fn is_stamped(&self) -> bool {
-        let has_stamp = |writes: &[(Key, _)]| writes.iter().any(|(key, _)| key.is_cluster_time());
-        matches!(self, Self::Transact { writes, .. } if has_stamp(writes))
-            || matches!(self, Self::Certify(executed) if has_stamp(&executed.writes))
+        self.writes().iter().any(|(key, _)| key.is_cluster_time())
     }
 
     /// Completes an update that a leader is about to append: each TTL in it counts from the leader's cluster time, and that time is
@@ -96,6 +94,17 @@ impl Operation {
     pub fn stamp(&mut self, clocks: Clocks) {
         if let Some(writes) = self.writes_mut() {
             stamp(writes, clocks);
+        }
+    }
+
+    /// The writes of a transaction. Other operations have none.
+    pub(super) fn writes(&self) -> &[(Key, Option<Value>)] {
+        if let Self::Transact { writes, .. } = self {
+            writes
+        } else if let Self::Certify(executed) = self {
+            &executed.writes
+        } else {
+            &[]
         }
     }
 

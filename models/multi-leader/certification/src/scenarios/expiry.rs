@@ -1,8 +1,9 @@
 //! Scenarios about keys with TTLs, in which a replica finds an expired key and submits its deletion to the log.
 
 use super::*;
-use holdfast_cluster::script::{Limited, call};
+use holdfast_cluster::script::{Expiring, Limited, call};
 use holdfast_cluster::{Custom, Directive, Stage};
+use holdfast_contract::vocabulary::{Only, Timestamp, Until};
 
 /// A value for one tick.
 const SET: Step = call(&Limited { key: "x", value: Some("1"), ticks: 1 }, 0);
@@ -37,6 +38,14 @@ const CLOCKS_DIFFER: &[Client] = &[client(&[
     read("x", 1),
 ])];
 
+/// A key has a deadline that only the clock of replica 1 has passed. A client reads it there, and at the leader.
+const ONE_CLOCK_IS_PAST_THE_DEADLINE: &[Client] = &[client(&[
+    call(&Directive::Prepare(&[Stage::SetClock(1, 5)]), 0),
+    call(&Expiring::new("x", Some("1"), Until::At(Timestamp(3)), Only::Always, false), 0),
+    read("x", 1),
+    read("x", 0),
+])];
+
 pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadlines";
     "late-deletion-is-certified"
         "Is an extended TTL lost if a replica with a fast clock deletes the expired key only on condition that it has not changed?"
@@ -49,6 +58,13 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadl
         barrier(), QUIET.with_ticks(2), CLOCKS_DIFFER;
         reached A_KEY_EXPIRES, A_READ_FINDS_A_VALUE;
         holds DECISIONS_AGREE, PARTS_FIT_TOGETHER, KEYS_LAST_THEIR_TTL;
+
+    "leader-judges-absolute-deadlines"
+        "Does a key with an absolute deadline stay until the leader's clock shows that time, although another clock is ahead?"
+        barrier(), QUIET, ONE_CLOCK_IS_PAST_THE_DEADLINE;
+        reached A_READ_FINDS_A_VALUE;
+        unreachable A_KEY_EXPIRES;
+        holds DECISIONS_AGREE;
 
     "late-deletion-is-unconditional"
         "Is an extended TTL lost if a replica with a fast clock deletes the expired key unconditionally?"

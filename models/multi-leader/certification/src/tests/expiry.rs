@@ -1,10 +1,12 @@
 //! Tests of transactions on keys with TTLs: which keys are checked for conflicts before such a transaction commits.
 
-use super::bench::{Bench, over_one_leader, transact, transact_unless, write};
+use super::bench::{Bench, over_one_leader, read, transact, transact_unless, write};
 use crate::{Certificate, Certification};
 use holdfast_contract::vocabulary::{
-    Executed, Key, LogPosition, Only, Operation, Outcome, Refusal, Timed, Timestamp, Until, Value,
+    Executed, Key, LogPosition, Only, Operation, Outcome, Refusal, ReplicaId, Timed, Timestamp,
+    Until, Value,
 };
+use holdfast_single_leader::Participant;
 
 /// Sets the deadline of `key`, and its value if there is one.
 fn limit(key: &str, value: Option<&str>, ticks: u64) -> Operation {
@@ -119,4 +121,66 @@ fn a_repeated_read_whose_answer_is_in_the_log_gets_that_answer() {
         bench.deliver();
     }
     assert_eq!(bench.heard().last(), Some(&(2, Outcome::Transacted(vec![None]))));
+}
+
+/// A cluster in which `x` has the absolute deadline 5, and the request that has set it.
+fn with_an_absolute_deadline() -> (Bench, Operation) {
+    let (key, value, until) = (Key::from("x"), Some(Value::from("1")), Until::At(Timestamp(5)));
+    let set = Timed { key, value, until, only: Only::Always, tells: false }.operation();
+    let mut bench = Bench::start(over_one_leader(2));
+    bench.ask(0, 1, 1, set.clone());
+    bench.deliver();
+    assert_eq!(bench.heard(), [(1, Outcome::Swapped(true))]);
+    (bench, set)
+}
+
+#[test]
+fn only_the_leader_judges_an_absolute_deadline() {
+    let (mut bench, set) = with_an_absolute_deadline();
+    let elsewhere = Outcome::Refused(Refusal::NotLeader { leader: Some(ReplicaId(0)) });
+    let found = Outcome::Transacted(vec![Some(Value::from("1"))]);
+    let steps = [
+        (1, set, &elsewhere),
+        (1, transact(&["x"], &[]), &elsewhere),
+        (1, limit("x", None, 9), &elsewhere),
+        (0, transact(&["x"], &[]), &found),
+        (1, write("x", "2"), &Outcome::Done),
+    ];
+    for (request, (replica, operation, expected)) in (2..).zip(steps) {
+        bench.ask(replica, 1, request, operation);
+        bench.deliver();
+        assert_eq!(bench.heard(), [(1, expected.clone())], "request {request}");
+    }
+}
+
+#[test]
+fn without_a_leader_a_replica_answers_only_reads_before_an_absolute_deadline() {
+    let (mut bench, set) = with_an_absolute_deadline();
+    let Participant::Replica(copy) = &mut bench.replicas[1].replica.log else {
+        panic!("it has data")
+    };
+    copy.leader = None;
+    let (refused, found) =
+        (Outcome::Refused(Refusal::NotLeader { leader: None }), Outcome::Found(Some("1".into())));
+    for (now, operation, expected) in
+        [(0, read("x"), &found), (0, set, &refused), (6, read("x"), &refused)]
+    {
+        bench.replicas[1].now = Timestamp(now);
+        bench.ask(1, 2, 1, operation);
+        assert_eq!(bench.heard(), [(2, expected.clone())], "at {now}");
+    }
+}
+
+#[test]
+fn a_repeated_read_lets_no_further_key_expire() {
+    let mut bench = with_an_expired_key();
+    bench.replicas[1].now = Timestamp(0);
+    bench.ask(0, 1, 3, limit("y", None, 20));
+    bench.deliver();
+    for now in [6, 60] {
+        bench.replicas[1].now = Timestamp(now);
+        bench.ask(1, 2, 1, transact(&["x", "y"], &[]));
+        bench.deliver();
+    }
+    assert_eq!(bench.heard().last(), Some(&(2, Outcome::Transacted(vec![None, Some("1".into())]))));
 }

@@ -224,18 +224,20 @@ fn edits_of_a_text_keep_their_places() {
 }
 
 #[test]
-fn a_peer_is_reconciled_unless_it_keeps_another_version_or_has_written_since() {
+fn a_peer_is_reconciled_unless_it_keeps_another_version_or_has_more() {
     let written =
         |boot, operations: &[Operation]| after(KEEPING_ALL, &new(KEEPING_ALL), boot, operations);
     let other_key = Operation::Write { key: Key::from("y"), value: Value::from("b") };
-    let (mut recovered, peer) = (written(1, &[write("a"), write("b"), other_key]), ReplicaId(0));
+    let (recovered, peer) = (written(1, &[write("a"), write("b"), other_key]), ReplicaId(0));
     let behind = written(1, &[write("a")]).durable.told();
     let rival = written(2, &[write("c"), write("d")]).durable.told();
     assert!(KEEPING_ALL.reconciles(&recovered, peer, &behind));
     assert!(!KEEPING_ALL.reconciles(&recovered, peer, &rival));
-    assert!(!KEEPING_ALL.reconciles(&recovered, ME, &behind), "its author has written since");
-    recovered.waiting.extend(recovered.durable.events.iter().map(|(dot, it)| (*dot, it.clone())));
-    assert!(!KEEPING_ALL.reconciles(&recovered, peer, &behind), "an update is buffered");
+    assert!(!KEEPING_ALL.reconciles(
+        &written(1, &[write("a"), write("b")]),
+        peer,
+        &recovered.durable.told()
+    ));
 }
 
 /// The same as [`merged`], for a copy that has exchanged messages with peers.

@@ -72,12 +72,10 @@ impl<'a> Omitted<'a> {
         let is_new = was.answered.get(client).is_none_or(|last| last.request < request.id);
         let (epoch, home) = (was.record(step.protocol, key).epoch, step.me);
         let claim = Claim { epoch, home, version: Some(Stamp { epoch, time: was.time + 1, home }) };
-        // The theorem leaves recovery out.
-        (is_new && was.doubt.is_none() && was.applied(home) == is.applied(home)).then_some(Self {
-            key,
-            claim,
-            is_heard: false,
-        })
+        // The theorem leaves out recovery, and the refusal of a token that could overflow the clock.
+        let is_plausible = request.token.0.0.saturating_sub(was.time) <= 1 << 32;
+        (is_new && is_plausible && was.doubt.is_none() && was.applied(home) == is.applied(home))
+            .then_some(Self { key, claim, is_heard: false })
     }
 }
 

@@ -166,3 +166,60 @@ fn any_bytes_are_values() {
     assert_eq!(Timed::of(&Operation::custom(&"ping")), None);
     assert_eq!(odd.settled(&Operation::custom(&"ping"), Timestamp(0)), None);
 }
+
+/// Every pair of a watched and a used key, in each state that a TTL can leave them in.
+#[test]
+fn a_transaction_fails_only_if_a_watched_key_has_changed() {
+    #[derive(Clone, Copy, Debug, PartialEq)]
+    enum State {
+        Absent,
+        Lasting,
+        Cancelled,
+        Expired,
+    }
+    let states = [State::Absent, State::Lasting, State::Cancelled, State::Expired];
+    for (watched, used) in states.into_iter().flat_map(|it| states.map(|other| (it, other))) {
+        let mut log = Log::default();
+        for (key, state) in
+            [("watched", watched), ("used", used)].into_iter().filter(|it| it.1 != State::Absent)
+        {
+            let until = Until::After(if state == State::Lasting { 100 } else { 5 });
+            let (value, only) = (Some("1".into()), Only::Always);
+            log.ask(Timed { key: key.into(), value, until, only, tells: false }.operation(), 0);
+            if state == State::Cancelled {
+                log.ask(Operation::Write { key: key.into(), value: "2".into() }, 0);
+            }
+        }
+        let (key, unchanged) =
+            (Key::from("used"), vec![("watched".into(), log.store.applied.position)]);
+        let (reads, writes) = (vec![key.deadline()], vec![(key, Some("3".into()))]);
+        let outcome = log.ask(Operation::Transact { reads, writes, unchanged }, 10);
+        assert_eq!(
+            outcome == Outcome::Refused(Refusal::Conflict),
+            watched == State::Expired,
+            "{watched:?}, {used:?}"
+        );
+    }
+}
+
+#[test]
+fn a_flush_deletes_one_database_with_its_ttls_whichever_is_larger() {
+    for (database, left) in [(0, 1), (1, 3), (2, 4)] {
+        let mut log = Log::default();
+        for key in ["".into(), "a".into(), "b".into(), Reserved::InDatabase(1, b"a").key()] {
+            let (value, until) = (Some("1".into()), Until::After(5));
+            log.ask(Timed { key, value, until, only: Only::Always, tells: false }.operation(), 0);
+        }
+        let (reads, unchanged) = Default::default();
+        log.ask(
+            Operation::Transact {
+                reads,
+                writes: vec![(Reserved::Flush(database).key(), None)],
+                unchanged,
+            },
+            0,
+        );
+        let databases = Vec::from_iter(log.store.registers().filter_map(|(key, _)| key.database()));
+        assert!(databases.len() == 2 * left && !databases.contains(&database), "{databases:?}");
+    }
+}

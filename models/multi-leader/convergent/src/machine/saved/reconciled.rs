@@ -5,20 +5,21 @@ use crate::{Convergent, Replica, Told};
 use holdfast_contract::vocabulary::ReplicaId;
 
 impl Convergent {
-    /// Whether `peer`, which has sent this `state`, has the `recovered` data once it has merged them.
+    /// Whether `peer`, which has sent this `state`, at most lags behind the `recovered` replica: merging that replica's data would
+    /// leave the peer with exactly that data.
     ///
-    /// That is always so if ids are unique. With reused ids, two versions can supersede each other, and each replica keeps its own.
-    /// A later update of the peer can have the same effect, so the answer is no if one is known.
+    /// With reused ids, two versions can supersede each other, and each replica then keeps its own.
     #[must_use]
-    pub fn reconciles(&self, recovered: &Replica, peer: ReplicaId, state: &Told) -> bool {
+    pub fn reconciles(&self, recovered: &Replica, _peer: ReplicaId, state: &Told) -> bool {
         let (own, memory) =
             (&recovered.durable, Memory { delivered: &state.delivered, removed: &state.removed });
-        recovered.waiting.is_empty()
-            && own.seen.latest(peer) <= state.delivered.latest(peer)
-            && state.cells.differing(&own.cells).into_iter().all(|(key, cell)| {
-                let mut merged = state.cells.get(key).cloned().unwrap_or_default();
-                merged.merge(self, memory, cell, own.memory());
-                merged == *cell
-            })
+        state.cells.differences(&own.cells).all(|(key, cell)| {
+            let (cell, mut merged) = (
+                cell.cloned().unwrap_or_default(),
+                state.cells.get(key).cloned().unwrap_or_default(),
+            );
+            merged.merge(self, memory, &cell, own.memory());
+            merged == cell
+        })
     }
 }

@@ -44,6 +44,13 @@ impl Duties<'_> {
                 "repeat its answer to a retried request",
             );
         }
+        if is_update && request.token.0.0.saturating_sub(was.time) > 1 << 32 {
+            return self.only_answers(
+                asked,
+                Some((Outcome::Refused(Refusal::Behind), 0)),
+                "refuse a token that is far ahead of its clock",
+            );
+        }
         let record = was.record(self.policy, key);
         let is_home = record.home == self.step.me;
         if !is_update && (is_home || self.policy.read != ReadRule::Home) {
