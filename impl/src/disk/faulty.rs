@@ -330,7 +330,13 @@ impl Disk for FaultyDisk {
         if let Some(fault) = inside.operate(Operation::SyncNames, "") {
             return Err(report(fault));
         }
-        inside.synced_names = inside.names.clone();
+        // No crash can bring back the files that are removed now.
+        let names = inside.names.clone();
+        for file in std::mem::replace(&mut inside.synced_names, names).into_values() {
+            if inside.names.values().all(|it| *it != file) {
+                inside.files.remove(&file);
+            }
+        }
         Ok(())
     }
 }

@@ -8,7 +8,7 @@ use std::thread::{Builder, JoinHandle};
 use super::evidence::Witness;
 use super::files::{DiskIdentity, segment_name};
 use super::heard::Heard;
-use super::recovery::begin_segment;
+use super::recovery::{Starts, begin_segment, count_start};
 use super::{Disk, DiskError, lag};
 
 /// Selects which thread syncs the log and writes snapshots.
@@ -35,6 +35,8 @@ pub(super) struct Batch {
     pub(super) ends_segment: Option<Heard>,
     /// The lag of the cluster time, if it has changed.
     pub(super) lag: Option<i64>,
+    /// The content of the file `boot`, if it has changed.
+    pub(super) starts: Option<Box<Starts>>,
 }
 
 /// A batch that is on stable storage.
@@ -119,6 +121,7 @@ impl<D: Disk> Syncer<D> {
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
         witness.say(disk, batch.last)?;
         batch.lag.map_or(Ok(()), |it| lag::record(disk, it))?;
+        batch.starts.iter().try_for_each(|it| count_start(disk, *identity, it))?;
         let next = batch
             .ends_segment
             .as_ref()

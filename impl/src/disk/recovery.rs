@@ -2,6 +2,7 @@
 
 use holdfast_models::encoding::last_field;
 use holdfast_models::multi_leader::convergent::Fork;
+use holdfast_models::vocabulary::ReplicaSet;
 use serde::{Deserialize, Serialize};
 
 use super::files::{
@@ -32,7 +33,7 @@ pub(super) struct Recovered<J> {
 }
 
 /// The content of the file `boot`.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Starts {
     pub(super) count: u64,
     /// An offset that is added to the number of synced records before that number is reported to peers.
@@ -48,6 +49,9 @@ pub(super) struct Starts {
     /// Whether the policies have ruled out that recovery, so that the replica may differ from its peers for good.
     #[serde(deserialize_with = "last_field")]
     pub(super) has_diverged: bool,
+    /// The peers that applied flushes of a database when they were last heard.
+    #[serde(deserialize_with = "last_field")]
+    pub(super) upgraded: ReplicaSet,
 }
 
 /// Whether no replica was ever started on the disk.

@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 use crate::lineage::{KEPT, Lineage, Start};
 
 /// The latest boots on a disk, oldest first.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Runs(Vec<Run>);
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 struct Run {
     /// The boot number.
     count: u64,
@@ -30,6 +30,11 @@ impl Runs {
     /// Sets the peers of the present boot. Returns whether they have changed.
     pub(super) fn connect(&mut self, peers: ReplicaSet) -> bool {
         self.0.last_mut().is_some_and(|run| std::mem::replace(&mut run.peers, peers) != peers)
+    }
+
+    /// The peers of the present boot, if it is recorded.
+    pub(super) fn connected(&self) -> Option<ReplicaSet> {
+        self.0.last().map(|run| run.peers)
     }
 
     /// Finds where the histories diverge, given that `peer` has `heard` of more than the `lineage` contains. `present` is the number of

@@ -7,6 +7,8 @@ mod syncs;
 
 use std::thread::JoinHandle;
 
+use holdfast_models::vocabulary::ReplicaSet;
+
 use super::evidence::{self, Evidence, SYNCED, Witness};
 use super::files::{DiskIdentity, segment_name, with_payload};
 use super::heard::{self, Heard};
@@ -49,6 +51,10 @@ pub struct Store<D, J> {
     disk: D,
     identity: DiskIdentity,
     starts: Starts,
+    /// Whether `starts` has changes that no sync has begun to write.
+    has_new_starts: bool,
+    /// The peers that the file `boot` has for this boot.
+    connected: ReplicaSet,
     /// The latest boot and the number of synced records that each peer has reported. `newly_heard` is the part that is in no record yet.
     heard: Heard,
     newly_heard: Heard,
@@ -125,6 +131,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
             disk,
             identity,
             starts,
+            has_new_starts: false,
+            connected: ReplicaSet::EMPTY,
             heard: recovered.heard,
             newly_heard: Heard::new(),
             durable: recovered.durable,

@@ -1,7 +1,7 @@
 //! Implements group commit. The changes of all steps since the last commit are written to disk as one record. Messages and replies
 //! are then sent if the state that they depend on is already on disk.
 
-use holdfast_models::protocol::Input;
+use holdfast_models::protocol::{Effects, Input};
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::Driver;
@@ -13,6 +13,7 @@ use crate::disk::{Disk, DiskError};
 use crate::hosted::Hosted;
 use crate::moment::Moment;
 use crate::trace::Tracer;
+use crate::wire::WITH_FLUSHES;
 
 impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Writes any new durable state, and begins to sync it. Sends the datagrams (through `transmit`) and replies whose state is already
@@ -33,8 +34,10 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         for (from, request) in self.recovery.resume(&self.machine, &mut self.storage.store)? {
             self.step(Input::Request { from, request }, now);
         }
+        self.compare_with_peers(now);
         self.storage.store.hear()?;
         loop {
+            self.connect()?;
             self.tell_synced(now);
             self.write(now)?;
             self.machine.tracer.iter_mut().for_each(Tracer::flush);
@@ -57,11 +60,32 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         mut transmit: impl FnMut(ReplicaId, &[u8]),
     ) -> Result<(), DiskError> {
         self.commit(now, &mut transmit)?;
-        while !self.outbox.is_empty() {
+        while !self.outbox.is_empty() || !self.storage.store.unconnected().is_empty() {
             self.storage.store.end_sync()?;
             self.commit(now, &mut transmit)?;
         }
         Ok(())
+    }
+
+    /// Records on disk which peers this boot works with, and holds back the datagrams to each until that is synced.
+    fn connect(&mut self) -> Result<(), DiskError> {
+        let (store, wire) = (&mut self.storage.store, &mut self.peers.wire);
+        store.note_releases(wire.heard_with(WITH_FLUSHES..), wire.heard_with(..WITH_FLUSHES));
+        store.connect(wire.connected());
+        store.hear()?;
+        wire.hold(store.unconnected());
+        Ok(())
+    }
+
+    /// Asks peers for their states, while this replica may differ from them.
+    fn compare_with_peers(&mut self, now: Moment) {
+        let peers = self.recovery.compare(&self.machine, &mut self.storage.store, now);
+        let send = Vec::from_iter(
+            peers.iter().filter_map(|peer| Some((peer, self.protocol.state_request()?))),
+        );
+        if !send.is_empty() {
+            self.collect(Effects { send, ..Effects::none() }, now);
+        }
     }
 
     /// Passes the store the metadata to write with its next record.

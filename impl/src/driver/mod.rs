@@ -38,7 +38,7 @@ use std::sync::mpsc::Receiver;
 
 use holdfast_models::protocol::{Effects, Input};
 use holdfast_models::vocabulary::{
-    ClientId, Operation, Outcome, Refusal, ReplicaId, Reply, Request,
+    ClientId, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Request,
 };
 
 pub use alarms::ALL;
@@ -114,10 +114,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let time = timestamp(now, &settings.timers);
         let (machine, effects) =
             Machine::start((protocol.clone(), settings.me), store.durable(), time, tracer);
+        let compared = protocol
+            .state_request()
+            .map(|_| ReplicaSet::first(protocol.replicas()).without(settings.me));
         let mut driver = Self {
             protocol,
             settings,
-            recovery: Recovery::new(settings.me, &machine, store.has_diverged()),
+            recovery: Recovery::new(settings.me, &machine, store.has_diverged(), compared),
             machine,
             alarms: Alarms::new(settings.seed, now),
             bulk: Bulk::new(settings, store.writing()),
@@ -146,6 +149,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             self.outbox.drop_messages_to(peer);
             self.sender.drop_messages_to(peer);
             self.bulk.forget(peer);
+            self.recovery.forget(peer);
         }
         for delivery in delivered {
             self.deliver(delivery, now);
@@ -195,6 +199,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             return Err(Refusal::Full);
         }
         self.protocol.admits(request)?;
+        if request.operation.keys().any(|key| key.flushes().is_some()) && !self.may_flush() {
+            return Err(Refusal::Unsupported);
+        }
         if self.recovery.is_resuming(&self.machine) {
             return Err(Refusal::Behind);
         }
@@ -207,6 +214,20 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             Some(leader) => Err(Refusal::NotLeader { leader: Some(leader) }),
             None => Ok(()),
         }
+    }
+
+    /// Whether every other member and learner is known to apply the flush of a database.
+    fn may_flush(&self) -> bool {
+        let members = self
+            .machine
+            .observe()
+            .facts
+            .log()
+            .into_iter()
+            .flat_map(|log| log.members.clone())
+            .collect();
+        let others = self.machine.learners().union(members).without(self.settings.me);
+        others.difference(self.storage.store.upgraded()).is_empty()
     }
 
     /// With held timers, time does not count, so no learner lags.

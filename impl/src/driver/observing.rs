@@ -99,6 +99,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let patience = ANSWERS_WITHIN.max(timers.heartbeat * HEARTBEATS);
         let heard = self.peers.heard_within(patience, self.alarms.checked_at()).with(me);
         let log = status.facts().log();
+        let may_reconcile = P::NAMES_UPDATES && status.facts().in_doubt();
         let has_leader = log.is_none_or(|log| log.leader.is_some());
         // Only members are sent heartbeats. A candidate still names the leader that it has missed.
         let misses_leader = status.observation.role == "candidate"
@@ -107,9 +108,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             });
         if self.storage.store.is_replacing() {
             Some("writing a snapshot of the leader")
-        } else if self.storage.store.has_diverged() && !self.recovery.is_comparing() {
+        } else if self.storage.store.has_diverged() && !may_reconcile {
             Some(
-                "replicas may differ: this disk has lost writes, and the cluster cannot recover by itself. See spec-docs/runbook.md#replicas-may-differ",
+                "replicas may differ: this disk has lost writes, and the cluster cannot recover unless the replicas turn out to be equal. See spec-docs/runbook.md#replicas-may-differ",
             )
         } else if self.storage.hangs() {
             Some("the disk hangs")

@@ -4,6 +4,7 @@
 //! gets a replica: only [`Machine`](super::machine::Machine) holds one.
 
 use holdfast_models::protocol::Protocol;
+use holdfast_models::vocabulary::Author;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -51,6 +52,8 @@ views! {
         fn carried(message: &Self::Message) -> Option<Carried>;
         fn leave_out(message: &mut Self::Message, count: usize);
         fn is_refusal(message: &Self::Message) -> bool;
+        fn is_background(message: &Self::Message) -> bool;
+        fn request_in(message: &Self::Message) -> Option<Author>;
     }
 
     /// How long messages are taken apart and rebuilt.

@@ -37,6 +37,7 @@ pub(super) struct Scan {
     /// Whether the scan found so many expired keys that there are probably more.
     pub(super) is_full: bool,
     pub(super) has_deadlines: bool,
+    pub(super) registers: usize,
     /// The position of the last timestamp, or 0.
     pub(super) stamped: LogPosition,
 }

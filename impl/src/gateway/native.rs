@@ -75,12 +75,14 @@ impl Native {
     /// Sends a message to the gateway of `replica`, or to a native client. An error counts as a lost datagram: the
     /// request is repeated.
     pub(super) fn send(&self, to: SocketAddr, replica: Option<ReplicaId>, body: &Body) {
-        if let Some(datagram) = self.seals.seal(replica, body) {
-            let mut parcels = self.parcels.borrow_mut();
-            parcels.send((to, replica), body, &datagram, time::now(), |whom, sending| {
-                self.transmit(whom, &sending);
-            });
-        }
+        let seal = || self.seals.seal(replica, body);
+        let transmit = |whom, sending: Sending<'_>| self.transmit(whom, &sending);
+        self.parcels.borrow_mut().send((to, replica), body, seal, time::now(), transmit);
+    }
+
+    /// Drops the long request of a client that no longer waits, unless its transfer has begun.
+    pub(super) fn forget(&self, client: ClientId) {
+        self.parcels.borrow_mut().forget(client);
     }
 
     fn transmit(&self, (to, replica): Whom, sending: &Sending<'_>) {

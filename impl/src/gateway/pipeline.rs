@@ -69,6 +69,8 @@ enum Stage {
     Looking,
     /// In a lane, with its only key if it is a single command.
     Transacting(Manner, Option<Key>),
+    /// In a lane, as a single command that only reads this key.
+    Reading(Key),
     /// A transaction that waits for room for a response of this length.
     Postponed(Box<Transaction>, usize),
     Waiting(Wait, Option<Instant>),
@@ -160,7 +162,10 @@ impl Pipeline {
                 it.take_watched(&mut self.watched);
                 let room =
                     if at == 0 { Room::Next(*reserved + OWN_OUTPUT) } else { Room::Behind(SHORT) };
-                let stage = Stage::Transacting(it.manner(), it.only_key().cloned());
+                let stage = match it.read_key() {
+                    Some(key) => Stage::Reading(key.clone()),
+                    None => Stage::Transacting(it.manner(), it.only_key().cloned()),
+                };
                 (stage, Some(Start::Transaction(place, it, room, deadline)))
             }
             Plan::Connection(command, arguments) => {
@@ -185,21 +190,22 @@ impl Pipeline {
         let (at, plan) = self.entries.iter().enumerate().find_map(|(at, entry)| {
             if let Stage::New(plan, _) = &entry.stage { Some((at, plan)) } else { None }
         })?;
-        let footprint = match plan {
-            Plan::Task(task) => task.footprint(),
+        let (footprint, is_transaction) = match plan {
+            Plan::Task(task) => (task.footprint(), false),
             Plan::Transaction(it) if it.manner_with(&self.watched) == Manner::Pipelined => {
-                Footprint::of_transaction(it.only_key())
+                (Footprint::of_transaction(it.only_key()), true)
             }
+            Plan::Transaction(it) if at > 0 => (Footprint::of_read(it.read_key()?), false),
             Plan::Transaction(_)
             | Plan::Answer(_)
             | Plan::Connection(..)
             | Plan::Look(_)
             | Plan::Wait(_) => return (at == 0).then_some(at),
         };
-        let is_transaction = matches!(plan, Plan::Transaction(_));
         let may_start = self.entries.iter().take(at).all(|earlier| match &earlier.stage {
             Stage::Answered(_, ending) => *ending == Ending::Open,
             Stage::Running(earlier) => footprint.may_overlap(earlier.task.footprint()),
+            Stage::Reading(key) => footprint.may_overlap(Footprint::of_read(key)),
             Stage::Transacting(manner, _) if is_transaction => *manner < Manner::Alone,
             Stage::Transacting(_, key) => {
                 footprint.may_overlap(Footprint::of_transaction(key.as_ref()))
@@ -351,7 +357,10 @@ impl Pipeline {
                 Stage::New(..) | Stage::Postponed(..) | Stage::Looking | Stage::Waiting(..) => {
                     entry.stage = Stage::Answered(response.clone(), Ending::Open);
                 }
-                Stage::Running(_) | Stage::Transacting(..) | Stage::Answered(..) => {}
+                Stage::Running(_)
+                | Stage::Transacting(..)
+                | Stage::Reading(_)
+                | Stage::Answered(..) => {}
             }
         }
     }

@@ -17,8 +17,10 @@ use holdfast_models::vocabulary::{
 
 use super::clients::ClientIds;
 use super::counters::{Counter, Counters};
+use super::long_updates::LongUpdates;
 use super::mailbox::{Letter, Mailbox};
 use super::native::Native;
+use super::shared_reads::SharedReads;
 use super::wanted::{Finished, Owner, Wanted, changes};
 use crate::hosted::Coordination;
 use crate::native::{Attempts, Body, Failure, Next, Numbers, Way, fits_within};
@@ -31,6 +33,9 @@ const MOST_WAITING: usize = 65_536;
 
 /// An operation starts only if a twentieth of its command's time is left. A later update would often end with an unknown outcome.
 const LEAST_SHARE: u32 = 20;
+
+/// A long update that has to wait for others gives up when only a third of its command's time is left.
+const LEAST_SHARE_OF_LONG: u32 = 3;
 
 /// The longest outcome that may stay in the replicas' table of clients, in bytes.
 const KEPT: usize = 64;
@@ -56,6 +61,8 @@ pub(super) struct Requests {
     /// Idle slots that wait for the release of their outcomes.
     overdue: Vec<usize>,
     waiting: VecDeque<(Wanted, Instant)>,
+    shared_reads: SharedReads,
+    long_updates: LongUpdates,
     due: BTreeSet<(Instant, usize)>,
     finished: Vec<Finished>,
     /// Operations for the driver since it was last woken.
@@ -111,6 +118,8 @@ impl Requests {
             free: BinaryHeap::new(),
             overdue: Vec::new(),
             waiting: VecDeque::new(),
+            shared_reads: SharedReads::new(coordination),
+            long_updates: LongUpdates::default(),
             due: BTreeSet::new(),
             finished: Vec::new(),
             submitted: 0,
@@ -138,24 +147,63 @@ impl Requests {
         }
     }
 
-    /// Operations that have finished since the last call.
-    pub(super) fn finished(&mut self) -> Vec<Finished> {
-        std::mem::take(&mut self.finished)
+    /// Operations that have finished since the last call. Starts those that have waited for them.
+    pub(super) fn finished(
+        &mut self,
+        ids: &ClientIds,
+        native: &Native,
+        now: Instant,
+    ) -> Vec<Finished> {
+        let mut all = Vec::new();
+        for finished in std::mem::take(&mut self.finished) {
+            self.long_updates.finish(&finished, now);
+            if let Some(next) = self.shared_reads.finish(finished, &mut all, now) {
+                self.start(next, ids, native, now);
+            }
+        }
+        if !all.is_empty() {
+            self.start_long_updates(ids, native, now);
+        }
+        all
     }
 
     /// When the next operation is due.
     pub(super) fn next_due(&self) -> Option<Instant> {
         let waiting = self.waiting.front().map(|(_, deadline)| *deadline);
         let due = self.due.first().map(|(due, _)| *due);
-        due.into_iter().chain(waiting).min()
+        let late = self
+            .long_updates
+            .first_deadline()
+            .and_then(|it| it.checked_sub(self.deadline / LEAST_SHARE_OF_LONG));
+        due.into_iter().chain(waiting).chain(late).min()
+    }
+
+    /// Executes an operation.
+    pub(super) fn ask(&mut self, wanted: Wanted, ids: &ClientIds, native: &Native, now: Instant) {
+        if !fits_within(&wanted.operation, self.longest_value) {
+            return self.fail(wanted.owner, Failure::TooLong);
+        }
+        match self.shared_reads.admit(wanted).and_then(|it| self.long_updates.admit(it)) {
+            Some(wanted) => self.start(wanted, ids, native, now),
+            None => self.start_long_updates(ids, native, now),
+        }
+    }
+
+    fn start_long_updates(&mut self, ids: &ClientIds, native: &Native, now: Instant) {
+        while let Some(wanted) = self.long_updates.take_next(now) {
+            self.start(wanted, ids, native, now);
+        }
+        while let Some(late) =
+            self.long_updates.take_late(now + self.deadline / LEAST_SHARE_OF_LONG)
+        {
+            self.fail(late.owner, Failure::Busy);
+        }
     }
 
     /// Starts an operation, as soon as a client id is free.
-    pub(super) fn ask(&mut self, wanted: Wanted, ids: &ClientIds, native: &Native, now: Instant) {
+    fn start(&mut self, wanted: Wanted, ids: &ClientIds, native: &Native, now: Instant) {
         let deadline = wanted.deadline.unwrap_or(now + self.deadline);
-        if !fits_within(&wanted.operation, self.longest_value) {
-            self.fail(wanted.owner, Failure::TooLong);
-        } else if deadline < now + self.deadline / LEAST_SHARE {
+        if deadline < now + self.deadline / LEAST_SHARE {
             self.fail(wanted.owner, Failure::Unanswered);
         } else if let Some(at) = self.free_slot(ids) {
             self.begin(at, wanted, deadline, native, now);
@@ -306,7 +354,10 @@ impl Requests {
         match next {
             Next::Ask => self.send(at, native, now),
             Next::Wait => self.note(at),
-            Next::Finish(answered) => self.finish(at, answered, answer),
+            Next::Finish(answered) => {
+                native.forget(self.slots[at].numbers.client());
+                self.finish(at, answered, answer);
+            }
         }
     }
 
@@ -379,6 +430,7 @@ impl Requests {
             }
             self.go_on(at, next, None, native, now);
         }
+        self.start_long_updates(ids, native, now);
         while let Some((_, deadline)) = self.waiting.front() {
             let is_late = *deadline <= now;
             let slot = if is_late { None } else { self.free_slot(ids) };
@@ -424,6 +476,11 @@ impl Requests {
             }
         }
         while let Some((wanted, _)) = self.waiting.pop_front() {
+            self.fail(wanted.owner, Failure::Busy);
+        }
+        for wanted in
+            Vec::from_iter(self.shared_reads.take_waiting().chain(self.long_updates.take_waiting()))
+        {
             self.fail(wanted.owner, Failure::Busy);
         }
     }

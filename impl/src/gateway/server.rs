@@ -308,7 +308,7 @@ impl<S: Read + Write> Server<S> {
                     self.activate(id);
                 }
             }
-            let finished = self.work.requests.finished();
+            let finished = self.work.requests.finished(&self.work.ids, &self.work.native, now);
             if finished.is_empty() {
                 return;
             }

@@ -1,7 +1,8 @@
 //! Removes expired keys that no client reads, and keeps the cluster time in the log recent.
 //!
 //! A leader deletes an expired key when its TTL is read, so the leader's node scans for such TTLs and reads them. This is background
-//! work: only one batch is under way, and after its commit the sweep pauses for as long as the commit has taken.
+//! work: only one batch is under way, and after its commit the sweep pauses for as long as the commit has taken. But
+//! while the store grows, it does not yield, and takes as many expired keys as were added. So it keeps up with any rate of writes.
 //!
 //! A restarted replica resumes the cluster time from the last timestamp in its log. So while any key has a TTL, the sweep asks for a new
 //! timestamp whenever the last one is old.
@@ -16,11 +17,14 @@ use crate::hosted::Contents;
 use crate::redis::command::clocks;
 use crate::submission::Submitter;
 
-/// The number of deadlines that one scan compares. Requests wait meanwhile.
+/// The number of deadlines of living keys that one scan compares. Requests wait meanwhile.
 const SCANNED: usize = 4_096;
 
-/// The least and the greatest size of a batch, in bytes. The least has room for the longest key.
-const BATCH: (usize, usize) = (8 << 10, 256 << 10);
+/// The least and the greatest size of a batch in a store that does not grow, in bytes. The least has room for the longest key.
+const BATCH: (usize, usize) = (8 << 10, 128 << 10);
+
+/// Clients' writes wait behind a batch, so that size doubles only while commits take less time than this.
+const LONGEST_COMMIT: Duration = Duration::from_millis(300);
 
 /// What a key adds to a batch beside its own bytes.
 const OVERHEAD: usize = 32;
@@ -40,26 +44,42 @@ pub(super) struct Sweep {
     phase: Phase,
     /// The deadline after which the next scan begins.
     cursor: Option<Key>,
-    /// The size of the next batch, and the limit for a transaction, in bytes.
-    batch: usize,
-    longest: usize,
-    /// The time of the fastest commit since the sweep last had nothing to do.
-    fastest: Duration,
+    batch: Batch,
     /// The position of the last timestamp, and when that was first seen or a new one was asked for.
     stamp: Option<(LogPosition, Instant)>,
+}
+
+/// How many expired keys the next scan takes.
+#[derive(Clone, Copy)]
+struct Batch {
+    /// Its size if the store has not grown, and the limit for a transaction, in bytes.
+    usual: usize,
+    longest: usize,
+    /// The least number of registers since the sweep last had nothing to do.
+    fewest: usize,
+}
+
+impl Batch {
+    fn first(longest: usize) -> Self {
+        Self { usual: BATCH.0, longest: longest.max(BATCH.0), fewest: usize::MAX }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     Pausing { until: Instant },
     Scanning { retry: Instant },
-    Committing { since: Instant, is_full: bool },
+    Committing { since: Instant, is_full: bool, has_grown: bool },
 }
 
 impl Sweep {
     pub(super) fn new(longest: usize, now: Instant) -> Self {
-        let (phase, longest) = (Phase::Pausing { until: now }, longest.clamp(BATCH.0, BATCH.1));
-        Self { phase, cursor: None, batch: BATCH.0, longest, fastest: Duration::MAX, stamp: None }
+        Self {
+            phase: Phase::Pausing { until: now },
+            cursor: None,
+            batch: Batch::first(longest),
+            stamp: None,
+        }
     }
 
     pub(super) const fn due(&self) -> Option<Instant> {
@@ -112,11 +132,16 @@ impl Sweep {
         }
         if reads.is_empty() && writes.is_empty() {
             let pause = if leads && scan.has_deadlines { BUSY_PAUSE } else { IDLE_PAUSE };
-            (self.phase, self.batch, self.fastest) =
-                (Phase::Pausing { until: now + pause }, BATCH.0, Duration::MAX);
+            (self.phase, self.batch) =
+                (Phase::Pausing { until: now + pause }, Batch::first(self.batch.longest));
             return None;
         }
-        self.phase = Phase::Committing { since: now, is_full: scan.is_full };
+        self.batch.fewest = self.batch.fewest.min(scan.registers);
+        self.phase = Phase::Committing {
+            since: now,
+            is_full: scan.is_full,
+            has_grown: scan.registers > self.batch.fewest,
+        };
         Some(Operation::Transact { reads, writes, unchanged: Vec::new() })
     }
 
@@ -133,36 +158,39 @@ impl Sweep {
         is_needed
     }
 
-    /// Batches grow as long as that hardly delays their commits, so that the sweep also keeps up in a distant cluster.
     pub(super) fn on_finished(&mut self, has_succeeded: bool, now: Instant) {
-        let Phase::Committing { since, is_full } = self.phase else { return };
-        let took = now.saturating_duration_since(since);
-        if has_succeeded {
-            self.fastest = self.fastest.min(took);
-        }
-        let may_grow = has_succeeded && is_full && took / 2 <= self.fastest;
-        self.batch =
-            if may_grow { self.batch * 2 } else { self.batch / 2 }.clamp(BATCH.0, self.longest);
-        let least = if has_succeeded && is_full { Duration::ZERO } else { BUSY_PAUSE };
-        self.phase = Phase::Pausing { until: now + took.clamp(least, IDLE_PAUSE) };
+        let Phase::Committing { since, is_full, has_grown } = self.phase else { return };
+        let (took, has_more) = (now.saturating_duration_since(since), has_succeeded && is_full);
+        let (usual, may_grow) = (self.batch.usual, has_more && took < LONGEST_COMMIT);
+        self.batch.usual = if may_grow { usual * 2 } else { usual / 2 }.clamp(BATCH.0, BATCH.1);
+        // A batch that is too large may conflict every time under certification.
+        self.batch.fewest = if has_succeeded { self.batch.fewest } else { usize::MAX };
+        let yielded = if has_grown { Duration::ZERO } else { took };
+        let pause = if has_more { yielded } else { yielded.max(BUSY_PAUSE) };
+        self.phase = Phase::Pausing { until: now + pause.min(IDLE_PAUSE) };
     }
 }
 
-/// Looks for up to `batch` bytes of expired deadlines after `cursor`. Without a batch, it only looks at the timestamp.
-fn scan(store: &Contents, cursor: Option<&Key>, batch: Option<usize>) -> Scan {
+/// Looks for a `batch` of expired deadlines after `cursor`. Without a batch, it only looks at the timestamp.
+fn scan(store: &Contents, cursor: Option<&Key>, batch: Option<Batch>) -> Scan {
     let Contents::Log(store) = store else { return Scan::default() };
     let stamped = store.timestamp().map_or(LogPosition::ZERO, |(position, _)| position);
-    let mut scan = Scan { stamped, has_deadlines: store.has_deadlines(), ..Scan::default() };
-    let Some(mut room) = batch else { return scan };
+    let registers = store.registers().size_hint().0;
+    let mut scan =
+        Scan { stamped, registers, has_deadlines: store.has_deadlines(), ..Scan::default() };
+    let Some(Batch { usual, longest, fewest }) = batch else { return scan };
+    // A key with a TTL has two registers.
+    let (added, mut bytes) = (registers.saturating_sub(fewest) / 2, 0);
     let deadlines = store.deadlines_by(cursor, clocks(store.read(&Key::cluster_time())));
     let mut last: Option<&Key> = None;
     for (count, (name, is_useless)) in deadlines.enumerate() {
-        let size = if is_useless { name.as_bytes().len() + OVERHEAD } else { 0 };
-        if size > room || count == SCANNED {
-            let is_full = size > room || scan.expired.len() > SCANNED / 4;
+        bytes += if is_useless { name.as_bytes().len() + OVERHEAD } else { 0 };
+        let has_room = bytes <= longest && (bytes <= usual || scan.expired.len() < added);
+        if !has_room || count - scan.expired.len() == SCANNED {
+            let is_full = !has_room || scan.expired.len() > SCANNED / 4;
             return Scan { cursor: last.cloned(), is_full, ..scan };
         }
-        (room, last) = (room - size, Some(name));
+        last = Some(name);
         scan.expired.extend(is_useless.then(|| name.clone()));
     }
     scan
@@ -189,10 +217,10 @@ mod tests {
             let (store, _) =
                 StateMachine::default().after(&transaction(Vec::new(), writes.collect()));
             let store = Contents::Log(store.showing(Clocks::new(Timestamp(0), Timestamp(7))));
-            let next =
-                |last: &Scan| Some(scan(&store, Some(last.cursor.as_ref()?), Some(LEAST_VALUE)));
+            let batch = Some(Batch { fewest: 0, ..Batch::first(LEAST_VALUE) });
+            let next = |last: &Scan| Some(scan(&store, Some(last.cursor.as_ref()?), batch));
             let scans: Vec<_> =
-                std::iter::successors(Some(scan(&store, None, Some(LEAST_VALUE))), next).collect();
+                std::iter::successors(Some(scan(&store, None, batch)), next).collect();
             assert!(scans.len() > 1);
             assert_eq!(scans.iter().map(|it| it.expired.len()).sum::<usize>(), keys / every);
             assert!(

@@ -8,7 +8,7 @@ use super::pipeline::Place;
 use crate::redis::command::{Answered, Updated};
 
 /// The origin of an operation: its connection, command and index.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Owner {
     pub(super) connection: u64,
     pub(super) place: Place,
@@ -33,6 +33,7 @@ impl Owner {
 }
 
 /// A finished operation.
+#[derive(Clone)]
 pub(super) struct Finished {
     pub(super) owner: Owner,
     pub(super) answered: Answered,

@@ -4,7 +4,7 @@ use holdfast_models::multi_leader::certification::{Certification, Message, Repli
 use holdfast_models::protocol::Kinds;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{
-    ClientId, Executed, Refusal, ReplicaId, ReplicaSet, Request, RequestId, Timestamp,
+    Author, ClientId, Executed, Refusal, ReplicaId, ReplicaSet, Request, RequestId, Timestamp,
 };
 
 use super::single_leader::LONGEST_LOG;
@@ -111,6 +111,10 @@ impl Hosted for Certification {
     fn split(message: &mut Message) -> Option<Message> {
         let Message::Log(message) = message else { return None };
         SingleLeader::split(message).map(Message::Log)
+    }
+
+    fn request_in(message: &Message) -> Option<Author> {
+        if let Message::Submit(author, _) = message { Some(*author) } else { None }
     }
 
     fn is_refusal(message: &Message) -> bool {

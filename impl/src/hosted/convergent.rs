@@ -20,6 +20,9 @@ const BULK: usize = 8 << 10;
 /// The maximum number of gaps in the causal context that a client sends.
 const MOST_GAPS: usize = 4_096;
 
+/// A nonce that no recovery has, because theirs begin with the time of day.
+const COMPARING: u64 = 0;
+
 impl Hosted for Convergent {
     type Observer = CellObserver;
 
@@ -79,12 +82,14 @@ impl Hosted for Convergent {
         self.repeat(me, replica, saved)
     }
 
+    /// A peer treats it like a late copy of the first message of a recovery, and the state machine ignores the answer.
+    fn state_request(&self) -> Option<Message> {
+        self.can_recover().then_some(Message::Recover { nonce: COMPARING, told: None })
+    }
+
     fn state_in(message: &Message) -> Option<&Told> {
-        match message {
-            Message::State(told) => Some(told),
-            Message::Recover { told, .. } | Message::Recovered { told, .. } => told.as_ref(),
-            Message::Events(_) | Message::Have(_) | Message::Want(_) => None,
-        }
+        let Message::Recovered { nonce: COMPARING, told } = message else { return None };
+        told.as_ref()
     }
 
     fn reconciles(&self, replica: &Replica, peer: ReplicaId, state: &Told) -> bool {

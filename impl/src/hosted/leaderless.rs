@@ -73,6 +73,10 @@ impl Hosted for Leaderless {
         false
     }
 
+    fn is_background(message: &Message) -> bool {
+        matches!(message, Message::Repair { .. })
+    }
+
     fn without_page(message: &Message) -> Option<Message> {
         let Message::Recovered { nonce, after, piece, promised } = message else { return None };
         let piece = Piece { registers: Vec::new(), last: piece.last.clone() };

@@ -22,8 +22,8 @@ mod layout;
 use holdfast_models::multi_leader::convergent::{self as crdt, Fork, Repetitions};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
-    ClientId, Epoch, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Request,
-    RequestId, Sequence, StateMachine, Timestamp,
+    Author, ClientId, Epoch, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet,
+    Request, RequestId, Sequence, StateMachine, Timestamp,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -174,12 +174,17 @@ pub trait Hosted:
         Vec::new()
     }
 
-    /// The sender's whole state in a message, if it has one.
+    /// A message that makes a peer send its whole state, if such a state can show that a replica which has lost data equals that peer.
+    fn state_request(&self) -> Option<Self::Message> {
+        None
+    }
+
+    /// The sender's whole state, if the message answers a [`Self::state_request`].
     fn state_in(_message: &Self::Message) -> Option<&crdt::Told> {
         None
     }
 
-    /// Whether a peer that had this state holds the same data as the replica that has just recovered. Only readiness depends on it.
+    /// Whether a peer that had this state holds the same data as the replica. Only readiness depends on it.
     fn reconciles(&self, _replica: &Self::Replica, _peer: ReplicaId, _state: &crdt::Told) -> bool {
         false
     }
@@ -323,6 +328,16 @@ pub trait Hosted:
 
     /// Splits a message with several log entries or updates in two. Leaves the first part in place, and returns the second.
     fn split(_message: &mut Self::Message) -> Option<Self::Message> {
+        None
+    }
+
+    /// Whether no client waits for a message, and the protocol sends it again if it is still needed. Such messages may come in bursts.
+    fn is_background(_message: &Self::Message) -> bool {
+        false
+    }
+
+    /// The client's request that a message passes on, if the protocol resends such messages until they are answered.
+    fn request_in(_message: &Self::Message) -> Option<Author> {
         None
     }
 

@@ -320,8 +320,13 @@ impl Client {
     fn send(&mut self, body: &Body, to: ReplicaId) {
         let Self { socket, key, parcels, replicas, .. } = self;
         if let Some(address) = replicas.get(usize::from(to.0)) {
-            let datagram = key.seal(body);
-            parcels.send((*address, None), body, &datagram, Instant::now(), transmit(socket, key));
+            parcels.send(
+                (*address, None),
+                body,
+                || Some(key.seal(body)),
+                Instant::now(),
+                transmit(socket, key),
+            );
         }
     }
 

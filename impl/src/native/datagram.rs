@@ -117,10 +117,29 @@ pub enum Body {
 impl Body {
     /// An empty acknowledgement, which announces that its sender supports pieces.
     pub(crate) const UNDERSTOOD: Self = Self::Received { transfer: 0, pieces: Vec::new() };
+
+    /// The request that this message asks or answers. No other message can be long.
+    pub(super) const fn request(&self) -> Option<(ClientId, RequestId)> {
+        match self {
+            Self::Ask { client, request } => Some((*client, request.id)),
+            Self::Answer { client, reply, .. } => Some((*client, reply.request)),
+            Self::Open { .. }
+            | Self::Opened { .. }
+            | Self::Busy { .. }
+            | Self::Stranger { .. }
+            | Self::TooLong { .. }
+            | Self::Piece { .. }
+            | Self::Received { .. } => None,
+        }
+    }
 }
 
 /// The overhead of an encoded register, in bytes at most.
 const LENGTHS: usize = 8;
+
+/// What a transaction may name beside the longest value. A command on one key names that key three times: to write it, to write its
+/// TTL, and as a condition.
+pub(crate) const NAMED_BESIDE: usize = 4 * MAX_KEY;
 
 /// Whether keys and values of the operation are within the limits.
 #[must_use]
@@ -142,11 +161,11 @@ pub fn fits_within(operation: &Operation, longest: usize) -> bool {
         Operation::CompareAndSet { value, expected, .. } => {
             (length(value), expected.as_ref().map_or(0, length))
         }
-        // A transaction is limited as a whole, like one value.
         Operation::Transact { writes, .. } => {
-            let written = writes.iter().filter_map(|(_, value)| value.as_ref());
+            let written = writes.iter().filter_map(|(_, value)| value.as_ref()).map(length);
             let keys = operation.keys().map(|key| key.as_bytes().len() + LENGTHS);
-            (keys.sum::<usize>() + written.map(length).sum::<usize>(), 0)
+            let all = keys.chain(written.clone()).sum::<usize>();
+            (written.max().unwrap_or(0).max(all.saturating_sub(NAMED_BESIDE)), 0)
         }
         Operation::Read { .. }
         | Operation::Delete { .. }

@@ -21,6 +21,7 @@ pub use crate::bounds::{MAX_KEY, MAX_VALUE};
 pub use attempts::{Attempts, Next, Way};
 pub use blocking::{Client, Heard};
 pub use context::{context_token, known_by};
+pub(crate) use datagram::NAMED_BESIDE;
 pub use datagram::{Body, MAX_DATAGRAM, MAX_OUTCOME, fits, fits_answer, fits_within};
 pub use document::{Document, Typed};
 pub use failure::{ClientError, Failure};

@@ -5,7 +5,7 @@ use holdfast_models::vocabulary::ReplicaId;
 use super::Dropped;
 
 /// The newest supported version of the layout of datagrams, frames and messages.
-pub const VERSION: u8 = 6;
+pub const VERSION: u8 = 7;
 
 /// The first version in which snapshots travel in pieces.
 pub(crate) const WITH_PIECES: u8 = 2;
@@ -30,6 +30,9 @@ pub(super) const WITH_APPLIED: u8 = 5;
 
 /// The first version in which a key range or a page that differs travels as a patch.
 pub(crate) const WITH_PATCHES: u8 = 6;
+
+/// The first version whose replicas apply the flush of a database. Its layout is that of version 6.
+pub(crate) const WITH_FLUSHES: u8 = 7;
 
 /// The oldest supported version, for rolling upgrades. Later ones only add to its layout.
 pub const VERSION_OLDEST: u8 = 0;

@@ -50,6 +50,8 @@ pub(crate) enum Way {
     Usual,
     /// The message is of no use before the long messages that were sent earlier.
     InOrder,
+    /// A short message of a burst that no client waits for. It is under flow control, and is dropped if the queue is long.
+    Background,
     /// A large transfer, which other messages may overtake.
     Bulk,
 }
@@ -93,6 +95,8 @@ impl Link {
             Way::Control => false,
             Way::Usual | Way::Bulk => self.leaving.would_be_overtaken(now),
             Way::InOrder => self.leaving.is_busy(),
+            Way::Background if self.leaving.has_long_queue() => return false,
+            Way::Background => true,
         };
         if is_long || waits {
             if is_long && matches!(way, Way::Control | Way::Usual) && self.leaving.has(&message) {

@@ -35,7 +35,7 @@ mod window;
 #[cfg(test)]
 mod tests;
 
-use std::ops::RangeInclusive;
+use std::ops::{RangeBounds, RangeInclusive};
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
@@ -43,7 +43,9 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 pub(crate) use arriving::Arriving;
 pub use counters::{Counters, Dropped};
 pub use header::{Boot, HEADER_LENGTH, Header, TAG_LENGTH, VERSION, VERSION_OLDEST};
-pub(crate) use header::{GREETED_AT, WITH_DIFFERENCES, WITH_PAGES, WITH_PATCHES, WITH_PIECES};
+pub(crate) use header::{
+    GREETED_AT, WITH_DIFFERENCES, WITH_FLUSHES, WITH_PAGES, WITH_PATCHES, WITH_PIECES,
+};
 pub(crate) use transfer::{Leaving, Ticket};
 pub use window::{REPLAY_WINDOW, ReplayWindow};
 
@@ -91,6 +93,7 @@ pub struct Wire {
     synced: u64,
     datagram_limit: usize,
     links: Vec<Option<Link>>,
+    held: ReplicaSet,
     counters: Counters,
 }
 
@@ -114,6 +117,7 @@ impl Wire {
             synced: 0,
             datagram_limit: datagram,
             links,
+            held: ReplicaSet::EMPTY,
             counters: Counters::default(),
         }
     }
@@ -227,9 +231,19 @@ impl Wire {
 
     /// The replicas that were heard, and do not bind their answers: they are of an earlier release.
     pub(crate) fn unbound(&self) -> ReplicaSet {
-        let is_older =
-            |id: &ReplicaId| self.boot_of(*id).is_some() && self.version(*id) < WITH_BINDING;
-        (0..self.identity.replicas).map(ReplicaId).filter(is_older).collect()
+        self.heard_with(..WITH_BINDING)
+    }
+
+    /// The replicas that were heard in this boot, and with which one of these `versions` is used.
+    pub(crate) fn heard_with(&self, versions: impl RangeBounds<u8>) -> ReplicaSet {
+        let is_one =
+            |id: &ReplicaId| self.boot_of(*id).is_some() && versions.contains(&self.version(*id));
+        (0..self.identity.replicas).map(ReplicaId).filter(is_one).collect()
+    }
+
+    /// Sends nothing to these `peers` until the next call. Their messages wait.
+    pub(crate) const fn hold(&mut self, peers: ReplicaSet) {
+        self.held = peers;
     }
 
     /// The replica of this cluster with another configuration that sent a datagram, if it is authentic.
@@ -381,8 +395,8 @@ impl Wire {
     pub fn flush(&mut self, now: Moment, mut transmit: impl FnMut(ReplicaId, &[u8])) {
         let (identity, newest) = (self.identity, self.newest);
         for (id, link) in self.links.iter_mut().enumerate() {
-            let Some(link) = link else { continue };
             let to = ReplicaId(id as u8);
+            let Some(link) = link.as_mut().filter(|_| !self.held.contains(to)) else { continue };
             let template = identity.header(to, link.version(newest));
             let sealed =
                 link.flush(template, (newest, self.synced), now, |datagram| transmit(to, datagram));
@@ -393,7 +407,9 @@ impl Wire {
     /// When [`Self::flush`] has to be called next, if nothing happens before.
     #[must_use]
     pub fn deadline(&self) -> Option<Moment> {
-        self.links.iter().flatten().filter_map(Link::deadline).min()
+        let links =
+            self.links.iter().zip(0..).filter(|(_, id)| !self.held.contains(ReplicaId(*id)));
+        links.filter_map(|(link, _)| link.as_ref()?.deadline()).min()
     }
 }
 

@@ -188,13 +188,13 @@ fn versions_spoken(zero: &mut Wire, one: &mut Wire, rounds: usize) -> Vec<(u8, u
 #[test]
 fn replicas_use_the_newest_version_that_both_support() {
     let (mut zero, mut one) = (wire(0), wire(1));
-    assert_eq!(versions_spoken(&mut zero, &mut one, 3), [(0, 6), (6, 6), (6, 6)]);
+    assert_eq!(versions_spoken(&mut zero, &mut one, 3), [(0, 7), (7, 7), (7, 7)]);
     let mut elder = wire(0);
     elder.forget_versions_after(VERSION_OLDEST);
     let mut one = wire(1);
     assert_eq!(versions_spoken(&mut elder, &mut one, 3), [(0, 0), (0, 0), (0, 0)]);
     let mut upgraded = wire_of(identity(0, Boot { count: 2, salt: 8 }), 1);
-    assert_eq!(versions_spoken(&mut upgraded, &mut one, 2), [(0, 6), (6, 6)]);
+    assert_eq!(versions_spoken(&mut upgraded, &mut one, 2), [(0, 7), (7, 7)]);
     let mut elder = wire_of(identity(0, Boot { count: 3, salt: 9 }), 1);
     elder.forget_versions_after(VERSION_OLDEST);
     assert_eq!(versions_spoken(&mut elder, &mut one, 2), [(0, 0), (0, 0)]);

@@ -38,6 +38,9 @@ const WAITING_AT_MOST: usize = 64 << 20;
 /// A link is congested if it needs this long for the bytes that wait, and these are more than a few messages.
 const CONGESTED_FROM: (Duration, usize) = (Duration::from_millis(500), 256 << 10);
 
+/// Background messages do not join a queue that takes this long.
+const BUSY_FROM: Duration = Duration::from_millis(100);
+
 /// The number of pieces that are retransmitted after a timeout.
 const PROBES: usize = 2;
 
@@ -209,10 +212,27 @@ impl Leaving {
             || self.messages.iter().any(|of| of.ticket.is_some() && of.unsent < of.count)
     }
 
+    /// The bytes that wait for their first transmission.
+    pub(crate) fn unsent(&self) -> usize {
+        let pieces: usize = self.messages.iter().map(|of| (of.count - of.unsent) as usize).sum();
+        self.waiting_length + pieces * self.piece_length
+    }
+
+    /// Whether the bytes that wait for their first transmission need more than two round trips, and more than [`BUSY_FROM`].
+    pub(super) fn has_long_queue(&self) -> bool {
+        let (round_trips, round_trip) =
+            (self.unsent() / (self.flow.window() * self.piece_length), self.flow.round_trip());
+        round_trips >= 2 && (round_trip.is_zero() || round_trip * round_trips as u32 > BUSY_FROM)
+    }
+
+    /// The ticket that the next message gets, unless it is bulky.
+    pub(crate) const fn next_ticket(&self) -> Ticket {
+        Ticket(self.issued.0 + 1)
+    }
+
     /// Whether so many bytes wait for their first transmission that further ones should be held back.
     pub(crate) fn is_congested(&self) -> bool {
-        let unsent: usize = self.messages.iter().map(|of| (of.count - of.unsent) as usize).sum();
-        let waiting = self.waiting_length + unsent * self.piece_length;
+        let waiting = self.unsent();
         let round_trips = waiting / (self.flow.window() * self.piece_length);
         let (time, bytes) = CONGESTED_FROM;
         waiting > bytes && self.flow.round_trip() * round_trips as u32 > time

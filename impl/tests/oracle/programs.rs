@@ -1,9 +1,13 @@
 //! Random programs that mix all types on a few keys of several databases, as plain commands, transactions and scripts.
 
+use std::net::SocketAddr;
+use std::process::Command;
+
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::redis::commands::{COMMANDS, Expiry};
 
 use super::{Random, Redis, answers, encode};
+use crate::processes::cluster::{Processes, node};
 use crate::support::cluster::Cluster;
 use crate::support::{Wire, skipped};
 
@@ -83,15 +87,58 @@ fn every_command_of_hashes_and_sorted_sets_is_drawn() {
 #[test]
 fn random_programs_get_the_responses_of_redis() {
     // Later releases print scores with fewer digits.
-    let version = std::process::Command::new("redis-server").arg("--version").output();
+    let version = Command::new("redis-server").arg("--version").output();
     if !version.is_ok_and(|it| String::from_utf8_lossy(&it.stdout).contains("v=7.0.")) {
         return skipped("the comparison with Redis", "redis-server 7.0 is not in the path");
     }
     let (redis, mut cluster) = (Redis::start(), Cluster::start(SingleLeader::majority(1)));
     let gateway =
         cluster.gateway(0, |config| (config.expiry, config.transacts) = (Expiry::Possible, true));
+    // The manual states this difference: `EXEC` can fail without need if a watched key is absent.
+    assert_agree([gateway.resp(), Some(redis.1)], |ours, theirs, watches| {
+        ours == theirs || watches && aborts_first(ours, theirs)
+    });
+}
+
+/// The same programs go to a follower of each release. The texts of errors may differ.
+#[test]
+#[ignore = "it needs a node of the last release: `.ci/weekly release`"]
+fn random_programs_get_the_responses_of_the_last_release() {
+    let old = std::env::var_os("OLD_NODE").expect("OLD_NODE names a node of the last release");
+    for protocol in ["single-leader", "multi-leader/certification"] {
+        let programs: [(_, &dyn Fn() -> Command); 2] =
+            [("this-release", &node), ("last-release", &|| Command::new(&old))];
+        let clusters = programs.map(|(name, program)| {
+            let mut processes = Processes::of(protocol, name, 3, "");
+            processes.is_traced = false;
+            (0..3).for_each(|replica| processes.start_as(replica, program()));
+            processes
+        });
+        let followers =
+            clusters.each_ref().map(|it| it.cluster.members[(it.elected(&[0, 1, 2]) + 1) % 3].resp);
+        let codes = |all: &str| {
+            Vec::from_iter(all.lines().map(|it| {
+                if it.starts_with('-') { it.split(' ').next().unwrap_or(it) } else { it }
+            }))
+            .join("\n")
+        };
+        assert_agree(followers, |new, old, watches| {
+            codes(new) == codes(old)
+                || watches && (aborts_first(new, old) || aborts_first(old, new))
+        });
+    }
+}
+
+/// Whether `one` has the responses of `other` until an `EXEC` that watches an absent key returns nil.
+fn aborts_first(one: &str, other: &str) -> bool {
+    one.split_once(":0\n+OK\n+QUEUED\n")
+        .is_some_and(|(before, exec)| !exec.starts_with("*1") && other.starts_with(before))
+}
+
+/// `agree` gets the responses of both servers to a program, and whether that watches a key.
+fn assert_agree(servers: [Option<SocketAddr>; 2], agree: impl Fn(&str, &str, bool) -> bool) {
     let seed = std::env::var("SEED").map_or(1, |seed| seed.parse().expect("it is a number"));
-    let (mut random, mut wires) = (Random(seed), [gateway.resp(), Some(redis.1)].map(Wire::to));
+    let (mut random, mut wires) = (Random(seed), servers.map(Wire::to));
     let mut differences = Vec::new();
     for round in 0..4_000 {
         let mut ask = |bytes: &[u8]| wires.each_mut().map(|wire| answers(wire, bytes, round));
@@ -103,13 +150,9 @@ fn random_programs_get_the_responses_of_redis() {
             .iter()
             .flat_map(|words| encode(&Vec::from_iter(words.iter().map(|it| it.clone().into()))));
         let [ours, theirs] = ask(&Vec::from_iter(bytes));
-        // The manual states this difference: `EXEC` can fail without need if a watched key is absent.
-        let aborted = ours
-            .split_once(":0\n+OK\n+QUEUED\n")
-            .filter(|(_, exec)| program[0][0] == "watch" && !exec.starts_with("*1"));
-        if aborted.map_or(ours != theirs, |(before, _)| !theirs.starts_with(before)) {
+        if !agree(&ours, &theirs, program[0][0] == "watch") {
             differences.push(format!(
-                "{}\n  ours  {ours:?}\n  Redis {theirs:?}",
+                "{}\n  ours   {ours:?}\n  theirs {theirs:?}",
                 Vec::from_iter(program.iter().map(|it| it.join(" "))).join("; ")
             ));
             ask(b"FLUSHALL\r\n");

@@ -151,6 +151,8 @@ impl Client {
     /// Watches a key, sends other commands, lets the short TTLs end, and tries to commit.
     fn transaction(&mut self, random: &mut Random) {
         let name = random.of(&["a", "b"]);
+        // A key that has expired by now is deleted at a position of its own.
+        self.position.0 += 1;
         let seen = self.call(
             &format!("watch {name}; get {name}"),
             Operation::Read { key: name.into() },

@@ -20,9 +20,9 @@ fn a_database_is_scanned_and_flushed_without_its_neighbours() {
             wire.say(format!("SELECT {database}\r\nHSET \"\" f 1\r\nPEXPIRE \"\" 900000\r\n"));
             wire.hear("+OK\r\n:1\r\n:1\r\n");
         }
-        // More than one batch of `FLUSHDB`.
-        let fill = "for i = 1, 100 do redis.call('set', i .. ('x'):rep(3000), 1) end";
-        assert_eq!(wire.ask_long(&["EVAL", fill, "0"]), "$-1");
+        for key in 0..100 {
+            assert_eq!(wire.ask(&format!("SET {key} 1")), "+OK");
+        }
         wire.say("DBSIZE\r\nSCAN 0 COUNT 200 TYPE hash\r\nFLUSHDB\r\nDBSIZE\r\n");
         wire.hear(":101\r\n*2\r\n$1\r\n0\r\n*1\r\n$0\r\n\r\n+OK\r\n:0\r\n");
         wire.say("SELECT 0\r\nDBSIZE\r\nFLUSHDB\r\nDBSIZE\r\nSELECT 2\r\nHLEN \"\"\r\nPEXPIRE \"\" 1\r\n");

@@ -4,7 +4,7 @@ mod answers;
 mod backup;
 mod certification;
 mod chaos;
-mod cluster;
+pub(crate) mod cluster;
 mod collections;
 mod convergent;
 mod limiter;

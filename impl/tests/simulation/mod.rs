@@ -22,6 +22,7 @@ mod convergent;
 mod cost;
 mod draw;
 mod fault;
+mod flush;
 mod home_region;
 mod host;
 mod judge;
@@ -40,6 +41,7 @@ mod site;
 mod sockets;
 mod subject;
 mod terms;
+mod tour;
 mod world;
 
 use std::ops::Range;

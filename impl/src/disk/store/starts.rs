@@ -23,9 +23,15 @@ impl<D: Disk, J: Journal> Store<D, J> {
     pub fn count_from(&mut self, at_least: u64) -> Result<(), DiskError> {
         if self.starts.count < at_least {
             self.starts.count = at_least;
-            count_start(&self.disk, self.identity, &self.starts)?;
+            self.write_starts()?;
         }
         Ok(())
+    }
+
+    /// Writes the file `boot` on this thread. The log thread may be writing it too, so this waits for any sync in progress.
+    fn write_starts(&mut self) -> Result<(), DiskError> {
+        self.end_sync()?;
+        count_start(&self.disk, self.identity, &self.starts)
     }
 
     /// The number of synced records as it is reported to peers. It decreases only if the disk loses synced data.
@@ -46,7 +52,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// Adds this boot to the lineage. This has to happen before the number of synced records is reported to any peer.
     pub(crate) fn enter(&mut self, salt: u64) -> Result<(), DiskError> {
         self.starts.lineage = self.starts.lineage.with(self.start(salt));
-        count_start(&self.disk, self.identity, &self.starts)
+        self.write_starts()
     }
 
     /// Begins a new lineage with this boot, for a disk that was just restored or has entered recovery. From now on, the reported
@@ -56,7 +62,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.starts.skipped = self.starts.skipped.max(earlier);
         self.starts.lineage = Lineage::anew(self.start(salt));
         (self.starts.is_outlived, self.starts.fork) = (false, None);
-        count_start(&self.disk, self.identity, &self.starts)
+        self.write_starts()
     }
 
     /// Evidence that the disk has lost synced data before this boot.
@@ -84,7 +90,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
         starts.count = lacking.iter().map(|(_, heard)| heard.count).fold(starts.count, u64::max);
         (starts.is_outlived, starts.fork) = (true, Some(fork));
         self.evidence = self.evidence.or(Some(Evidence::Copied));
-        count_start(&self.disk, self.identity, starts)
+        self.write_starts()
     }
 
     /// The point at which the disk diverged from the history that a peer knows, if it did. Earlier releases record the divergence without
@@ -99,14 +105,28 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.starts.runs.begin(self.starts.count, updates);
     }
 
-    /// Records the `peers` that may receive updates in this boot. This has to be synced before they do, and blocks the
-    /// caller once for each peer.
-    pub(crate) fn connect(&mut self, peers: ReplicaSet) -> Result<(), DiskError> {
-        if self.starts.runs.connect(peers) {
-            count_start(&self.disk, self.identity, &self.starts)
-        } else {
-            Ok(())
+    /// Begins to record the `peers` that may receive updates in this boot.
+    pub(crate) fn connect(&mut self, peers: ReplicaSet) {
+        self.has_new_starts |= self.starts.runs.connect(peers);
+        if self.has_new_starts {
+            self.begin_sync();
         }
+    }
+
+    /// The peers that must not get any updates yet, because their record is not synced.
+    pub(crate) fn unconnected(&self) -> ReplicaSet {
+        self.starts.runs.connected().unwrap_or_default().difference(self.connected)
+    }
+
+    /// The peers that applied flushes of a database when they were last heard, in this boot or an earlier one.
+    pub(crate) const fn upgraded(&self) -> ReplicaSet {
+        self.starts.upgraded
+    }
+
+    /// Notes which peers have been heard to be `upgraded`, and which to be `older`. It is written by the next [connect](Self::connect).
+    pub(crate) fn note_releases(&mut self, upgraded: ReplicaSet, older: ReplicaSet) {
+        let upgraded = self.starts.upgraded.union(upgraded).difference(older);
+        self.has_new_starts |= std::mem::replace(&mut self.starts.upgraded, upgraded) != upgraded;
     }
 
     /// Notes that the replica cannot recover what its disk has lost. It is written when the boot is entered.
@@ -114,10 +134,9 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.starts.has_diverged = true;
     }
 
-    /// Records on disk that the replicas were found to be equal.
-    pub(crate) fn reconcile(&mut self) -> Result<(), DiskError> {
-        self.starts.has_diverged = false;
-        count_start(&self.disk, self.identity, &self.starts)
+    /// Notes that the replicas were found to be equal. It is written by the next [connect](Self::connect).
+    pub(crate) const fn reconcile(&mut self) {
+        (self.starts.has_diverged, self.has_new_starts) = (false, true);
     }
 
     pub(crate) const fn has_diverged(&self) -> bool {

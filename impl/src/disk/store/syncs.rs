@@ -59,7 +59,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// Begins to sync all records, unless a sync is under way.
     pub fn begin_sync(&mut self) {
-        if self.is_dirty() && !self.is_syncing() {
+        if (self.is_dirty() || self.has_new_starts) && !self.is_syncing() {
             self.begin(false, None);
         }
     }
@@ -67,8 +67,10 @@ impl<D: Disk, J: Journal> Store<D, J> {
     pub(super) fn begin(&mut self, ends_segment: bool, snapshot: Option<WriteSnapshot>) {
         let Self { segment, length, sequence: last, .. } = *self;
         let ends_segment = ends_segment.then(|| self.heard.clone());
+        let starts =
+            std::mem::take(&mut self.has_new_starts).then(|| Box::new(self.starts.clone()));
         self.syncing.begin((
-            Batch { lag: self.lag.unrecorded.take(), segment, length, last, ends_segment },
+            Batch { lag: self.lag.unrecorded.take(), segment, length, last, ends_segment, starts },
             snapshot,
         ));
     }
@@ -91,6 +93,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     fn note(&mut self, Synced { batch, next, snapshot }: Synced) -> Result<(), DiskError> {
         self.safe = batch.last;
+        self.connected = batch.starts.and_then(|it| it.runs.connected()).unwrap_or(self.connected);
         self.synced = batch.length;
         self.snapshot_length = snapshot.unwrap_or(self.snapshot_length);
         next.map_or(Ok(()), |length| self.go_on_in_next(length))

@@ -3,17 +3,18 @@
 //! this work waits until the recovery has ended.
 
 mod caught_up;
-
-use std::collections::BTreeMap;
+mod comparison;
 
 use holdfast_models::multi_leader::convergent::{Repetitions, SavedWrite, Told};
-use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply, Request, RequestId};
+use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, Reply, Request, RequestId};
 
 use crate::disk::{Disk, DiskError, Journal, Store};
 use crate::gateway::latest_start;
 use crate::hosted::Observation;
+use crate::moment::Moment;
 use crate::wire::Wire;
 use caught_up::CaughtUp;
+use comparison::Comparison;
 
 /// The view of a replica that recovery needs. [`Hosted`](crate::hosted::Hosted) documents the items.
 pub(super) trait Recovering {
@@ -30,8 +31,8 @@ pub(super) struct Recovery {
     me: ReplicaId,
     stage: Stage,
     caught_up: CaughtUp,
-    /// The latest state that each peer has sent, during a recovery that may leave the replicas different.
-    peer_states: Option<BTreeMap<ReplicaId, Told>>,
+    /// Set while the replica may differ from its peers, if their states can show that it does not.
+    comparison: Option<Comparison>,
 }
 
 #[derive(Clone, Copy)]
@@ -46,14 +47,22 @@ enum Stage {
 }
 
 impl Recovery {
-    pub(super) fn new<R: Recovering>(me: ReplicaId, replica: &R, has_diverged: bool) -> Self {
-        let was_recovering = replica.is_in_doubt();
-        let peer_states = (R::NAMES_UPDATES && has_diverged && was_recovering).then(BTreeMap::new);
-        if has_diverged && peer_states.is_none() {
-            log_divergence();
+    /// `peers` are those whose states can show that a replica which `has_diverged` equals them, if there are any.
+    pub(super) fn new(
+        me: ReplicaId,
+        replica: &impl Recovering,
+        has_diverged: bool,
+        peers: Option<ReplicaSet>,
+    ) -> Self {
+        if has_diverged {
+            tracing::error!(
+                "replicas may differ, because this disk has lost synced data. See spec-docs/runbook.md#replicas-may-differ"
+            );
         }
-        let caught_up = CaughtUp::since(&replica.observe());
-        Self { me, stage: Stage::Begun { was_recovering }, caught_up, peer_states }
+        let (caught_up, was_recovering) =
+            (CaughtUp::since(&replica.observe()), replica.is_in_doubt());
+        let comparison = peers.filter(|_| has_diverged).map(Comparison::new);
+        Self { me, stage: Stage::Begun { was_recovering }, caught_up, comparison }
     }
 
     /// Does what is due, and returns the saved writes that the replica lacks. The caller repeats them before it writes its next
@@ -67,7 +76,6 @@ impl Recovery {
             Stage::Begun { was_recovering } if !replica.is_in_doubt() => {
                 if was_recovering {
                     self.skip_used_starts(replica, store)?;
-                    self.review_divergence(replica, store)?;
                 }
                 if R::NAMES_UPDATES
                     && let Some(writes) = store.saved_writes()?
@@ -105,35 +113,34 @@ impl Recovery {
         if used > store.boot() { store.count_from(used + 1) } else { Ok(()) }
     }
 
-    /// Withdraws the alarm about differing replicas if the recovery has made them equal, and logs it otherwise.
-    fn review_divergence<R: Recovering>(
+    /// Withdraws the alarm about differing replicas once all peers have shown the same data. Returns the peers to ask for their states.
+    pub(super) fn compare(
         &mut self,
-        replica: &R,
+        replica: &impl Recovering,
         store: &mut Store<impl Disk, impl Journal>,
-    ) -> Result<(), DiskError> {
-        // A recovery hears from every peer.
-        let states = self.peer_states.take().unwrap_or_default();
-        if !states.is_empty() && states.iter().all(|(peer, it)| replica.reconciles(*peer, it)) {
-            tracing::error!(
-                "the peers' states were merged, but updates from the old copy may have displaced forgotten ones. See \
-                 spec-docs/runbook.md#an-old-copy-that-looks-intact"
-            );
-            store.reconcile()?;
-        } else if R::NAMES_UPDATES && store.has_diverged() {
-            log_divergence();
+        now: Moment,
+    ) -> ReplicaSet {
+        let (Some(comparison), Stage::Done) = (&mut self.comparison, self.stage) else {
+            return ReplicaSet::EMPTY;
+        };
+        if !comparison.compare(|peer, state| replica.reconciles(peer, state), store.last()) {
+            return comparison.take_due(store.last(), now);
         }
-        Ok(())
+        tracing::error!(
+            "the replicas are equal again, but updates from the old copy may have displaced forgotten ones. See \
+             spec-docs/runbook.md#an-old-copy-that-looks-intact"
+        );
+        store.reconcile();
+        self.comparison = None;
+        ReplicaSet::EMPTY
+    }
+
+    pub(super) fn forget(&mut self, peer: ReplicaId) {
+        self.comparison.iter_mut().for_each(|it| it.forget(peer));
     }
 
     pub(super) fn note_state(&mut self, peer: ReplicaId, state: &Told) {
-        if let Some(states) = &mut self.peer_states {
-            states.insert(peer, state.clone());
-        }
-    }
-
-    /// Whether the recovery may still show that the replicas are equal.
-    pub(super) const fn is_comparing(&self) -> bool {
-        self.peer_states.is_some()
+        self.comparison.iter_mut().for_each(|it| it.note_state(peer, state));
     }
 
     /// Whether clients have to wait, although the replica would serve them. No write of theirs may precede a saved one, not even if
@@ -174,11 +181,5 @@ pub(super) fn check_disk(
         store.record_fork(&lacking)?;
         return Err(DiskError::forgotten());
     }
-    store.connect(wire.connected())
-}
-
-fn log_divergence() {
-    tracing::error!(
-        "replicas may differ for good, because this disk has lost synced data. See spec-docs/runbook.md#replicas-may-differ"
-    );
+    Ok(())
 }

@@ -4,6 +4,7 @@
 mod heartbeats;
 mod lingering;
 mod repeats;
+mod resends;
 
 use std::collections::BTreeMap;
 
@@ -21,10 +22,12 @@ use crate::wire::{Dropped, Way};
 use heartbeats::{Heartbeats, interval};
 use lingering::Lingering;
 use repeats::Repeats;
+use resends::Resends;
 
 pub(super) struct Sender<P: Routed> {
     lingering: Lingering<P>,
     repeats: Repeats,
+    resends: Resends,
     heartbeats: Heartbeats<P::Message>,
     /// When each peer was last sent a heartbeat in place of another message.
     substituted_at: BTreeMap<ReplicaId, Moment>,
@@ -32,8 +35,8 @@ pub(super) struct Sender<P: Routed> {
 
 impl<P: Routed + Divisible> Sender<P> {
     pub(super) fn new() -> Self {
-        let (lingering, repeats, heartbeats, substituted_at) = Default::default();
-        Self { lingering, repeats, heartbeats, substituted_at }
+        let (lingering, repeats, resends, heartbeats, substituted_at) = Default::default();
+        Self { lingering, repeats, resends, heartbeats, substituted_at }
     }
 
     pub(super) fn add(
@@ -68,7 +71,7 @@ impl<P: Routed + Divisible> Sender<P> {
             } else if let Some(carried) = P::carried(&message).filter(|it| it.count > 0) {
                 self.send_entries(to, message, carried, peers, timers, now);
             } else if !bulk.offer(to, &message, peers, now) {
-                Self::send(to, &message, peers, now);
+                self.send(to, &message, peers, now);
             }
         }
     }
@@ -81,7 +84,7 @@ impl<P: Routed + Divisible> Sender<P> {
     /// Repeats the last heartbeats, for a replica whose later messages wait for the disk.
     pub(super) fn keep_alive(&mut self, peers: &mut Peers, timers: &Timers, now: Moment) {
         for (to, heartbeat) in self.heartbeats.due(now, interval(timers)) {
-            Self::send(to, &heartbeat, peers, now);
+            self.send(to, &heartbeat, peers, now);
         }
     }
 
@@ -104,6 +107,7 @@ impl<P: Routed + Divisible> Sender<P> {
 
     pub(super) fn drop_messages_to(&mut self, to: ReplicaId) {
         self.lingering.drop_messages_to(to);
+        self.resends.forget(to);
     }
 
     /// Sends those log entries of a message that are not in flight, as far as the link has room for them. The protocol offers the
@@ -143,13 +147,20 @@ impl<P: Routed + Divisible> Sender<P> {
 
     /// Sends any other message. A congested link drops a long one: protocols repeat their messages, and the repetitions would
     /// queue up behind it.
-    fn send(to: ReplicaId, message: &P::Message, peers: &mut Peers, now: Moment) {
+    fn send(&mut self, to: ReplicaId, message: &P::Message, peers: &mut Peers, now: Moment) {
         let bytes = encode(message);
-        let way = if P::is_control(message) { Way::Control } else { Way::Usual };
-        if way == Way::Usual && bytes.len() > peers.wire.room() && peers.wire.is_congested(to) {
+        let is_long = bytes.len() > peers.wire.room();
+        let usual =
+            if P::is_background(message) && !is_long { Way::Background } else { Way::Usual };
+        let way = if P::is_control(message) { Way::Control } else { usual };
+        if way == Way::Usual && is_long && peers.wire.is_congested(to) {
             return peers.wire.reject(Dropped::NotSent);
         }
-        peers.send(to, P::kind(message), bytes, way, now);
+        if P::request_in(message)
+            .is_none_or(|author| self.resends.admit(to, author, bytes.len(), now))
+        {
+            peers.send(to, P::kind(message), bytes, way, now);
+        }
     }
 
     fn send_sign_of_life(

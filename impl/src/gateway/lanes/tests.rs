@@ -10,9 +10,9 @@ use holdfast_models::vocabulary::{
 
 use super::*;
 use crate::digest::digest;
-use crate::native::{Failure, MAX_VALUE, fits};
+use crate::native::{Failure, MAX_KEY, MAX_VALUE, fits};
 use crate::redis::codec::Response;
-use crate::redis::command::{Answered, Expiry, Plan, Planner, Room};
+use crate::redis::command::{Answered, Expiry, Plan, Planner, Room, Scripts};
 
 struct Gateway {
     lanes: Lanes,
@@ -20,6 +20,8 @@ struct Gateway {
     expiry: Expiry,
     submitted: u64,
     now: Instant,
+    /// How far the leader's clock advances with each entry of the log, in milliseconds.
+    tick: u64,
 }
 
 impl Gateway {
@@ -31,12 +33,16 @@ impl Gateway {
             expiry: Expiry::NoLog,
             submitted: 0,
             now: Instant::now(),
+            tick: 0,
         }
     }
 
     /// Submits the transaction with which these commands end. Its response may take 10,000 bytes.
     fn submit(&mut self, connection: u64, commands: &str) {
         let mut planner = Planner::new(true).expiring(self.expiry);
+        if commands.starts_with("EVAL") {
+            planner = planner.at_node(Scripts::default());
+        }
         let plan = |_, words: &str| Some(planner.plan(words.split(' ').map(Vec::from).collect()));
         let Some(Plan::Transaction(transaction)) = commands.split("; ").fold(None, plan) else {
             panic!("{commands}")
@@ -48,7 +54,10 @@ impl Gateway {
     }
 
     fn execute(&mut self, mut operation: Operation) -> Answered {
-        self.store.stamp(&mut operation, Clocks::only_wall(Timestamp(7_000)));
+        self.store.stamp(
+            &mut operation,
+            Clocks::only_wall(Timestamp(7_000 + self.tick * self.store.applied.position.0)),
+        );
         if !fits(&operation) {
             return Err(Failure::TooLong);
         }
@@ -119,7 +128,7 @@ fn a_long_response_waits_for_room_and_only_other_connections_overtake_it() {
 fn a_transaction_that_cannot_commit_does_not_fail_the_rest_of_its_batch() {
     for key in ["contended", "long"] {
         let mut gateway = Gateway::new();
-        gateway.write("long", MAX_VALUE - 1);
+        gateway.write("long", MAX_VALUE);
         gateway.submit(1, "APPEND x 1");
         gateway.submit(1, "APPEND x 1");
         gateway.submit(2, &format!("MULTI; APPEND {key} 1; APPEND x 1; EXEC"));
@@ -148,6 +157,40 @@ fn append_reaches_the_longest_value() {
     let (_, ends) = gateway.finish();
     assert_eq!(ends[0], format!("Integer({MAX_VALUE})"));
     assert!(ends[1].contains("a value at most"), "{ends:?}");
+}
+
+#[test]
+fn the_longest_value_of_the_longest_key_keeps_or_ends_its_ttl_as_a_short_one_does() {
+    let (key, value) = ("k".repeat(MAX_KEY), "v".repeat(MAX_VALUE - 1));
+    for (command, has_ttl) in
+        [(format!("GETSET {key} {value}v"), false), (format!("APPEND {key} {value}"), true)]
+    {
+        let lanes = Lanes::new(Some(ReplicaId(0)), Arc::new(|_, _| ()));
+        let mut gateway = Gateway { lanes, expiry: Expiry::Possible, ..Gateway::new() };
+        for command in [format!("MULTI; SET {key} 1 EXAT 9; EXEC"), command] {
+            gateway.submit(1, &command);
+            gateway.finish();
+        }
+        let key = Key::from(key.as_str());
+        assert_eq!(gateway.store.read(&key).map(|it| it.as_bytes().len()), Some(MAX_VALUE));
+        assert_eq!(gateway.store.deadline(&key).is_some(), has_ttl);
+    }
+}
+
+#[test]
+fn a_script_that_names_a_key_by_chance_or_by_the_time_ends() {
+    for name in ["math.random(1e9)", "redis.call('time')[2]"] {
+        let lanes = Lanes::new(Some(ReplicaId(0)), Arc::new(|_, _| ()));
+        let mut gateway = Gateway { lanes, expiry: Expiry::Possible, tick: 1, ..Gateway::new() };
+        // Some of the scripts share a batch, and the others advance the logged time meanwhile.
+        for (connection, key) in (1..).zip(["a", "a", "a", "b", "c"]) {
+            gateway.submit(
+                connection,
+                &format!("EVAL return\tredis.call('incr',KEYS[1]..{name}) 1 {key}"),
+            );
+        }
+        assert_eq!(gateway.finish().1, ["Integer(1)"; 5], "{name}");
+    }
 }
 
 #[test]

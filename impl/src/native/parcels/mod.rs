@@ -8,22 +8,29 @@
 //! its messages starting from its clock in nanoseconds, and each message ends with its CRC-32C. Earlier releases number from 1, send
 //! no checksum, and ignore a checksum that they receive.
 
+mod backlog;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
-use holdfast_models::vocabulary::ReplicaId;
+use holdfast_models::vocabulary::{ClientId, ReplicaId};
+use postcard::ser_flavors::Size;
 
 use super::{Body, MAX_DATAGRAM, MAX_OUTCOME, MAX_VALUE};
 use crate::moment::Moment;
 use crate::time;
 use crate::wire::{Arriving, Leaving};
+use backlog::Backlog;
 
 /// The longest datagram that is sent whole: the least MTU of IPv6, without headers.
 const WHOLE: usize = 1_280 - 48 - 32;
 
 /// The bytes of a piece. The rest of its datagram identifies it.
 const PIECE: usize = WHOLE - 48;
+
+/// Messages leave the backlog while fewer bytes than this wait for their first transmission.
+const READY: usize = 32 << 10;
 
 /// The longest message: a request with two values, or a long result.
 const LONGEST: usize = 2 * MAX_VALUE + MAX_OUTCOME;
@@ -49,6 +56,7 @@ pub(crate) struct Parcels {
 }
 
 struct Peer {
+    backlog: Backlog,
     leaving: Leaving,
     arriving: Arriving,
     /// The number of the message of which the last piece has arrived.
@@ -75,6 +83,7 @@ impl Parcels {
             return None;
         }
         let peer = self.peers.entry(whom).or_insert_with(|| Peer {
+            backlog: Backlog::default(),
             leaving: leaving(whom),
             arriving: arriving(whom),
             arrived: 0,
@@ -101,36 +110,43 @@ impl Parcels {
         is_silent
     }
 
-    /// Sends `body` to a peer. `datagram` is the sealed form. `transmit` seals and sends the resulting datagrams.
+    /// Sends `body` to a peer. `seal` is called only if it may travel whole. `transmit` seals and sends the resulting datagrams.
     pub(crate) fn send(
         &mut self,
         whom: Whom,
         body: &Body,
-        datagram: &[u8],
+        seal: impl FnOnce() -> Option<Vec<u8>>,
         now: Instant,
         mut transmit: impl FnMut(Whom, Sending<'_>),
     ) {
-        if datagram.len() <= WHOLE {
-            return transmit(whom, Sending::Datagram(datagram));
-        }
-        let moment = self.moment(now);
-        let Some(peer) = self.peer(whom, now) else {
-            return transmit(whom, Sending::Datagram(datagram));
+        let length = postcard::serialize_with_flavor(body, Size::default()).unwrap_or(LONGEST);
+        let understands = || self.peers.get(&whom).is_some_and(|peer| peer.understands);
+        let may_be_whole = length <= WHOLE || length <= MAX_DATAGRAM && !understands();
+        let datagram = may_be_whole.then(seal).flatten().filter(|it| it.len() <= MAX_DATAGRAM);
+        let (moment, is_short) =
+            (self.moment(now), datagram.as_ref().is_some_and(|it| it.len() <= WHOLE));
+        let Some(peer) = (!is_short).then(|| self.peer(whom, now)).flatten() else {
+            return datagram
+                .iter()
+                .for_each(|datagram| transmit(whom, Sending::Datagram(datagram)));
         };
-        let is_repeated = peer.told_whole == datagram;
-        if !peer.understands && !is_repeated && datagram.len() <= MAX_DATAGRAM {
-            peer.told_whole = datagram.to_vec();
+        if let Some(datagram) = datagram.filter(|it| !peer.understands && peer.told_whole != *it) {
             transmit(whom, Sending::Body(&Body::UNDERSTOOD));
-            return transmit(whom, Sending::Datagram(datagram));
+            transmit(whom, Sending::Datagram(&datagram));
+            peer.told_whole = datagram;
+            return;
         }
         peer.told_whole = Vec::new();
-        let message = encode(body);
-        // A message in transit is not sent twice, however often it is requested.
-        if !peer.leaving.has(&message) {
-            peer.leaving.add(message, false, moment);
-        }
+        peer.backlog.add(body, length, peer.leaving.in_transit(), moment);
         self.active.insert(whom);
         self.flush(now, transmit);
+    }
+
+    /// Drops the waiting messages of a client whose request has ended.
+    pub(crate) fn forget(&mut self, client: ClientId) {
+        for whom in &self.active {
+            self.peers.entry(*whom).and_modify(|peer| peer.backlog.forget(client));
+        }
     }
 
     /// Handles a message of a peer. Returns it, or those that its piece completes.
@@ -182,11 +198,17 @@ impl Parcels {
             for (transfer, pieces) in peer.arriving.take_confirmations() {
                 transmit(*whom, Sending::Body(&Body::Received { transfer, pieces }));
             }
-            for due in peer.leaving.due(moment) {
-                let bytes = peer.leaving.bytes(&due);
-                let (transfer, index, count) = (due.transfer, due.index, due.count);
-                let piece = Body::Piece { transfer, index, count, bytes };
-                transmit(*whom, Sending::Body(&piece));
+            loop {
+                peer.fill(moment);
+                for due in peer.leaving.due(moment) {
+                    let bytes = peer.leaving.bytes(&due);
+                    let (transfer, index, count) = (due.transfer, due.index, due.count);
+                    let piece = Body::Piece { transfer, index, count, bytes };
+                    transmit(*whom, Sending::Body(&piece));
+                }
+                if peer.backlog.is_empty() || peer.leaving.has_backlog() {
+                    break;
+                }
             }
             peer.leaving.deadline().is_some()
         });
@@ -197,6 +219,18 @@ impl Parcels {
         let leaving = self.active.iter().filter_map(|whom| self.peers.get(whom));
         let due = leaving.filter_map(|peer| peer.leaving.deadline()).min()?;
         Some(self.started + (due - Moment(1)))
+    }
+}
+
+impl Peer {
+    /// Encodes the messages that will soon be transmitted.
+    fn fill(&mut self, now: Moment) {
+        while !self.backlog.is_empty()
+            && self.leaving.unsent() < READY
+            && let Some(body) = self.backlog.take(self.leaving.next_ticket(), now)
+        {
+            self.leaving.add(encode(&body), false, now);
+        }
     }
 }
 

@@ -1,5 +1,7 @@
 //! Tests of long client messages.
 
+use holdfast_models::vocabulary::{Operation, Request, RequestId};
+
 use super::*;
 
 fn whom(port: u16) -> Whom {
@@ -7,18 +9,29 @@ fn whom(port: u16) -> Whom {
 }
 
 fn body(length: usize) -> Body {
-    Body::Piece { transfer: 1, index: 0, count: 1, bytes: vec![7; length] }
+    ask(length as u64, 1, &vec![7; length])
+}
+
+fn ask(client: u64, request: u64, value: &[u8]) -> Body {
+    let operation = Operation::Write { key: "x".into(), value: value.into() };
+    Body::Ask { client: ClientId(client), request: Request::new(RequestId(request), operation) }
 }
 
 /// The datagrams for a message of `length` bytes.
 fn sent(parcels: &mut Parcels, length: usize, now: Instant) -> Vec<Option<Body>> {
     let mut sent = Vec::new();
-    parcels.send(whom(1), &body(length), &vec![7; length], now, |_, sending| {
-        sent.push(match sending {
-            Sending::Datagram(_) => None,
-            Sending::Body(body) => Some(body.clone()),
-        });
-    });
+    parcels.send(
+        whom(1),
+        &body(length),
+        || Some(vec![7; length]),
+        now,
+        |_, sending| {
+            sent.push(match sending {
+                Sending::Datagram(_) => None,
+                Sending::Body(body) => Some(body.clone()),
+            });
+        },
+    );
     sent
 }
 
@@ -37,12 +50,18 @@ fn a_long_message_is_sent_whole_first_and_then_in_pieces() {
 fn a_peer_that_understands_pieces_gets_no_long_datagram() {
     let (mut one, mut other, now) = (Parcels::new(), Parcels::new(), Instant::now());
     assert_eq!(one.take_in(whom(1), Body::UNDERSTOOD, now), []);
-    let long = Body::Open { nonce: 1 };
+    let long = body(5_000);
     let mut pieces = Vec::new();
-    one.send(whom(1), &long, &[0; 5_000], now, |_, sending| match sending {
-        Sending::Datagram(_) => panic!("it is too long"),
-        Sending::Body(body) => pieces.push(body.clone()),
-    });
+    one.send(
+        whom(1),
+        &long,
+        || None,
+        now,
+        |_, sending| match sending {
+            Sending::Datagram(_) => panic!("it is too long"),
+            Sending::Body(body) => pieces.push(body.clone()),
+        },
+    );
     let told: Vec<_> =
         pieces.into_iter().flat_map(|piece| other.take_in(whom(2), piece, now)).collect();
     assert_eq!(told, [long]);
@@ -70,18 +89,24 @@ fn replicas_have_room_however_many_clients_send_long_messages() {
 }
 
 fn filled(byte: u8) -> Body {
-    Body::Piece { transfer: 1, index: 0, count: 1, bytes: vec![byte; 5_000] }
+    ask(1, 1, &[byte; 5_000])
 }
 
 /// The pieces that a process sends as its first long message.
 fn first_pieces(body: &Body, now: Instant) -> Vec<Body> {
     let (mut started, mut pieces) = (Parcels::new(), Vec::new());
     started.take_in(whom(1), Body::UNDERSTOOD, now);
-    started.send(whom(1), body, &[0; 5_000], now, |_, sending| {
-        if let Sending::Body(piece @ Body::Piece { .. }) = sending {
-            pieces.push(piece.clone());
-        }
-    });
+    started.send(
+        whom(1),
+        body,
+        || None,
+        now,
+        |_, sending| {
+            if let Sending::Body(piece @ Body::Piece { .. }) = sending {
+                pieces.push(piece.clone());
+            }
+        },
+    );
     pieces
 }
 
@@ -131,7 +156,7 @@ fn a_burst_with_losses_reaches_a_node_of_this_or_an_earlier_release() {
         };
         let (sent, mut pieces): (Vec<_>, _) = ((1_300..1_312).map(body).collect(), Vec::new());
         for body in &sent {
-            sender.send(node, body, &[0; 1_300], began, |_, it| pieces.push(body_of(it)));
+            sender.send(node, body, || None, began, |_, it| pieces.push(body_of(it)));
         }
         pieces.retain(|piece| matches!(piece, Body::Piece { index: 0, .. }));
         assert_eq!(pieces.len(), sent.len(), "all are in flight at once");
@@ -143,4 +168,23 @@ fn a_burst_with_losses_reaches_a_node_of_this_or_an_earlier_release() {
         }
         assert!(sent.iter().all(|body| arrived.contains(body)), "{} arrived", arrived.len());
     }
+}
+
+#[test]
+fn only_the_latest_message_of_a_client_waits_and_not_for_long() {
+    let (mut backlog, at) =
+        (Backlog::default(), |millis| Moment(1) + Duration::from_millis(millis));
+    for (client, request, length, since) in
+        [(1, 1, 9, 0), (2, 1, 9, 0), (2, 2, 9, 500), (3, 1, 9, 500), (4, 1, 300_000, 400)]
+    {
+        backlog.add(&ask(client, request, b""), length, None, at(since));
+    }
+    backlog.forget(ClientId(3));
+    let ticket = crate::wire::Ticket(1);
+    let taken = Vec::from_iter(std::iter::from_fn(|| backlog.take(ticket, at(1_200))));
+    assert_eq!(taken, [ask(2, 2, b""), ask(4, 1, b"")]);
+    backlog.add(&taken[0], 9, Some(ticket..=ticket), at(1_300));
+    assert!(backlog.is_empty(), "it is in transit");
+    backlog.add(&taken[0], 9, None, at(1_400));
+    assert!(!backlog.is_empty(), "it has arrived, but is still wanted");
 }

@@ -2,7 +2,7 @@
 
 use holdfast_models::vocabulary::Refusal;
 
-use crate::native::{Failure, MAX_KEY, MAX_OUTCOME, MAX_VALUE};
+use crate::native::{Failure, MAX_KEY, MAX_OUTCOME, MAX_VALUE, NAMED_BESIDE};
 use crate::redis::codec::Response;
 
 /// The error for `failure`. All but `INDETERMINATE` mean that nothing was changed.
@@ -65,7 +65,10 @@ pub(crate) fn failed(failure: Failure) -> Response {
 
 /// The error for a transaction that does not fit into one update.
 pub(super) fn too_much_named() -> Response {
-    Response::error(format!("all that a transaction names has at most {MAX_VALUE} bytes"))
+    Response::error(format!(
+        "all that a transaction names has at most {} bytes",
+        MAX_VALUE + NAMED_BESIDE
+    ))
 }
 
 /// The error of a command on several keys, of which only `changed` were changed.

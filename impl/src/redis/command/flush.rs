@@ -1,8 +1,7 @@
 //! `FLUSHDB` in a store with several databases.
 //!
-//! No operation of the store deletes a range of keys. So the node commits a barrier, waits until its own replica has applied it, and
-//! then deletes the keys of that replica in batches. Clearing the whole store would be wrong even if the other databases look empty,
-//! because a client may be writing to one of them.
+//! It is one update of the store. But a node refuses that update while a member may run release 0.4.0, which would not apply it. The
+//! command then commits a barrier, waits until its own replica has applied it, and deletes the keys of that replica in batches.
 
 use holdfast_models::vocabulary::{Key, Operation, Refusal, Reserved, StateMachine};
 
@@ -19,6 +18,7 @@ const OVERHEAD: usize = 32;
 #[derive(Clone, Debug)]
 pub(super) struct Flush {
     pub(super) database: Database,
+    is_atomic: bool,
     /// The local store after the barrier.
     store: Option<StateMachine>,
     batch: Vec<Key>,
@@ -31,7 +31,15 @@ pub(super) struct Flush {
 
 impl Flush {
     pub(super) const fn new(database: Database, store: Option<StateMachine>) -> Self {
-        Self { database, store, batch: Vec::new(), cursor: None, deleted: 0, conflicts: 0 }
+        Self {
+            database,
+            is_atomic: store.is_none(),
+            store,
+            batch: Vec::new(),
+            cursor: None,
+            deleted: 0,
+            conflicts: 0,
+        }
     }
 
     pub(super) fn ask(&mut self) -> Step {
@@ -42,6 +50,7 @@ impl Flush {
             std::mem::replace(&mut room, left) > 0
         };
         self.batch = match &self.store {
+            None if self.is_atomic => vec![Reserved::Flush(self.database.0).key()],
             None => vec![Reserved::Barrier.key()],
             Some(store) => self
                 .database
@@ -62,6 +71,10 @@ impl Flush {
             (Some(Failure::Refused(Refusal::Conflict)), _) if self.conflicts < MOST_OVERTAKEN => {
                 self.conflicts += 1
             }
+            (Some(Failure::Refused(Refusal::Unsupported)), _) if self.is_atomic => {
+                self.is_atomic = false
+            }
+            (None, _) if self.is_atomic => return Step::Answer(Response::OK),
             (Some(failure), None) => return Step::Answer(failed(*failure)),
             (Some(failure), Some(store)) => {
                 return Step::Answer(partly_failed(

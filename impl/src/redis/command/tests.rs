@@ -300,7 +300,11 @@ fn every_command_can_be_planned_with_any_number_of_arguments() {
                     let key = (command.keys.0 > 0).then(|| Key::from("1"));
                     let named = |asked: &Operation| {
                         let timed = Timed::of(asked).map(|timed| timed.key);
-                        timed.or_else(|| asked.keys().find(|it| !it.is_reserved()).cloned())
+                        timed.or_else(|| {
+                            asked.keys().find_map(|it| {
+                                if it.is_reserved() { it.timed() } else { Some(it.clone()) }
+                            })
+                        })
                     };
                     assert!(operations.iter().all(|asked| named(asked) == key));
                     assert!(!operations.is_empty());

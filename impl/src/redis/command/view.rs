@@ -116,11 +116,6 @@ impl View {
         self.written.get(key).or_else(|| self.found.get(key)).and_then(Option::as_ref)
     }
 
-    /// The value at `key` before the writes.
-    pub(super) fn found_at(&self, key: &Key) -> Option<&Value> {
-        self.found.get(key)?.as_ref()
-    }
-
     fn put(&mut self, key: &Key, value: Option<Value>) {
         let length = |value: &Option<Value>| value.as_ref().map_or(0, |it| it.as_bytes().len());
         self.written_bytes += length(&value);

@@ -26,7 +26,6 @@ use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 use rustix::time::{ClockId, clock_gettime};
 
 use super::codec::{Arguments, Response};
-use crate::random::Random;
 
 /// The stack that a thread needs to run scripts. Lua allows 200 nested calls through C, some with buffers of 8 KiB.
 pub(crate) const STACK: usize = 8 << 20;
@@ -151,14 +150,14 @@ impl Program {
         self.bytecode.len()
     }
 
-    /// Runs the script with `KEYS` and `ARGV`. An error of the script is a response, too.
+    /// Runs the script with `KEYS`, `ARGV` and the seed of `math.random`. An error of the script is a response, too.
     pub(crate) fn run(
         &self,
-        (keys, arguments): (&[Vec<u8>], &[Vec<u8>]),
+        (keys, arguments, seed): (&[Vec<u8>], &[Vec<u8>], u64),
         limits: Limits,
         call: Call<'_>,
     ) -> Result<Response, Stop> {
-        let run = Rc::new(Run::new(limits));
+        let run = Rc::new(Run::new(limits, seed));
         let sandbox = IDLE.take().map_or_else(Sandbox::new, Ok).map_err(|_| Stop::Memory)?;
         let result = self.run_in(&sandbox, &run, (keys, arguments), call);
         match (run.stop.take(), result) {
@@ -246,12 +245,12 @@ struct Run {
     /// The line of the script at which it has failed.
     line: Cell<Option<usize>>,
     /// The state of the generator behind `math.random`. That of the C library would be shared between scripts.
-    random: Cell<Option<u64>>,
+    random: Cell<u64>,
 }
 
 impl Run {
-    fn new(limits: Limits) -> Self {
-        let (stop, line, random) = Default::default();
+    fn new(limits: Limits, seed: u64) -> Self {
+        let ((stop, line), random) = (Default::default(), Cell::new(seed));
         Self { limits, timer: Timer::new(limits.time), stop, line, random }
     }
 
@@ -262,11 +261,8 @@ impl Run {
 
     /// The next fraction from POSIX's `lrand48`, which Redis uses too, so that a seed gives the same numbers.
     fn draw(&self) -> f64 {
-        let seed = || Random::new(crate::time::of_day().as_nanos() as u64).next();
-        let state =
-            self.random.get().unwrap_or_else(seed).wrapping_mul(0x5_DEEC_E66D).wrapping_add(0xB)
-                % (1 << 48);
-        self.random.set(Some(state));
+        let state = self.random.get().wrapping_mul(0x5_DEEC_E66D).wrapping_add(0xB) % (1 << 48);
+        self.random.set(state);
         f64::from((state >> 17) as i32 % i32::MAX) / f64::from(i32::MAX)
     }
 
@@ -303,7 +299,7 @@ impl Run {
             }
             (b"sha1", Value::String(text)) => Ok(lua.pack(sha1(&text.as_bytes()))?),
             (b"seed", seed) => {
-                self.random.set(Some((convert::number(&seed) as i64 as u64) << 16 | 0x330E));
+                self.random.set((convert::number(&seed) as i64 as u64) << 16 | 0x330E);
                 Ok(Value::Nil)
             }
             (b"random", _) => Ok(Value::Number(self.draw())),

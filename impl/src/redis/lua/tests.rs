@@ -8,7 +8,7 @@ fn run(code: &str) -> Result<Response, Stop> {
     let run = move || {
         let echo =
             &mut |words: Arguments| Ok(Response::Array(words.iter().map(Response::bulk).collect()));
-        program.run((&[b"key".to_vec()], &[]), LIMITS, echo)
+        program.run((&[b"key".to_vec()], &[], 1), LIMITS, echo)
     };
     let thread = std::thread::Builder::new().stack_size(STACK).spawn(run);
     thread.expect("a thread can be started").join().expect("no script makes it panic")
@@ -37,7 +37,7 @@ fn a_script_reaches_no_file_no_bytecode_and_no_other_environment() {
 fn run_here(code: &str) -> Result<Response, Stop> {
     let program = Program::compile(code.as_bytes(), String::new()).expect("it is Lua");
     let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
-    program.run((&[], &[]), limits, &mut |_| Ok(Response::OK))
+    program.run((&[], &[], 1), limits, &mut |_| Ok(Response::OK))
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn no_script_exceeds_its_memory_or_catches_that() {
     ] {
         let program = Program::compile(code.as_bytes(), String::new()).expect("it is Lua");
         let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
-        let stopped = program.run((&[], &[]), limits, &mut |_| Ok(Response::OK));
+        let stopped = program.run((&[], &[], 1), limits, &mut |_| Ok(Response::OK));
         assert_eq!(stopped, Err(Stop::Memory), "{code}");
     }
 }
@@ -140,7 +140,7 @@ fn a_command_may_have_thousands_of_arguments() {
     let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
     let echo =
         &mut |words: Arguments| Ok(Response::Array(words.iter().map(Response::bulk).collect()));
-    assert_eq!(program.run((&[], &[]), limits, echo), Ok(Response::Integer(7_001)));
+    assert_eq!(program.run((&[], &[], 1), limits, echo), Ok(Response::Integer(7_001)));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! A seed chooses a protocol and a [drill](Drill), each in turn. It draws the policies, the narrow link and the length of values.
 
 mod drills;
+mod steady;
 mod transfers;
 
 use std::time::Duration;
@@ -35,6 +36,9 @@ const ROUND: u64 = 6 * Drill::ALL.len() as u64;
 
 /// The length of the values of the client that writes throughout a procedure.
 const STEADY_VALUES: u64 = 4_000;
+
+/// A seed in which the end of a convergent recovery does not show yet that the replicas are equal.
+const REUSED_IDS: u64 = 260;
 
 /// The budget that the run of a seed exceeds, if there is one.
 fn exceeded(seed: u64) -> Option<String> {
@@ -140,7 +144,7 @@ fn nodes_keep_within_their_budgets() {
     let seeds: Vec<u64> = match number("SEED") {
         Some(seed) => vec![seed],
         None if cfg!(feature = "long-tests") => {
-            (0..ROUND).chain((ROUND..3 * ROUND).step_by(7)).collect()
+            (0..ROUND).chain((ROUND..3 * ROUND).step_by(7)).chain([REUSED_IDS]).collect()
         }
         None => vec![0, 8, 15, 18, 28, 31, 37, 44, 48],
     };

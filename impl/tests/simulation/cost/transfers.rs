@@ -79,8 +79,22 @@ fn a_distant_follower_forwards_a_pipeline_in_a_few_round_trips() {
         let mut run = cluster::<SingleLeader>(ROUND_TRIP / 2, length);
         // The first long messages show each node that the other understands pieces.
         assert_eq!(run.write(FAR, "first", 1, length), Ok(()));
-        let gets = (0..120).map(|key| words(&format!("get key-{key}"))).collect();
-        for commands in [sets(0..120, length, &mut Random::new(1)), gets] {
+        let value = "v".repeat(length / 2);
+        let others = [
+            "get key-#",
+            "set key-# $ px 9000",
+            "append key-# 1",
+            "hset hash-# field $",
+            "hget hash-# field",
+        ];
+        let each = |line: &str| {
+            (0..120)
+                .map(|key| words(&line.replace('#', &key.to_string()).replace('$', &value)))
+                .collect()
+        };
+        for commands in
+            [sets(0..120, length, &mut Random::new(1))].into_iter().chain(others.map(each))
+        {
             run.world.settle(Duration::from_secs(1));
             let since = run.world.now;
             let responses = run.world.ask(FAR, &commands).expect("the follower runs");

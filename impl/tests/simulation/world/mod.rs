@@ -1,5 +1,6 @@
 //! The simulated cluster: machines, network and time.
 
+pub(crate) mod crowd;
 mod faults;
 mod locks;
 mod session;
@@ -46,6 +47,8 @@ pub(crate) struct World<P: Subject> {
     locks: Locks,
     /// Datagrams that have arrived at the operator.
     pub(crate) for_operator: Vec<Vec<u8>>,
+    /// The bytes of all datagrams to gateways.
+    pub(crate) forwarded: usize,
     /// The disk that is being put back or replaced: one at a time, as the manual says.
     pub(crate) repair: Option<Repair>,
     /// Whether a peer has taken an old copy for intact.
@@ -142,6 +145,7 @@ impl<P: Subject> World<P> {
             reference: Reference::default(),
             locks: Locks::new(plan),
             for_operator: Vec::new(),
+            forwarded: 0,
             repair: None,
             was_misled: false,
             is_calm: false,
@@ -298,6 +302,7 @@ impl<P: Subject> World<P> {
 
     /// Puts a datagram on the network.
     pub(crate) fn send(&mut self, sent: Sent) {
+        self.forwarded += if matches!(sent.to, Address::Gateway(_)) { sent.bytes.len() } else { 0 };
         let out = sent.from.site().map_or(Duration::ZERO, |site| self.plan.distances[site].0);
         let back = sent.to.site().map_or(Duration::ZERO, |site| self.plan.distances[site].1);
         let link = sent.to.site().map(|site| &mut self.sites[site].link);

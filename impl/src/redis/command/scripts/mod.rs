@@ -12,7 +12,9 @@ pub(crate) use cache::Scripts;
 use super::arguments::{integer, unknown_subcommand};
 use super::database::Database;
 use super::table::{Eval, wrong_number};
+use crate::random::Random;
 use crate::redis::codec::{Arguments, Response};
+use crate::time;
 use cache::Script;
 
 /// A script with its arguments.
@@ -25,6 +27,8 @@ pub(super) struct Invocation {
     pub(super) database: Database,
     /// The error for the script's commands that write, if it must not write.
     pub(super) read_only: Option<&'static str>,
+    /// The seed of `math.random`. It is the same for every run, or a script that draws the name of a key would never find it read.
+    pub(super) seed: u64,
 }
 
 impl Invocation {
@@ -55,7 +59,8 @@ impl Invocation {
             None
         };
         let arguments = words.split_off(3 + count);
-        Ok(Self { script, keys: words.split_off(3), arguments, database, read_only })
+        let seed = Random::new(time::of_day().as_nanos() as u64).next();
+        Ok(Self { script, keys: words.split_off(3), arguments, database, read_only, seed })
     }
 
     /// The keys that the script's client has declared.

@@ -85,6 +85,10 @@ impl<'a> Footprint<'a> {
         Self { keys: key.map_or(&[], std::slice::from_ref), is_update: true }
     }
 
+    pub(crate) const fn of_read(key: &'a Key) -> Self {
+        Self { keys: std::slice::from_ref(key), is_update: false }
+    }
+
     /// Whether its command may start before `earlier` has finished: both read or both update, and they have no key in common.
     pub(crate) fn may_overlap(self, earlier: Footprint<'_>) -> bool {
         self.is_update == earlier.is_update

@@ -5,6 +5,7 @@ use holdfast_models::vocabulary::{
 };
 
 use super::{Form, Task};
+use crate::bounds::LEAST_VALUE;
 use crate::redis::codec::Response;
 use crate::redis::command::collection::{forged, wrong_type};
 use crate::redis::command::deadline::TimeForm;
@@ -203,9 +204,14 @@ impl Task {
             .map_or_else(|failure| failure, |outcomes| gather.answer(first, outcomes, &self.shown))
     }
 
-    /// A read of one watched key. Its answer has the log position for all of them.
+    /// A read whose answer has the log position for all watched keys. It names their TTLs, so that keys which have already expired are
+    /// deleted before that position, and do not count as changed.
     pub(super) fn look(&self) -> Operation {
-        let reads = self.keys.first().cloned().into_iter().collect();
+        let mut room = LEAST_VALUE;
+        let fits =
+            |name: &Key| room.checked_sub(name.as_bytes().len()).map(|left| room = left).is_some();
+        let reads =
+            self.keys.iter().take(MOST_WATCHED).map(Key::deadline).take_while(fits).collect();
         Operation::Transact { reads, writes: Vec::new(), unchanged: Vec::new() }
     }
 }

@@ -13,11 +13,11 @@ use holdfast_models::vocabulary::{
     Key, LogPosition, Operation, Outcome, Refusal, Reserved, Token, Value,
 };
 
-use super::clock::Clock;
+use super::clock::{Clock, Reading};
 use super::run::Run;
 use super::turn::Turns;
-use super::{Ended, Job, Manner, Room, Snapshot, Ticket};
-use crate::native::{Failure, fits_answer, fits_within};
+use super::{Ended, Job, Manner, Room, Snapshot, Ticket, Watched};
+use crate::native::{Failure, fits_answer};
 use crate::redis::codec::Response;
 use crate::redis::command::failure::{failed, too_much_named};
 use crate::redis::command::gather::unexpected;
@@ -76,6 +76,9 @@ pub(crate) struct Lane {
     seen: Token,
     /// The position of the last snapshot.
     read_at: LogPosition,
+    /// The time of day in the last snapshot, and whether the next one keeps it because it only adds keys.
+    time: Option<Reading>,
+    keeps_time: bool,
     ended: Vec<(Ticket, Ended)>,
 }
 
@@ -137,7 +140,12 @@ impl Lane {
 
     /// Reads the snapshot of the batch. If this returns `None`, a new attempt begins.
     fn read(&mut self) -> Option<Next> {
-        let unchanged = Vec::from_iter(self.batch.first()?.transaction.watched.clone());
+        // An old time of day is still right if no key has been written since.
+        let kept =
+            self.batch.iter().filter(|_| self.keeps_time).flat_map(|job| &job.transaction.reads);
+        let mut unchanged: Watched = kept.map(|key| (key.clone(), self.read_at)).collect();
+        unchanged.extend(self.batch.first()?.transaction.watched.clone());
+        let unchanged = Vec::from_iter(unchanged);
         let reads = self.batch.iter().flat_map(|job| job.transaction.registers());
         let reads = reads.chain(self.clock.registers(&self.batch));
         let reads: BTreeSet<_> = reads.chain(self.turns.registers(&self.batch)).collect();
@@ -159,7 +167,7 @@ impl Lane {
     }
 
     fn fill(&mut self, now: Instant) {
-        self.attempts += 1;
+        (self.attempts, self.keeps_time) = (self.attempts + 1, false);
         if self.attempts > MOST_ATTEMPTS {
             self.split();
         }
@@ -248,16 +256,17 @@ impl Lane {
                     return next;
                 }
             }
-            (Phase::Reading(_), Err(CONFLICT)) if is_watching => self.fail(&Response::NoArray),
-            // Under certification, a read can conflict too, because it deletes the expired keys that it finds.
-            (_, Err(CONFLICT)) | (Phase::Writing, Ok(Outcome::Swapped(false))) => {
-                self.on_conflict()
+            (Phase::Reading(_), Err(CONFLICT)) if is_watching && !self.keeps_time => {
+                self.fail(&Response::NoArray)
             }
+            // The conditions that keep the time have made the read too long. A new attempt needs none.
+            (Phase::Reading(_), Err(Failure::TooLong)) if self.keeps_time => {}
+            // Under certification, a read can conflict too, because it deletes the expired keys that it finds.
+            (_, Err(CONFLICT)) => self.on_conflict(),
             (Phase::Writing, Ok(Outcome::Transacted(_))) => {
                 self.turns.on_committed();
                 self.succeed(updated);
             }
-            (Phase::Writing, Ok(Outcome::Swapped(true))) => self.succeed(updated),
             (_, Err(failure)) => self.on_failure(failure, now),
             (_, Ok(_)) => self.fail(&unexpected()),
         }
@@ -315,7 +324,10 @@ impl Lane {
 
     /// Runs the jobs one after another on the snapshot. If this returns `None`, a new attempt begins.
     fn run(&mut self, mut snapshot: Snapshot) -> Option<Next> {
-        snapshot.set_time(self.clock.read(&self.batch, |key| snapshot.at(key)));
+        if !self.keeps_time {
+            self.time = self.clock.read(&self.batch, |key| snapshot.at(key));
+        }
+        snapshot.set_time(self.time);
         self.must_wait = self.turns.see(&snapshot);
         if self.must_wait && self.has_writes {
             return None;
@@ -340,6 +352,7 @@ impl Lane {
                 self.responses.push(response);
                 self.batch.push(job);
             }
+            Run::Incomplete => self.batch.push(job),
             Run::Again => {
                 self.give_back_later(job.ticket, Manner::Pipelined);
                 return Some(job);
@@ -372,11 +385,15 @@ impl Lane {
         self.begin(now)
     }
 
-    /// Submits the writes of the batch. Without writes, the responses hold at the snapshot.
+    /// Submits the writes of the batch. Without writes, the responses hold at the snapshot. If a job has run incompletely, the
+    /// whole batch reads and runs again instead.
     fn write(&mut self, snapshot: Snapshot) -> Option<Next> {
+        if self.responses.len() < self.batch.len() {
+            self.responses.clear();
+            self.keeps_time = true;
+            return self.read();
+        }
         let first = &self.batch.first()?.transaction;
-        let only_key = first.swapped_key().filter(|_| self.batch.len() == 1);
-        let swap = only_key.and_then(|key| snapshot.compare_and_set(key));
         let (mut writes, mut unchanged) = snapshot.into_update(self.read_at);
         writes.extend(self.turns.release());
         // A follower's snapshot may lack the client's own writes. Then only the leader can confirm that an update changes nothing.
@@ -393,8 +410,6 @@ impl Lane {
         unchanged.extend(first.watched.clone());
         let (reads, unchanged) = (Vec::new(), Vec::from_iter(unchanged));
         let commit = Operation::Transact { reads, writes, unchanged };
-        // The limit of a transaction includes its keys, so the longest values only fit into a compare-and-set.
-        let commit = swap.filter(|_| !fits_within(&commit, first.scope.longest)).unwrap_or(commit);
         (!self.must_wait).then(|| self.ask(Phase::Writing, commit))
     }
 

@@ -150,20 +150,23 @@ impl Transaction {
 
     /// The key of a single update such as `APPEND`, which is known to touch no other.
     pub(crate) fn only_key(&self) -> Option<&Key> {
+        self.key_of_single(true)
+    }
+
+    /// The same for a single read such as `HGET`.
+    pub(crate) fn read_key(&self) -> Option<&Key> {
+        self.key_of_single(false)
+    }
+
+    fn key_of_single(&self, is_update: bool) -> Option<&Key> {
         let ([Queued::Task(task)], false) = (&self.commands[..], self.is_exec) else { return None };
-        task.names().first().filter(|_| task.keys() == 1 && task.is_update())
+        task.names().first().filter(|_| task.keys() == 1 && task.is_update() == is_update)
     }
 
     /// The equivalent compare-and-set loop, if the transaction is a single command that need not end a TTL.
     pub(crate) fn as_task(&self) -> Option<&Task> {
         let ([Queued::Task(task)], false) = (&self.commands[..], self.is_exec) else { return None };
         (!task.replaces() || self.scope.expiry != Expiry::Possible).then_some(task)
-    }
-
-    /// The key of a single command that computes a new string from the old one.
-    fn swapped_key(&self) -> Option<&Key> {
-        self.only_key()
-            .filter(|_| matches!(&self.commands[0], Queued::Task(it) if it.reads_before_writing()))
     }
 
     /// Whether a conflict can make the transaction start again.

@@ -33,6 +33,8 @@ pub(super) enum Run {
     Done(Response),
     /// The transaction needs another snapshot.
     Again,
+    /// The transaction needs further keys, and the same time of day, from which it may have computed their names.
+    Incomplete,
     /// The transaction needs a thread.
     Slow,
     /// The transaction needs room for a response of this length.
@@ -69,6 +71,8 @@ impl Job {
             reads.append(&mut changed.missing);
             return Ok(if reads.len() > MOST_KEYS {
                 Run::Done(too_many_keys())
+            } else if self.transaction.needs_time && snapshot.advance_to(&changed) {
+                Run::Incomplete
             } else {
                 Run::Again
             });
@@ -125,10 +129,10 @@ impl Transaction {
                 Queued::Answer(response) => response.clone(),
                 Queued::Task(task) => snapshot.execute(task)?,
                 Queued::Script(invocation) => {
-                    let Invocation { script, keys, arguments, .. } = invocation;
+                    let Invocation { script, keys, arguments, seed, .. } = invocation;
                     let mut scope = Scope { database: invocation.database, ..self.scope };
                     let call = &mut |words| Self::call(invocation, words, &mut scope, snapshot);
-                    let result = script.program.run((keys, arguments), limits, call);
+                    let result = script.program.run((keys, arguments, *seed), limits, call);
                     script.needs_time.fetch_or(snapshot.misses_time, Ordering::Relaxed);
                     result?
                 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use holdfast_models::vocabulary::{Key, LogPosition, Operation, Reserved, Timestamp, Value};
+use holdfast_models::vocabulary::{Key, LogPosition, Reserved, Timestamp, Value};
 
 use super::Watched;
 use super::clock::Reading;
@@ -62,6 +62,13 @@ impl Snapshot {
         self.time.iter_mut().for_each(|time| time.microseconds += 1);
     }
 
+    /// Takes over the time of day of a discarded run, so that later transactions see the same time when it is repeated. Returns whether
+    /// there is a time of day.
+    pub(super) const fn advance_to(&mut self, discarded: &Self) -> bool {
+        self.time = discarded.time;
+        self.time.is_some()
+    }
+
     /// `TIME`. Without a time of day, the run is stopped and its result is not used.
     pub(super) fn time(&mut self) -> Result<Response, Stop> {
         self.misses_time = self.time.is_none();
@@ -105,12 +112,6 @@ impl Snapshot {
     /// Whether the snapshot has so many writes that those of another transaction might not fit into the same commit.
     pub(super) fn is_full(&self) -> bool {
         self.view.written() > MOST_KEYS / 16 || self.view.written_bytes() > MAX_VALUE / 8 * 5
-    }
-
-    /// The write of `key` as an operation of its own.
-    pub(super) fn compare_and_set(&self, key: &Key) -> Option<Operation> {
-        let (expected, value) = (self.view.found_at(key).cloned(), self.at(key)?.clone());
-        Some(Operation::CompareAndSet { key: key.clone(), expected, value })
     }
 
     /// The writes, and their conditions if the snapshot was taken at `position`.

@@ -1,0 +1,79 @@
+//! Tests when `FLUSHDB` is one entry of the log, and when it has to delete in batches.
+
+use std::time::Duration;
+
+use holdfast_models::multi_leader::certification::Certification;
+use holdfast_models::single_leader::SingleLeader;
+use holdfast_node::hosted::Contents;
+use holdfast_node::redis::resp::Response;
+use holdfast_node::wire::VERSION;
+
+use super::commands::words;
+use super::cost::calm;
+use super::subject::{Subject, deployed};
+use super::world::World;
+
+fn cluster<P: Subject>(policies: &[(&'static str, &'static str)]) -> World<P> {
+    let mut world = World::new(&calm(0, deployed::<P>(3, policies), Duration::ZERO));
+    world.settle(Duration::from_secs(3));
+    world
+}
+
+/// Restarts a node with this wire `version`.
+fn restart<P: Subject>(world: &mut World<P>, site: usize, version: u8) {
+    world.keep_down(site);
+    world.sites[site].version = version;
+    world.bring_up(site);
+    world.settle(Duration::from_secs(5));
+}
+
+/// Fills two databases, and flushes one of them at `site`. Returns the number of log entries that the flush takes.
+fn flush<P: Subject>(world: &mut World<P>, site: usize, [flushed, spared]: [u8; 2]) -> u64 {
+    let position = |world: &World<P>| match world.sites[0].replica().map(P::contents) {
+        Some(Contents::Log(store)) => store.applied.position.0,
+        _ => panic!("replica 0 runs, and has data"),
+    };
+    let ask = |world: &mut World<P>, site, database, command: &str| {
+        let responses = world.ask(site, &[words(&format!("select {database}")), words(command)]);
+        world.settle(Duration::from_millis(200));
+        responses.expect("the node runs").remove(1)
+    };
+    // More keys than one batch takes.
+    let fill = (0..40).fold("mset a 1 b 2".to_owned(), |all, key| format!("{all} {key:04000} 1"));
+    for database in [flushed, spared] {
+        assert_eq!(ask(world, 0, database, &fill), Response::OK);
+    }
+    let before = position(world);
+    assert_eq!(ask(world, site, flushed, "flushdb"), Response::OK);
+    let entries = position(world) - before;
+    assert_eq!(
+        [flushed, spared].map(|it| ask(world, 0, it, "exists a b")),
+        [0, 2].map(Response::Integer)
+    );
+    entries
+}
+
+fn is_atomic_unless_a_member_is_older<P: Subject>() {
+    let world = &mut cluster::<P>(&[]);
+    assert_eq!([[0, 1], [15, 0]].map(|databases| flush(world, 1, databases)), [1, 1]);
+    restart(world, 2, VERSION - 1);
+    assert_eq!(flush(world, 1, [0, 1]), 3, "a barrier and two batches");
+    world.keep_down(2);
+    restart(world, 1, VERSION);
+    assert_eq!(flush(world, 1, [0, 1]), 3, "the older member is down");
+    restart(world, 2, VERSION);
+    world.keep_down(2);
+    restart(world, 1, VERSION);
+    assert_eq!(flush(world, 1, [0, 1]), 1, "the node remembers that the member was upgraded");
+}
+
+#[test]
+fn a_flush_is_one_entry_unless_a_member_runs_an_earlier_release() {
+    is_atomic_unless_a_member_is_older::<SingleLeader>();
+    is_atomic_unless_a_member_is_older::<Certification>();
+}
+
+#[test]
+fn a_witness_serves_a_flush() {
+    assert_eq!(flush(&mut cluster::<SingleLeader>(&[("witnesses", "2")]), 2, [0, 1]), 1);
+}
