@@ -4,6 +4,7 @@
 //! began. It waits for the next one instead.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Instant;
 
 use holdfast_models::vocabulary::{Operation, Terms, Token};
@@ -15,7 +16,7 @@ use crate::native::Failure;
 /// The number of equal fetches that may be under way. With fewer readers than that, none has to wait.
 const MOST_FETCHES: usize = 4;
 
-type Read = (Operation, Terms);
+type Read = Arc<(Operation, Terms)>;
 
 pub(super) struct SharedReads {
     coordination: Coordination,
@@ -49,8 +50,8 @@ impl SharedReads {
         if wanted.operation.is_update() || !may_share {
             return Some(wanted);
         }
-        let read = (wanted.operation.clone(), wanted.terms.clone());
-        let queue = self.queues.entry(read.clone()).or_default();
+        let read = Arc::new((wanted.operation.clone(), wanted.terms.clone()));
+        let queue = self.queues.entry(Arc::clone(&read)).or_default();
         if queue.fetches == MOST_FETCHES {
             queue.waiting.push(wanted);
             return None;
