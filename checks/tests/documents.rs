@@ -118,6 +118,7 @@ fn every_rule_of_a_handler_is_in_its_specification() {
         let page = page.join("\n");
         let handlers = files(&root().join(format!("models/{protocol}/src/machine")), "rs");
         let handlers: String = handlers.iter().map(|file| text(file)).collect();
+        let handlers = handlers.replace("/// # Core rule ", "/// # Rule ");
         let rules = handlers.split("/// # Rule ").skip(1).filter_map(|rule| rule.split(':').next());
         let absent = rules.filter(|rule| !page.contains(&format!("- **{rule}** ")));
         missing.extend(absent.map(|rule| format!("{protocol}: rule {rule}")));

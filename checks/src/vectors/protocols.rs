@@ -137,7 +137,7 @@ const MEMBERS: Section = Section {
 };
 const TTLS: Section =
     Section { title: "TTLs", introduces: &["Custom", "\0expires"], settings: &[] };
-/// Rule 5.5 also rewrites the conditions of transactions.
+/// Rule 5.8 rewrites the conditions of transactions.
 const TRANSACTIONS_AND_TTLS: Section = Section { introduces: &["Custom", "Transact"], ..TTLS };
 const DATA_TYPES: Section =
     Section { title: "Counters, sets and texts", introduces: &["Add", "Edit"], settings: &[] };

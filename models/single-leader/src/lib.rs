@@ -102,8 +102,8 @@ pub use config::safeguard::{Safeguard, Safeguards};
 pub use config::spelling;
 pub use config::validity::NeverAcknowledged;
 pub use machine::message::Message;
-pub use machine::recovery::replay::Replayed;
 pub use machine::recovery::saving::{Part, SAVING_ORDER};
+pub use machine::replay::Replayed;
 pub use machine::state::{
     Candidate, Contact, Controller, Durable, FIRST_EPOCH, FIRST_LEADER, Leader, Monitor,
     Participant, PendingRead, PendingUpdate, Progress, Registry, RegistryView, Remembered, Replica,

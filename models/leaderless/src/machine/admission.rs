@@ -8,15 +8,13 @@ use crate::{Agreement, Leaderless};
 impl Leaderless {
     /// Whether a node passes `request` on to its replica. Otherwise the node refuses the request as unsupported.
     ///
-    /// # Rule 1.3: Before the rule of any request
+    /// # Core rule 1.3: Before the rule of any request
     /// 1. Refuse `Add` and `CompareAndSet` with `Unsupported`. If they were executed, two coordinators could read the same value
     ///    and both write, so one update would be lost. Refuse `Transact`, `Certify` and `Custom` in the same way.
     /// 2. Refuse the request with `Unsupported` if its `terms` set a quorum outside the range 1 to n, or include a non-empty
     ///    causal context.
     /// 3. If the request sets its own valid write or read quorum, use that instead of the configured w or r. However, the query
     ///    phase of an update still waits for at least the configured r. With fewer answers, the update could get too low a version.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `agreement conditional`, `agreement everything`: replicas agree on values by Paxos, so a node accepts `Add` and

@@ -16,13 +16,13 @@ use crate::{
 };
 use holdfast_contract::vocabulary::{
     Author, ClientId, Context, Key, Operation, Outcome, Refusal, ReplicaSet, Reply, Request, Terms,
-    Timestamp,
+    Timestamp, Value,
 };
 
 impl Turn<'_> {
     /// Handles a client's request. This replica becomes the request's coordinator.
     ///
-    /// # Rule 2.1: On request
+    /// # Core rule 2.1: On request
     /// 1. Drop the request if it is in `pending`, or is older than the client's request in `answered`. If it is the request in
     ///    `answered`, send the recorded reply again, and stop. Whenever the coordinator replies to a client, it saves the reply
     ///    in `answered`, unless it has already answered a later request of that client.
@@ -31,8 +31,6 @@ impl Turn<'_> {
     ///    `since := now`. If the request's `terms` have a causal context, the eventual reply carries that context.
     /// 4. Send `Ask` to the other replicas of the key, and arm `Resend` and `Deadline`. If the coordinator is itself a replica of
     ///    the key, it then counts its own register as an `Answer`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `n N`, `replicas N`: the cluster has `replicas` replicas, and a key is stored on the first n replicas of its preference
@@ -48,7 +46,34 @@ impl Turn<'_> {
             return;
         }
         self.observe_token(request.token);
-        let is_agreed = match (self.policy.agreement, &request.operation) {
+        let Some(key) = request.operation.register().cloned() else {
+            return self.on_request_without_key(author, &request);
+        };
+        self.take_on(author, &request);
+        if self.needs_agreement(&request.operation) {
+            self.prepare(author, request.operation, &key);
+        } else if let Some(value) = self.written_without_query(&request.operation) {
+            self.write(author, request.operation, &key, value);
+        } else {
+            self.ask(author, request.operation, &key);
+        }
+    }
+
+    /// Handles a request that names no single register. Part of rule 2.1.
+    fn on_request_without_key(&mut self, author: Author, request: &Request) {
+        let is_custom = matches!(request.operation, Operation::Custom(_));
+        if request.operation.concerns_data() || is_custom {
+            // `Clear` cannot delete all keys, because keys are on different replicas and no replica knows them all.
+            // `Edit` changes a set or a text, and only the convergent (CRDT) protocol has these types.
+            self.finish(author, Outcome::Refused(Refusal::Unsupported));
+        } else {
+            self.on_change(author, request);
+        }
+    }
+
+    /// Whether the settings have `operation` decided by Paxos.
+    fn needs_agreement(&self, operation: &Operation) -> bool {
+        match (self.policy.agreement, operation) {
             (Agreement::Nothing, _) => false,
             (Agreement::Everything, _) => true,
             (Agreement::Conditional, Operation::Write { .. } | Operation::Delete { .. }) => false,
@@ -66,41 +91,17 @@ impl Turn<'_> {
                 | Operation::Certify(_)
                 | Operation::Custom(_),
             ) => true,
-        };
-        let Some(key) = request.operation.register().cloned() else {
-            let is_custom = matches!(request.operation, Operation::Custom(_));
-            if request.operation.concerns_data() || is_custom {
-                // `Clear` cannot delete all keys, because keys are on different replicas and no replica knows them all.
-                // `Edit` changes a set or a text, and only the convergent (CRDT) protocol has these types.
-                self.finish(author, Outcome::Refused(Refusal::Unsupported));
-            } else {
-                self.on_change(author, &request);
-            }
-            return;
-        };
-        self.take_on(author, &request);
-        match &request.operation {
-            _ if is_agreed => self.prepare(author, request.operation, &key),
-            Operation::Write { value, .. } if self.policy.versions != Versions::Query => {
-                let value = Some(value.clone());
-                self.write(author, request.operation, &key, value);
-            }
-            Operation::Delete { .. } if self.policy.versions != Versions::Query => {
-                self.write(author, request.operation, &key, None);
-            }
-            Operation::Read { .. }
-            | Operation::Write { .. }
-            | Operation::Delete { .. }
-            | Operation::Add { .. }
-            | Operation::CompareAndSet { .. }
-            | Operation::AddReplica(_)
-            | Operation::RemoveReplica(_)
-            | Operation::Take { .. }
-            | Operation::Clear
-            | Operation::Edit { .. }
-            | Operation::Transact { .. }
-            | Operation::Certify(_)
-            | Operation::Custom(_) => self.ask(author, request.operation, &key),
+        }
+    }
+
+    /// The value that a `Write` or `Delete` stores at once, if the settings choose its version without a query phase.
+    fn written_without_query(&self, operation: &Operation) -> Option<Option<Value>> {
+        if self.policy.versions == Versions::Query {
+            None
+        } else if let Operation::Write { value, .. } = operation {
+            Some(Some(value.clone()))
+        } else {
+            matches!(operation, Operation::Delete { .. }).then_some(None)
         }
     }
 
@@ -206,12 +207,10 @@ impl Turn<'_> {
 
     /// Resends messages to the replicas that have not answered, because the network may have lost them.
     ///
-    /// # Rule 2.7: On timer `Resend`
+    /// # Core rule 2.7: On timer `Resend`
     /// 1. For each request in `pending`, resend its current message, `Ask` or `Store`, to those replicas of the key that have not
     ///    answered that message.
     /// 2. If any request is pending, arm `Resend` again.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_resend(&mut self) {
         for author in self.authors() {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -264,14 +263,12 @@ impl Turn<'_> {
     /// Ends the requests that have not reached their quorum in time. Nothing is rolled back: replicas that have stored an update
     /// keep it.
     ///
-    /// # Rule 2.8: On timer `Deadline`
+    /// # Core rule 2.8: On timer `Deadline`
     /// 1. A request times out 1000 ticks after it arrived (`now ≥ since + 1000`). Reply to each such request, and remove it from
     ///    `pending`. ABD would wait forever, but a client needs a reply even if no quorum is reachable.
     /// 2. If an update times out in its store phase, the reply is `Indeterminate`, because some replicas may have stored the
     ///    update. For any other request that times out, the reply is the refusal `Unavailable`.
     /// 3. If any request is still pending, arm `Deadline` again.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `partial failed`: if an update times out in its store phase (rule 2.8), the reply is the refusal `Unavailable` instead of

@@ -33,10 +33,8 @@ impl Turn<'_> {
 
     /// Answers a coordinator's query.
     ///
-    /// # Rule 2.2: On message `Ask`
+    /// # Core rule 2.2: On message `Ask`
     /// 1. Send `Answer` back, with `m.tag` and this replica's register of the key, which may be empty.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
         if !self.is_current(from, tag) {
             return;
@@ -47,7 +45,7 @@ impl Turn<'_> {
 
     /// Handles a replica's answer in the query phase.
     ///
-    /// # Rule 2.3: On message `Answer`, while the request is `Asking`
+    /// # Core rule 2.3: On message `Answer`, while the request is `Asking`
     /// 1. Record the answer, unless this sender has answered before. Stop if fewer than r replicas of the key have answered.
     ///    Otherwise let `found` be the newest register among the answers, and take the first of the following steps that applies.
     /// 2. If the request is a read, the outcome is `Found` with the value of `found`, or without a value if `found` is empty or a
@@ -62,8 +60,6 @@ impl Turn<'_> {
     ///    where an empty register has the time 0. It also has `tick := incarnation`, this request as `author`, and the
     ///    coordinator as `origin`. Unlike in ABD, the version includes the incarnation, so that a restarted coordinator never
     ///    issues the same version again.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {
         let Some(Pending { stage: Stage::Asking { answers }, .. }) = self.pending_for(tag) else {
             // ignored: this answer is late, because the request's query phase is already over.

@@ -109,11 +109,9 @@ impl Turn<'_> {
 
     /// Merges `register` into this replica's register for `key`, and persists any change.
     ///
-    /// # Rule 1.2: *Hold* a register, which means to store it locally if it is newer
+    /// # Core rule 1.2: *Hold* a register, which means to store it locally if it is newer
     /// 1. If the given register is newer than `registers[key]`, store it there, and persist. Otherwise change nothing. An empty
     ///    register counts as older than any other, and is never put into `registers`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `ties value`, `ties arrival`: these settings break the tie between two writes whose versions have the same timestamp

@@ -31,11 +31,9 @@ impl Protocol for Leaderless {
         }
     }
 
-    /// # Rule 1.1: On start
+    /// # Core rule 1.1: On start
     /// 1. If this is a restart, set `incarnation := incarnation + 1`. Persist the durable state, also at the very first start.
     /// 2. With the default settings, arm no timer. Other settings arm the timers for hints, tombstones and anti-entropy here.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Rule 3.6: Begin a recovery, at a start
     /// 1. If synced data is missing from the disk and the cluster has other replicas, set `doubt` to a new nonce. The incarnation

@@ -47,12 +47,10 @@ impl Turn<'_> {
     /// Starts the store phase: sends `register` to the key's replicas. The client gets `outcome` once enough of them have stored
     /// it.
     ///
-    /// # Rule 2.4: *Store* a register on the key's replicas (the store phase)
+    /// # Core rule 2.4: *Store* a register on the key's replicas (the store phase)
     /// 1. Set the request's `stage := Storing`. Remember the register and the outcome for the client. Send `Store` to the other
     ///    replicas of the key, and arm `Resend` and `Deadline`.
     /// 2. If the coordinator is itself a replica of the key, *hold* the register, and count that as its own `Stored`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn store(
         &mut self,
         author: Author,
@@ -84,12 +82,10 @@ impl Turn<'_> {
 
     /// Stores a versioned value that a coordinator has sent, and acknowledges it.
     ///
-    /// # Rule 2.5: On message `Store`, at a replica of the key
+    /// # Core rule 2.5: On message `Store`, at a replica of the key
     /// 1. *Hold* `m.register`.
     /// 2. Send `Stored` back, with `m.tag` and the versions of `m.register`. Do so even if this replica has kept a higher
     ///    version, since the coordinator only needs to know that the replica has nothing older.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_store(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
         if !self.is_current(from, tag) {
             return;
@@ -104,12 +100,10 @@ impl Turn<'_> {
 
     /// Handles a replica's acknowledgement in the store phase.
     ///
-    /// # Rule 2.6: On message `Stored`, while the request is `Storing` the versions that the message names
+    /// # Core rule 2.6: On message `Stored`, while the request is `Storing` the versions that the message names
     /// 1. Add the sender to the request's `holders`.
     /// 2. Once `holders` has w replicas, reply to the client with the outcome that was chosen when the store phase began. Remove
     ///    the request from `pending`, and save the reply in `answered`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_stored(&mut self, from: ReplicaId, tag: Tag, versions: &[Version]) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Storing { register, holders, .. })

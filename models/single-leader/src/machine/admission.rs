@@ -8,14 +8,12 @@ use crate::SingleLeader;
 impl SingleLeader {
     /// Whether a node passes `request` on to its replica. Otherwise the node refuses the request as unsupported.
     ///
-    /// # Rule 1.5: Before the rule of any request
+    /// # Core rule 1.5: Before the rule of any request
     /// 1. Refuse the request with `Unsupported` if its options (`terms`) set a read or write quorum, or carry a non-empty causal
     ///    context. Only other protocols use those options. The one exception is `RemoveReplica` with `read_quorum = 1`, by which
     ///    an operator forces a removal.
     /// 2. Refuse a `Certify` request with `Unsupported`. That operation logs a result that a replica has already computed, so
     ///    only replicas may create it. Also refuse a `Custom` request, unless it is a `Timed` update, which sets a TTL.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;

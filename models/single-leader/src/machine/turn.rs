@@ -7,7 +7,7 @@
 
 use std::mem;
 
-use super::recovery::replay::apply_to;
+use super::replay::apply_to;
 use super::state::{Contact, Durable, Replica, Role};
 use crate::{Election, Leader, Message, Persistence, Remembered, SingleLeader, Timer, Truncation};
 use holdfast_contract::protocol::{Effects, Persist, Readings, SyncPolicy};
@@ -67,13 +67,11 @@ impl<'a> Turn<'a> {
     ///
     /// A new epoch is persisted before the replica sends any message in it.
     ///
-    /// # Rule 1.3: Before the rule of any message
+    /// # Core rule 1.3: Before the rule of any message
     /// 1. If `m.epoch < epoch`, drop the message. Unlike in Raft, send no answer: a deposed leader learns the new epoch from its
     ///    successor's messages.
     /// 2. If `m.epoch > epoch`, set `epoch := m.epoch`, and clear `vote` and `contact`. Become a follower, arm `Suspect`, and
     ///    persist. Clear `leader` only if it is this replica.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {
         if epoch > self.replica.durable.epoch {
             self.replica.durable.epoch = epoch;
@@ -92,13 +90,11 @@ impl<'a> Turn<'a> {
 
     /// Accepts `leader` as the leader of `epoch`. Returns false if that epoch is over, or if this replica is its leader.
     ///
-    /// # Rule 1.4: *Follow* the sender
+    /// # Core rule 1.4: *Follow* the sender
     /// 1. If this replica is a leader, drop the message.
     /// 2. If this replica is a candidate, it has lost the election. Become a follower, set `vote` to the sender, and persist, so that
     ///    the candidacy is also over after a restart.
     /// 3. Set `leader` to the sender, set `contact := Heard`, and arm `Suspect`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn follow(&mut self, leader: ReplicaId, epoch: Epoch) -> bool {
         if !self.observe_epoch(epoch) {
             return false;

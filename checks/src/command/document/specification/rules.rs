@@ -4,19 +4,17 @@
 //! # Rule 2.5: On message `RequestVote`, unless it is recovering
 //! 1. A step, which may *name* another rule, or give its number (1.3).
 //!
-//! This is one of the core rules, which the specification lists first.
-//!
 //! # Other settings
 //! - `election fenced`: how this setting changes the rules.
 //! ```
 //!
-//! In the specification, each rule links to the shortest test vector that exercises it.
-//! `seed-faults --rules` tests that the vectors reach every handler.
+//! A heading that begins with `# Core rule` puts the rule on the specification's first page. In the specification, each rule links
+//! to the shortest test vector that exercises it. `seed-faults --rules` tests that the vectors reach every handler.
 
 use std::collections::BTreeMap;
 
 use crate::error::Failure;
-use crate::syntax::{Function, Syntax, rule_heading};
+use crate::syntax::{CORE_RULE, Function, Syntax, rule_heading};
 
 /// Handlers that only dispatch an input to other handlers, and so need no rule.
 const DISPATCHERS: [&str; 3] = ["on_message", "on_timeout", "on_request"];
@@ -42,16 +40,12 @@ impl<'a> Rules<'a> {
         let mut all =
             Self { rules: BTreeMap::new(), differences: Vec::new(), examples: BTreeMap::new() };
         for handler in &sources.functions {
-            let sections: Vec<_> = handler.comment.split(String::is_empty).collect();
-            for (at, section) in sections.iter().enumerate() {
+            for section in handler.comment.split(String::is_empty) {
                 let Some((heading, lines)) = section.split_first() else { continue };
                 if heading == "# Other settings" {
                     all.differences.extend(items(lines).into_iter().map(|item| (item, handler)));
                 } else if let Some((name, title)) = rule_heading(heading) {
-                    let next = sections.get(at + 1).and_then(|next| next.first());
-                    let is_on_first_page = next.is_some_and(|it| {
-                        it == "This is one of the core rules, which the specification lists first."
-                    });
+                    let is_on_first_page = heading.starts_with(CORE_RULE);
                     let rule = Rule { title, steps: items(lines), handler, is_on_first_page };
                     let number =
                         number(name).filter(|_| !title.is_empty() && !rule.steps.is_empty());
@@ -159,7 +153,7 @@ fn check_handlers(sources: &Syntax) -> Result<(), Failure> {
     let is_handler =
         |it: &&Function| it.name.starts_with("on_") && !DISPATCHERS.contains(&&*it.name);
     let has_rule = |it: &Function| {
-        ["# Rule ", "Part of rule ", "# Other settings"]
+        ["# Rule ", CORE_RULE, "Part of rule ", "# Other settings"]
             .iter()
             .any(|sign| it.comment.join(" ").contains(sign))
     };
@@ -228,12 +222,7 @@ mod tests {
                 "echo off",
                 "`on_pong` has no rule",
             ),
-            (
-                "As 1.10.",
-                "As 1.10.\n///\n/// This is one of the core rules, which the specification lists first.",
-                "echo off",
-                "has a number",
-            ),
+            ("Rule 1.2", "Core rule 1.2", "echo off", "has a number"),
             ("", "", "echo loud", "`echo loud`"),
         ];
         for (from, to, setting, said) in wrong {

@@ -8,13 +8,11 @@ use crate::Certification;
 impl Certification {
     /// Whether the protocol supports `request`. A node refuses all other requests before they reach its replica.
     ///
-    /// # Rule 1.4: Before the rule of any request
+    /// # Core rule 1.4: Before the rule of any request
     /// 1. Refuse the request with `Unsupported` if its options (`terms`) ask for a quorum, or carry a causal context that is not
     ///    empty.
     /// 2. Refuse the request with `Unsupported` if its operation is `Clear`, `Edit`, `AddReplica`, `RemoveReplica` or `Certify`,
     ///    or is a `Custom` operation other than a `Timed` update.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let is_possible = match &request.operation {

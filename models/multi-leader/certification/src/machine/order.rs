@@ -20,12 +20,10 @@ impl Turn<'_> {
 
     /// Resends the messages that the leader may not have received, for example because the leader has changed.
     ///
-    /// # Rule 2.6: On timer `Repeat`
+    /// # Core rule 2.6: On timer `Repeat`
     /// 1. If a leader is known, resend `Submit` to it for the transactions in `pending`, in order, up to a limit of `batch`
     ///    transactions. With the setting `snapshot barrier`, also resend `End` for the requests in `asked` whose `end` is still
     ///    unknown, in order and with the same limit. Arm the timer again.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_repeat(&mut self) {
         let at_once = usize::from(self.policy.log.batch);
         let pending = self.replica.pending.iter().take(at_once);
@@ -42,13 +40,11 @@ impl Turn<'_> {
     /// Passes a submitted transaction to the log. No checks are needed here, because the log detects duplicates, and refuses the
     /// request if this replica is not the leader.
     ///
-    /// # Rule 2.4: On message `Submit`
+    /// # Core rule 2.4: On message `Submit`
     /// 1. Pass the transaction to the log as a `Certify` request, with the original client's id and request number. The log
     ///    accepts this request, although it refuses a `Certify` that comes directly from a client. Every replica certifies the
     ///    transaction when it applies the entry. The outcome is `Conflict` if a key in `compared` was written after the
     ///    transaction's `snapshot`, or if one of its conditions fails.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_submit(&mut self, author: Author, executed: Executed) {
         self.ask_log(author, Operation::Certify(Box::new(executed)));
     }
@@ -80,12 +76,10 @@ impl Turn<'_> {
     /// Handles a reply that the log addresses to a client. Only replies to read barriers are used. A client gets the outcome of
     /// an update from the replica that it contacted, once that replica has applied the entry.
     ///
-    /// # Rule 2.5: When the log replies to a request
+    /// # Core rule 2.5: When the log replies to a request
     /// 1. Never pass the log's reply on to the client. If the request is in `ends`, remove it from there. Then, unless the reply
     ///    is a refusal, send the reply's token in `EndsAt` to each replica that was waiting for the barrier. Drop any other
     ///    reply.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
         let Some(asking) = self.replica.ends.remove(&author) else { return };

@@ -14,12 +14,10 @@ use holdfast_single_leader::{self as single_leader, Participant};
 impl Turn<'_> {
     /// Queues a client's request. `settle` executes the request as soon as this replica has applied enough of the log.
     ///
-    /// # Rule 2.1: On request
+    /// # Core rule 2.1: On request
     /// 1. Drop the request if it, or a later request of the same client, is already in `asked` or `pending`. Otherwise remove the
     ///    client's earlier requests from both tables, because the client no longer waits for them.
     /// 2. Add the request to `asked`, with its token as `seen`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `snapshot barrier`: when a request arrives (rule 2.1), the replica also sends the leader a read barrier (`End`), like
@@ -117,7 +115,7 @@ impl Turn<'_> {
     /// Answers the requests whose log entries are committed and applied, and executes the waiting requests for which this replica
     /// has applied enough of the log.
     ///
-    /// # Rule 2.2: After every input, and after each message that the replica sends to itself
+    /// # Core rule 2.2: After every input, and after each message that the replica sends to itself
     /// 1. Look up each request of `pending` and `asked` in the client table of `exposed`. If the table has the request, and the
     ///    request's log entry is committed, answer the client with the recorded outcome and token, and remove the request. If the
     ///    table has a later request of the same client, remove the request without an answer. A read in `asked` whose recorded
@@ -125,8 +123,6 @@ impl Turn<'_> {
     /// 2. For each request in `asked` that is not in the client table, check whether `exposed` has reached the position `seen`.
     ///    If so, remove the request from `asked`, and *execute* it. This wait ensures that a client never reads an older state
     ///    than it has already seen.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn settle(&mut self) {
         let Some(copy) = self.replica.copy() else { return };
         let Replica { asked, pending, .. } = &*self.replica;

@@ -30,10 +30,8 @@ impl Protocol for Certification {
 
     /// Starts a replica from the log's durable state. Requests in progress are kept only in memory, so it starts with none.
     ///
-    /// # Rule 1.1: On start
+    /// # Core rule 1.1: On start
     /// 1. Start the replicated log, as the single-leader specification describes. Arm `Repeat`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     fn start(
         &self,
         me: ReplicaId,
@@ -152,17 +150,13 @@ impl<'a> Turn<'a> {
 
     /// Passes an input to the single-leader protocol that replicates the log.
     ///
-    /// # Rule 1.2: On message `Log`
+    /// # Core rule 1.2: On message `Log`
     /// 1. Pass the wrapped message to the log. Carry out the effects that the log returns, such as disk writes, and wrap its
     ///    messages and timers in `Log`. The log's replies to clients are an exception: the rule "When the log replies to a
     ///    request" handles them. If this replica is not the leader afterwards, clear `ends`.
     ///
-    /// This is one of the core rules, which the specification lists first.
-    ///
-    /// # Rule 1.3: On timer `Log`
+    /// # Core rule 1.3: On timer `Log`
     /// 1. Pass the wrapped timer to the log, and handle the resulting effects as for the message `Log`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `replicas N`: the number of replicas, which is also the number of replicas of the log.

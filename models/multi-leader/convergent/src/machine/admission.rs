@@ -7,12 +7,10 @@ use crate::{Convergent, Delivery, Propagation, RegisterRule};
 impl Convergent {
     /// Whether a node passes `request` on to its replica, instead of refusing it as unsupported.
     ///
-    /// # Rule 1.4: Before the rule of any request
+    /// # Core rule 1.4: Before the rule of any request
     /// 1. Refuse `CompareAndSet` with `Unsupported`, because two replicas could each accept one of two conflicting requests.
     /// 2. Also refuse `Clear`, `Transact`, `Certify` and `Custom` with `Unsupported`, and any request whose options (`terms`) ask
     ///    for a read or write quorum.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - Any value of `register` other than `register keep-all`: a replica also refuses a `Write`, `Delete` or `Take` whose

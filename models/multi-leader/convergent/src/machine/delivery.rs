@@ -19,14 +19,12 @@ const MOST_WAITING: usize = 1 << 12;
 impl Turn<'_> {
     /// Handles updates that another replica has sent.
     ///
-    /// # Rule 2.1: On message `Events`
+    /// # Core rule 2.1: On message `Events`
     /// 1. Go through the message's events in order, and skip those whose dots are in `delivered`.
     /// 2. If an event is not deliverable, add it to `waiting`, or drop it if 4,096 events are already waiting. Otherwise *apply*
     ///    it, and then *apply* waiting events for as long as one of them is deliverable.
     /// 3. If any event was applied, persist. If in addition the message held at least `batch` events, the sender may have more,
     ///    so answer `Have(delivered)`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `delivery fifo`, `delivery any`: with `fifo`, a received update is applied once the earlier updates of its origin have
@@ -103,15 +101,13 @@ impl Turn<'_> {
 
     /// Applies an update to its key, and records that it has been applied.
     ///
-    /// # Rule 2.2: *Apply* an event
+    /// # Core rule 2.2: *Apply* an event
     /// 1. Add the event's dot to `delivered`, and add its dot and its past to `seen`. If the event is an insertion into a text,
     ///    set `time := max(time, stamp.time)`.
     /// 2. Apply the event's change to the key's cell, following the rule for that data type.
     /// 3. Record the event's request, outcome and dot in `answered`, unless that request or a later one of the same client is
     ///    already there.
     /// 4. If the cluster has other replicas, keep the event in `events`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn apply(&mut self, event: &Event) {
         self.replica.waiting.remove(&event.dot);
         let keeps = self.policy.propagation == Propagation::Events

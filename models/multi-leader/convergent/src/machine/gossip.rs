@@ -8,10 +8,8 @@ use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 pub(crate) const RELAY: u64 = 0;
 
 impl Turn<'_> {
-    /// # Rule 2.3: On timer `Gossip`
+    /// # Core rule 2.3: On timer `Gossip`
     /// 1. Send `Have(delivered)` to all other replicas, and arm the timer again.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `propagation states`: after each update (rule 1.3) and on each `Gossip` timeout (rule 2.3), a replica sends its complete
@@ -45,7 +43,7 @@ impl Turn<'_> {
 
     /// Handles another replica's report of the updates that it has applied, and sends it the missing ones, oldest first.
     ///
-    /// # Rule 2.4: On message `Have`
+    /// # Core rule 2.4: On message `Have`
     /// 1. Add the message's dots to `known[sender]`.
     /// 2. From `events`, choose up to `batch` events that the message does not list. To do so, go through the origins in the
     ///    order of their ids. Take each origin's events in order, and stop at the first one that the sender could not apply. The
@@ -53,8 +51,6 @@ impl Turn<'_> {
     ///    this pass until it chooses nothing more.
     /// 3. If any events were chosen, send them back in an `Events` message, sorted by dot.
     /// 4. Remove from `events` each event that is in `known` for every other replica. Persist if any event was removed.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
         if !self.policy.neighbours(self.me).contains(from) {
             // ignored: in this topology, the sender gets its updates from other replicas.

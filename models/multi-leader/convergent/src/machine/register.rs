@@ -78,7 +78,7 @@ impl Register {
     /// Applies a write, which may be a duplicate. Whole versions are compared, beginning with their ids, because a replica on an old
     /// copy of its disk can give two writes the same id.
     ///
-    /// # Rule 3.1: Registers
+    /// # Core rule 3.1: Registers
     /// 1. The operations `Write` and `Delete` have the outcome `Done`, and normally create the change `Write`. But if the
     ///    request's context shows that the client has not seen some of the key's siblings, the change is `Replace`. Its field
     ///    `beside` lists the dots of those versions, so that they survive.
@@ -88,8 +88,6 @@ impl Register {
     ///    versions in its past, except those in its `beside`.
     /// 4. Skip the new version if it is already one of the register's siblings, or if a sibling supersedes it. Otherwise remove
     ///    the siblings that it supersedes, and add it. Keep the siblings sorted by dot.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `register wall-clock`, `register lamport-clock`, `register hybrid-clock`: the last writer wins, so a register keeps only

@@ -25,11 +25,9 @@ impl Protocol for Convergent {
         }
     }
 
-    /// # Rule 1.1: On start
+    /// # Core rule 1.1: On start
     /// 1. If this is the replica's first start, persist the empty state.
     /// 2. Arm `Gossip`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     fn start(
         &self,
         me: ReplicaId,

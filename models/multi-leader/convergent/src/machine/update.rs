@@ -24,7 +24,7 @@ pub(crate) type Decision = Result<(Key, Change, Outcome), Outcome>;
 impl Turn<'_> {
     /// Answers a client's read from the updates that this replica has applied.
     ///
-    /// # Rule 1.2: On request to read
+    /// # Core rule 1.2: On request to read
     /// 1. Determine the key's *visible type*. It is the first of these that the key holds: a counter that any replica has
     ///    updated, a text that ever had an element, a set with an element, or a register with a value.
     /// 2. For a counter, answer `Found` with its total as decimal text. For a text or a set, answer `Elements`.
@@ -33,8 +33,6 @@ impl Turn<'_> {
     ///    different values, answer `Siblings` with those values.
     /// 4. The reply has a context only if the request has one. For a counter or a set, that context is empty. In all other cases
     ///    it is `delivered`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));
@@ -49,7 +47,7 @@ impl Turn<'_> {
 
     /// Handles a client's update: applies it, persists it, sends it to the other replicas, and answers the client.
     ///
-    /// # Rule 1.3: On request to update
+    /// # Core rule 1.3: On request to update
     /// 1. Look up the client's last request in `answered`. If the request is older than the recorded one, drop it. If it is the
     ///    recorded request, it is a retry: send the recorded outcome again, and stop. If the recorded request created an event,
     ///    compute the context of that reply as for a new update (steps 6 and 7). Otherwise, return the request's context
@@ -69,19 +67,8 @@ impl Turn<'_> {
     /// 7. If the reply's context contains every sibling of the register, or every insertion and erasure of the text, the client
     ///    is up to date on this key: replace the context by `delivered`. Otherwise, for a register, keep only the dots of
     ///    siblings in the context.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
-        if self.policy.has(Safeguard::RequestsRecognised)
-            && let Some(last) = self.replica.durable.answered.get(&client)
-            && last.request >= request.id
-        {
-            if last.request == request.id {
-                let (outcome, dot) = (last.outcome.clone(), last.dot);
-                let known = self.known_after(&request, dot);
-                self.reply_knowing(client, request.id, outcome, known);
-            }
-            // ignored otherwise: the client has since sent a newer request, so it no longer waits for this answer.
+        if self.is_duplicate(client, &request) {
             return;
         }
         let author = Author { client, request: request.id };
@@ -100,6 +87,22 @@ impl Turn<'_> {
                 self.on_nothing_to_change(client, request, outcome);
             }
         }
+    }
+
+    /// Whether this request, or a later one of the same client, was decided. The client's latest request is answered again.
+    fn is_duplicate(&mut self, client: ClientId, request: &Request) -> bool {
+        if self.policy.has(Safeguard::RequestsRecognised)
+            && let Some(last) = self.replica.durable.answered.get(&client)
+            && last.request >= request.id
+        {
+            if last.request == request.id {
+                let (outcome, dot) = (last.outcome.clone(), last.dot);
+                let known = self.known_after(request, dot);
+                self.reply_knowing(client, request.id, outcome, known);
+            }
+            return true;
+        }
+        false
     }
 
     /// Creates an update, applies and persists it, and sends it to the other replicas. Returns the update's id.

@@ -9,13 +9,11 @@ use holdfast_contract::vocabulary::{Key, Outcome, Refusal};
 impl Turn<'_> {
     /// Handles a client's read, which either came directly from the client or was forwarded by another region.
     ///
-    /// # Rule 1.2: On request to read
+    /// # Core rule 1.2: On request to read
     /// 1. Refuse with `Behind` if this region is not the key's home, and the request's token is greater than the stable time. The
     ///    client may have seen entries that have not arrived here.
     /// 2. Answer `Found` with the value of the key's latest version, and with that version's time as the token. If the key has no
     ///    version, the token is 0.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `read home`: only the key's home answers a read. Other regions forward it as they forward an update, but a read never

@@ -30,7 +30,7 @@ impl Turn<'_> {
 
     /// Applies a log entry. `maker` is the entry's origin: the region whose log it belongs to.
     ///
-    /// # Rule 2.2: *Apply* an entry
+    /// # Core rule 2.2: *Apply* an entry
     /// 1. Set `applied[origin] := entry.number` and `time := max(time, entry.time)`. If the origin is another region, also set
     ///    `closed[origin] := max(closed[origin], entry.time)`.
     /// 2. If the key has no record yet, create one with epoch 1 and the key's first home.
@@ -41,8 +41,6 @@ impl Turn<'_> {
     /// 5. For a `Put` or a `Keep`, record the request in `answered`, with its outcome and the entry's time. Skip this if
     ///    `answered` already has that request or a later one of the same client. A `Move` carries a whole client table: record
     ///    each of its rows under the same condition.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
         let Entry { number, time, key, epoch, change } = entry;
         let mut record = self.replica.durable.record(self.policy, key);
@@ -91,13 +89,11 @@ impl Turn<'_> {
 
     /// Handles entries of another region's log.
     ///
-    /// # Rule 2.1: On message `Entries`
+    /// # Core rule 2.1: On message `Entries`
     /// 1. Go through the entries in order. *Apply* an entry if it is the next one of the sender's log
     ///    (`entry.number = applied[sender] + 1`), and drop it otherwise.
     /// 2. If any entry was applied, persist. If in addition the message held at least `batch` entries, the sender may have more,
     ///    so send it the `Have` that the timer `Gossip` would send.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `batch N`: the maximum number of entries in one message.
@@ -124,11 +120,9 @@ impl Turn<'_> {
         }
     }
 
-    /// # Rule 2.3: On timer `Gossip`
+    /// # Core rule 2.3: On timer `Gossip`
     /// 1. Send `Have` to each other region `r`, with `m.applied := applied[r]`, `m.made := applied[me]` and `m.time := time`.
     /// 2. Arm the timer again.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         for other in self.policy.others(self.me) {
@@ -145,7 +139,7 @@ impl Turn<'_> {
 
     /// Handles another region's progress report, and sends that region the entries that it is missing, oldest first.
     ///
-    /// # Rule 2.4: On message `Have`
+    /// # Core rule 2.4: On message `Have`
     /// 1. If there are at least three regions, restart `Silence` for the sender. In any case, set
     ///    `known[sender] := max(known[sender], m.applied)`.
     /// 2. If `applied[sender] >= m.made`, this region has every entry that the sender had created, so set
@@ -154,8 +148,6 @@ impl Turn<'_> {
     /// 3. Remove from `entries` each entry that every other region has applied, according to `known`. Persist if `entries` or
     ///    `closed` has changed.
     /// 4. If `entries` has entries with numbers above `m.applied`, send up to `batch` of them back in `Entries`, oldest first.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
         if self.policy.relays() {
             self.effects.arm.push(Timer::Silence(from));

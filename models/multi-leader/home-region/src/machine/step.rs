@@ -26,11 +26,9 @@ impl Protocol for HomeRegion {
         }
     }
 
-    /// # Rule 1.1: On start
+    /// # Core rule 1.1: On start
     /// 1. If this is the region's first start, persist the empty state.
     /// 2. Arm `Gossip`. If there are at least three regions, also arm `Silence` for each other region.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     fn start(
         &self,
         me: ReplicaId,
@@ -119,16 +117,12 @@ impl Turn<'_> {
         }
     }
 
-    /// # Rule 1.5: On message `Forward`
+    /// # Core rule 1.5: On message `Forward`
     /// 1. Handle the forwarded request as if the client had sent it here. Send any reply in an `Answer` message to the region
     ///    `m.by`. If `m.by` is this region, reply to the client directly.
     ///
-    /// This is one of the core rules, which the specification lists first.
-    ///
-    /// # Rule 1.6: On message `Answer`
+    /// # Core rule 1.6: On message `Answer`
     /// 1. Pass the reply on to the client.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         if from.0 >= self.policy.replicas || from == self.me {
             // ignored: the sender is not another region of this cluster.

@@ -13,7 +13,7 @@ const MOST_AHEAD: u64 = 1 << 32;
 impl Turn<'_> {
     /// Handles a client's update, which either came directly from the client or was forwarded by another region.
     ///
-    /// # Rule 1.3: On request to update
+    /// # Core rule 1.3: On request to update
     /// 1. Look up the client's last request in `answered`. If the request is older than the recorded one, drop it. If it is the
     ///    recorded request, it is a retry: send the recorded outcome again, with the recorded time as the token, and stop.
     /// 2. Refuse with `Behind` if `token > time + 2³²`. An update advances the clock past the token, so a huge token could make
@@ -24,8 +24,6 @@ impl Turn<'_> {
     /// 5. Otherwise, send the request to the key's home in a `Forward` message. Set the message's field `epoch` to the key's
     ///    epoch, and its field `by` to the region that the client contacted.
     ///
-    /// This is one of the core rules, which the specification lists first.
-    ///
     /// # Other settings
     /// - `disaster take-over`: a region does not forward an update if it suspects that the key's home has failed (rule 4.1).
     ///   Instead it makes itself the home, by appending a `Move` entry that increments the key's epoch. It then executes the
@@ -35,15 +33,7 @@ impl Turn<'_> {
             let (_, refused) = resulting(&asked.request.operation, None);
             return self.answer(&asked, refused, 0);
         };
-        if self.policy.has(Safeguard::RequestsRecognised)
-            && let Some(last) = self.replica.durable.answered.get(&asked.client)
-            && last.request >= asked.request.id
-        {
-            if last.request == asked.request.id {
-                let (outcome, time) = (last.outcome.clone(), last.time);
-                self.answer(&asked, outcome, time);
-            }
-            // ignored otherwise: the client has since sent a newer request, so it no longer waits for this answer.
+        if self.is_duplicate(&asked) {
             return;
         }
         if asked.request.token.0.0 > self.replica.durable.time.saturating_add(MOST_AHEAD) {
@@ -62,10 +52,25 @@ impl Turn<'_> {
         }
     }
 
+    /// Whether this request, or a later one of the same client, was decided. The client's latest request is answered again.
+    fn is_duplicate(&mut self, asked: &Asked) -> bool {
+        if self.policy.has(Safeguard::RequestsRecognised)
+            && let Some(last) = self.replica.durable.answered.get(&asked.client)
+            && last.request >= asked.request.id
+        {
+            if last.request == asked.request.id {
+                let (outcome, time) = (last.outcome.clone(), last.time);
+                self.answer(asked, outcome, time);
+            }
+            return true;
+        }
+        false
+    }
+
     /// Executes an update at the key's home region: logs and persists the result, sends it to the other regions, and answers the
     /// client.
     ///
-    /// # Rule 1.4: *Decide* a request
+    /// # Core rule 1.4: *Decide* a request
     /// 1. Execute the operation on the value of the key's latest version.
     /// 2. Create the next entry of this region's log, with the key's epoch and the time `max(time, token) + 1`. The entry's
     ///    change is `Put` if the operation writes or deletes the value. Otherwise it is `Keep`, which records only the outcome,
@@ -73,8 +78,6 @@ impl Turn<'_> {
     /// 3. *Apply* the entry. If there are other regions, keep it in `entries`. Persist, and send the entry to all other regions
     ///    in `Entries`.
     /// 4. Answer the client, with the entry's time as the token.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `homing follows-writers`: after executing a forwarded update (rule 1.4), the key's home hands the key over to the region

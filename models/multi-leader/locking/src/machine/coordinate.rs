@@ -12,27 +12,15 @@ use holdfast_contract::vocabulary::{
 impl Turn<'_> {
     /// Handles a client's update by beginning a transaction, which this replica coordinates.
     ///
-    /// # Rule 2.1: On request to update
+    /// # Core rule 2.1: On request to update
     /// 1. If the request is the client's update in `answered`, it is a retry: send the recorded outcome again, and stop. Drop the
     ///    request if it is older than that update, or if it or a later request of the same client is pending.
     /// 2. *Abort* the client's earlier pending transactions without answering them, because the client no longer waits for them.
     /// 3. Set `time := time + 1` and persist, so that no transaction id is used again after a crash. Add a transaction with the
     ///    id (`time`, this replica's id) to `pending`, and send `Lock` only to this replica itself. Because the local lock is
     ///    taken first, this coordinator's transactions for one key reach the other replicas one at a time.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
-        if let Some(outcome) = self.known_outcome(client, request.id) {
-            if let Some(outcome) = outcome {
-                self.reply(client, request.id, outcome);
-            }
-            // ignored otherwise: the client has already sent a later request, so it no longer waits for this one.
-            return;
-        }
-        let is_pending =
-            |pending: &Pending| pending.client == client && pending.request.id >= request.id;
-        if self.replica.pending.values().any(is_pending) {
-            // ignored: this request, or a later one of the same client, is already in progress.
+        if self.is_duplicate(client, &request) {
             return;
         }
         if request.operation.register().is_none() {
@@ -54,6 +42,19 @@ impl Turn<'_> {
         };
         self.replica.pending.insert(transaction, pending);
         self.send_lock(transaction);
+    }
+
+    /// Whether this request, or a later one of the same client, is in progress or finished. A finished request is answered again.
+    fn is_duplicate(&mut self, client: ClientId, request: &Request) -> bool {
+        if let Some(outcome) = self.known_outcome(client, request.id) {
+            if let Some(outcome) = outcome {
+                self.reply(client, request.id, outcome);
+            }
+            return true;
+        }
+        let is_pending =
+            |pending: &Pending| pending.client == client && pending.request.id >= request.id;
+        self.replica.pending.values().any(is_pending)
     }
 
     /// Requests the transaction's lock. `Lock` goes only to this replica until it has granted the lock. After that, `Lock` goes to
@@ -100,7 +101,7 @@ impl Turn<'_> {
 
     /// Records that a replica has granted the lock. Once all replicas have granted it, the prepare phase begins.
     ///
-    /// # Rule 2.2: On message `Granted`, for a pending transaction that has no `change` yet
+    /// # Core rule 2.2: On message `Granted`, for a pending transaction that has no `change` yet
     /// 1. Record `m.grant` for the sender in the transaction's `granted`, unless a higher number is already recorded. If the
     ///    sender is this replica, send `Lock` to the replicas that have not granted the lock. Stop unless all replicas have
     ///    granted it.
@@ -111,8 +112,6 @@ impl Turn<'_> {
     /// 3. Execute the operation on this replica's value of the key, without storing the result. Set the transaction's `change` to
     ///    the outcome and the resulting value, which is the old value if the operation writes nothing. Send each replica
     ///    `Prepare`, with the grant number that it sent in `Granted`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_granted(&mut self, from: ReplicaId, transaction: Transaction, grant: u64) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         if pending.change.is_some() {
@@ -173,12 +172,10 @@ impl Turn<'_> {
 
     /// Records a replica's vote to commit. The transaction commits once all replicas have voted.
     ///
-    /// # Rule 2.3: On message `Prepared`, for a pending transaction
+    /// # Core rule 2.3: On message `Prepared`, for a pending transaction
     /// 1. Add the sender to the transaction's votes, `prepared`. If all replicas have voted, commit: move the transaction from
     ///    `pending` to `decided`, persist, answer the client with the outcome of the change, and send all replicas `Decided` with
     ///    `commit = true`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_prepared(&mut self, from: ReplicaId, transaction: Transaction) {
         let Some(pending) = self.replica.pending.get_mut(&transaction) else { return };
         pending.prepared = pending.prepared.with(from);
@@ -199,10 +196,8 @@ impl Turn<'_> {
 
     /// Aborts a transaction because a replica has refused to lock the key for it, or to prepare it.
     ///
-    /// # Rule 2.4: On message `Refused`, for a pending transaction
+    /// # Core rule 2.4: On message `Refused`, for a pending transaction
     /// 1. *Abort* the transaction, and refuse its request with `Locked`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_refused(&mut self, transaction: Transaction) {
         self.abandon(transaction, Some(Outcome::Refused(Refusal::Locked)));
     }
@@ -210,12 +205,10 @@ impl Turn<'_> {
     /// Aborts a pending transaction, and sends `outcome` to its client if one is given. An abort needs no disk write, because a
     /// transaction without a commit record counts as aborted (presumed abort).
     ///
-    /// # Rule 2.5: *Abort* a transaction
+    /// # Core rule 2.5: *Abort* a transaction
     /// 1. Remove the transaction from `pending`. Answer its client if the calling rule specifies an answer. Send all replicas
     ///    `Decided` with `commit = false`. Do not persist, because a transaction that is neither pending nor in `decided` counts
     ///    as aborted (presumed abort).
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn abandon(&mut self, transaction: Transaction, outcome: Option<Outcome>) {
         let Some(pending) = self.replica.pending.remove(&transaction) else { return };
         if let Some(outcome) = outcome {

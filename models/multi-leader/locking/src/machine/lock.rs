@@ -8,7 +8,7 @@ use holdfast_contract::vocabulary::Key;
 impl Turn<'_> {
     /// Handles a coordinator's request to lock a key: grants the lock, queues the transaction, or refuses it.
     ///
-    /// # Rule 3.1: On message `Lock`
+    /// # Core rule 3.1: On message `Lock`
     /// 1. Raise `time` to the transaction's time, without persisting. If the transaction already holds the lock, send `Granted`
     ///    again and stop. If the transaction is already prepared here, drop the message.
     /// 2. If the cell's `granted[coordinator]` is at least this transaction's time, answer `Refused` and stop. The key was
@@ -18,8 +18,6 @@ impl Turn<'_> {
     /// 4. If another transaction holds the key, add this transaction to the queue in `waiting` if it is older than the holder, and
     ///    answer `Refused` if it is younger. Because only older transactions wait for younger ones, no deadlock can form
     ///    (wait-die).
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `conflict wait`, `conflict die`: these settings replace wait-die when a lock is requested or passed on (rules 3.1 and
@@ -102,14 +100,12 @@ impl Turn<'_> {
     /// Grants a free key to the oldest transaction that waits for it. Each other waiting transaction keeps waiting if the
     /// conflict rule lets it wait for the new holder, and is refused otherwise.
     ///
-    /// # Rule 3.2: *Pass a key on*
+    /// # Core rule 3.2: *Pass a key on*
     /// 1. Remove the oldest transaction from the key's queue in `waiting`, and stop if there is none. In the key's cell, set
     ///    `grants := grants + 1`, and set `granted[coordinator]` to the transaction's time. Persist.
     /// 2. Record the transaction's lock in `locks`, and send its coordinator `Granted`, both with the grant number `grants`. All
     ///    other transactions in the queue are younger than the new holder, so wait-die does not let them wait for it. Remove them
     ///    from `waiting`, and send `Refused` to their coordinators.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn pass_on(&mut self, key: &Key) {
         let Some(mut waiting) = self.replica.waiting.remove(key) else { return };
         let Some(next) = waiting.pop_first() else { return };

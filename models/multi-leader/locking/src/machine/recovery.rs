@@ -9,7 +9,7 @@ use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 impl Turn<'_> {
     /// Resends every message that has not been answered, because the message or its answer may have been lost.
     ///
-    /// # Rule 3.5: On timer `Repeat`
+    /// # Core rule 3.5: On timer `Repeat`
     /// 1. Arm the timer again.
     /// 2. For each pending transaction that has a `change`, resend `Prepare` to the replicas that have not answered `Prepared`.
     ///    For each one that is still collecting locks, resend `Lock`: only to this replica until it has granted the lock, and
@@ -17,8 +17,6 @@ impl Turn<'_> {
     /// 3. For each transaction in `decided`, resend `Decided` to the replicas that are not in `heard` for it.
     /// 4. Send `Inquire` to the coordinator of each transaction in `prepared`, then in `locks`, and then in `waiting`. An abort
     ///    is announced only once, so this is how a participant learns of an abort that it has missed.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_repeat(&mut self) {
         let pending: Vec<_> = self.replica.pending.clone().into_iter().collect();
         for (transaction, pending) in pending {
@@ -60,10 +58,8 @@ impl Turn<'_> {
     /// A transaction that is neither pending nor recorded as committed was either aborted, or has been applied by all replicas.
     /// Answering "abort" is safe in both cases, because a replica that has applied the transaction has nothing left to abort.
     ///
-    /// # Rule 2.7: On message `Inquire`, unless the transaction is pending
+    /// # Core rule 2.7: On message `Inquire`, unless the transaction is pending
     /// 1. Answer `Decided`, with `commit = true` if the transaction is in `decided`, and with `commit = false` otherwise.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_inquire(&mut self, from: ReplicaId, transaction: Transaction, key: Key) {
         if self.replica.pending.contains_key(&transaction) {
             // ignored: the transaction is not decided yet, and the participant will ask again.
@@ -76,11 +72,9 @@ impl Turn<'_> {
     /// Records that a replica has applied a committed transaction. Once all replicas have applied it, the commit record is no
     /// longer needed and is deleted.
     ///
-    /// # Rule 2.6: On message `Applied`, for a transaction in `decided`
+    /// # Core rule 2.6: On message `Applied`, for a transaction in `decided`
     /// 1. Record in `heard` that the sender has applied the transaction. Once all replicas have applied it, remove the
     ///    transaction from `decided` and from `heard`, and persist.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_applied(&mut self, from: ReplicaId, transaction: Transaction) {
         if self.replica.durable.decided.get(&transaction).is_none() {
             // ignored: all replicas have already applied the transaction, and its commit record is deleted.
@@ -105,12 +99,10 @@ impl Turn<'_> {
     /// The coordinator's prepared transactions keep their keys. The coordinator may have committed them, and other replicas may
     /// already have applied them.
     ///
-    /// # Rule 3.6: On timer `Silence`
+    /// # Core rule 3.6: On timer `Silence`
     /// 1. Arm the timer again. The replica that the timer names may be down, so *release* each transaction that it coordinates
     ///    and that is not prepared here. First release those in `locks`, and then those that were in `waiting` when the timer
     ///    fired. A prepared transaction keeps its key, because it may have committed.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_silence(&mut self, silent: ReplicaId) {
         self.effects.arm.push(Timer::Silence(silent));
         for (transaction, key) in self.involved() {

@@ -28,10 +28,8 @@ impl Protocol for Locking {
 
     /// Starts a replica from its durable state. Locks and pending transactions are kept only in memory, so it starts with none.
     ///
-    /// # Rule 1.1: On start
+    /// # Core rule 1.1: On start
     /// 1. At the first start, persist the empty state. At every start, arm `Repeat`, and arm `Silence` for each other replica.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `replicas N`: the number of replicas. Every update needs all of them.
@@ -135,12 +133,10 @@ impl<'a> Turn<'a> {
 
     /// Passes a message to its handler, unless the replica has to ignore it.
     ///
-    /// # Rule 1.2: Before every message
+    /// # Core rule 1.2: Before every message
     /// 1. If the message comes from another replica, restart `Silence` for that replica.
     /// 2. Drop `Lock`, `Prepare` and `Decided` unless the sender is the transaction's coordinator. Drop `Granted`, `Prepared`,
     ///    `Refused`, `Applied` and `Inquire` unless this replica is the transaction's coordinator.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         match message {
             Message::Disregard(nonce) => self.on_disregard(from, nonce),
@@ -193,11 +189,9 @@ impl<'a> Turn<'a> {
 
     /// Answers a client's read with this replica's value, unless a transaction is prepared for the key.
     ///
-    /// # Rule 1.3: On request to read
+    /// # Core rule 1.3: On request to read
     /// 1. If a transaction is prepared for the key, refuse the request with `Locked`, because the prepared transaction may have
     ///    committed and the local value may be stale. Otherwise answer `Found` with the key's value.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `read heedless`: a read (rule 1.3) is answered with the local value even if a transaction is prepared for the key and may

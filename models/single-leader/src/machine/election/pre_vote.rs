@@ -41,11 +41,9 @@ impl Turn<'_> {
     /// A cluster may mix replicas with and without pre-vote. A replica without it does not record whether it hears from the leader, so
     /// it grants pre-votes even while the leader is alive.
     ///
-    /// # Rule 2.2: On message `PreVote`
+    /// # Core rule 2.2: On message `PreVote`
     /// 1. Answer `PreVoted` if this replica is not a leader, `contact ≠ Heard`, and the sender's log is up to date. Otherwise
     ///    send nothing.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         self.tell_epoch(from, epoch);
         if !self.policy.elects_by_majority()
@@ -66,11 +64,9 @@ impl Turn<'_> {
 
     /// Counts a pre-vote that another member has granted.
     ///
-    /// # Rule 2.3: On message `PreVoted`
+    /// # Core rule 2.3: On message `PreVoted`
     /// 1. If `contact` is `Missed`, count the sender's pre-vote. If the pre-votes, including this replica's own, are a majority,
     ///    *start an election*.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_pre_voted(&mut self, from: ReplicaId, epoch: Epoch) {
         if !self.observe_epoch(epoch) {
             return;
@@ -100,12 +96,10 @@ impl Leading<'_> {
     /// Check-quorum: the leader steps down unless a majority has answered it since the last check. Its heartbeats then stop, so
     /// that the followers time out and can elect another leader.
     ///
-    /// # Rule 2.8: On timer `CheckQuorum`, at a leader
+    /// # Core rule 2.8: On timer `CheckQuorum`, at a leader
     /// 1. If the leader and the followers in `heard` are a majority, clear `heard` and arm `CheckQuorum`.
     /// 2. Otherwise step down: become a follower, clear `leader`, and arm `Suspect`. Without this step, followers that still
     ///    receive heartbeats would refuse every pre-vote, although the leader cannot commit.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_check_quorum(&mut self) {
         let heard = std::mem::replace(&mut self.leader.heard, ReplicaSet::EMPTY).with(self.me);
         if self.can_decide(heard) || !self.policy.has(Safeguard::UnheardLeaderLeaves) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::machine::recovery::replay::apply_to;
+use crate::machine::replay::apply_to;
 use crate::machine::turn::Turn;
 use crate::{
     Candidate, Contact, Election, Eviction, Leader, Message, Progress, ReadRule, RegistryView,
@@ -14,14 +14,12 @@ use holdfast_contract::vocabulary::{Command, Epoch, LogMark, LogPosition, Replic
 impl Turn<'_> {
     /// Handles the election timeout: a follower has not heard from its leader, or a candidate has not received enough votes.
     ///
-    /// # Rule 2.1: On timer `Suspect`, at a follower or candidate
+    /// # Core rule 2.1: On timer `Suspect`, at a follower or candidate
     /// 1. Become a follower, and set `contact := Missed`. That value holds the set of pre-votes, which at first has only this
     ///    replica's own.
     /// 2. Send `PreVote` to the other members, and arm `Suspect`. `PreVote` carries the current epoch without incrementing it, so
     ///    a replica that cannot win does not depose a working leader.
     /// 3. If this replica is the only member, *start an election* at once.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `election never`, `election appointed`: `Suspect` is never armed, so no replica starts an election.
@@ -86,13 +84,11 @@ impl Turn<'_> {
 
     /// Starts an election in the next epoch, and asks the members in `electorate` for their votes.
     ///
-    /// # Rule 2.4: *Start an election*
+    /// # Core rule 2.4: *Start an election*
     /// 1. Set `epoch := epoch + 1`, set `vote` to this replica, and clear `contact`. Become a candidate, and persist.
     /// 2. Send `RequestVote` to the other members, and arm `Suspect`.
     /// 3. If this replica is the only member, its own vote is a majority. It becomes leader at once, in the same way as a candidate
     ///    that receives the deciding `Vote`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
         self.become_candidate(electorate);
         let epoch = self.replica.durable.epoch;
@@ -130,41 +126,34 @@ impl Turn<'_> {
 
     /// Handles a candidate's request for a vote.
     ///
-    /// # Rule 2.5: On message `RequestVote`
+    /// # Core rule 2.5: On message `RequestVote`
     /// 1. Grant the vote if this replica is a follower, `vote` is empty or already names the sender, and the sender's log is up
     ///    to date. To grant the vote, set `vote` to the sender, persist if `vote` has changed, and answer `Vote` with
     ///    `granted = true`.
     /// 2. If the vote is not granted, send nothing. Raft sends a refusal, but a candidate counts only the votes that are granted.
     /// 3. Unlike in Raft, granting a vote does not restart `Suspect`. That timer was already restarted when this replica adopted
     ///    the candidate's epoch.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
-        if self.has_left(from, last) {
-            // ignored: the vote request comes from a removed replica, which could otherwise depose the leader again and again.
+        if !self.admit_vote_request(from, epoch, last) {
             return;
         }
-        self.tell_epoch(from, epoch);
-        if epoch < self.replica.durable.epoch
-            || self.has_promised()
-            || self.keeps_back(Safeguard::NoVoteInDoubt)
-        {
-            // ignored: the vote request gets no answer if its epoch is over, or while the leader's lease forbids voting. A replica that
-            // is recovering from data loss does not answer either, because it may have voted already.
-            return;
-        }
-        let (granted, tells_refusal) = match self.policy.election {
-            Election::BestReachable => (self.is_up_to_date(last), true),
-            Election::Fenced => (self.grant_vote(from, epoch, last), true),
-            Election::Never
-            | Election::Anyone
-            | Election::Majority
-            | Election::PreVote
-            | Election::Appointed { .. } => (self.grant_vote(from, epoch, last), false),
-        };
-        if granted || tells_refusal {
+        let granted = self.grant_vote(from, epoch, last);
+        if granted || matches!(self.policy.election, Election::BestReachable | Election::Fenced) {
             self.send(from, Message::Vote { epoch, granted });
         }
+    }
+
+    /// Whether this replica considers a request for its vote at all.
+    fn admit_vote_request(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) -> bool {
+        if self.has_left(from, last) {
+            // ignored: the vote request comes from a removed replica, which could otherwise depose the leader again and again.
+            return false;
+        }
+        self.tell_epoch(from, epoch);
+        // The leader's lease may forbid voting. A replica that is recovering from data loss may have voted already.
+        epoch >= self.replica.durable.epoch
+            && !self.has_promised()
+            && !self.keeps_back(Safeguard::NoVoteInDoubt)
     }
 
     /// Whether `candidate` appears to have been removed from the members without learning of it (Ongaro, *Consensus*, 2014, §4.2.3). A
@@ -204,6 +193,10 @@ impl Turn<'_> {
     /// Votes for `candidate` if the election rules allow that, and returns whether it did. By moving to the candidate's epoch, this
     /// replica also stops following any earlier leader. The vote is persisted before it is sent.
     fn grant_vote(&mut self, candidate: ReplicaId, epoch: Epoch, last: LogMark) -> bool {
+        if self.policy.election == Election::BestReachable {
+            // With this setting, a vote only compares logs, and commits the voter to nothing.
+            return self.is_up_to_date(last);
+        }
         self.observe_epoch(epoch);
         let vote = self.replica.durable.vote;
         let is_free = vote.is_none_or(|voted| voted == candidate)
@@ -233,13 +226,11 @@ impl Turn<'_> {
 
     /// Handles a member's answer to this replica's request for a vote.
     ///
-    /// # Rule 2.6: On message `Vote`
+    /// # Core rule 2.6: On message `Vote`
     /// 1. If this replica is a candidate and `m.granted` is true, count the sender's vote.
     /// 2. If the votes, including its own, are a majority, the candidate has won. *Become leader*, and *append* `NewEpoch` as the
     ///    first entry of the epoch (`epoch_start := last_position + 1`). Committing that entry also commits all entries of
     ///    earlier epochs.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_vote(&mut self, from: ReplicaId, epoch: Epoch, granted: bool) {
         if !self.observe_epoch(epoch) {
             return;
@@ -309,13 +300,11 @@ impl Turn<'_> {
     ///
     /// The leader does not know yet which entries the followers have, so it first assumes that they have its whole log.
     ///
-    /// # Rule 2.7: *Become leader*
+    /// # Core rule 2.7: *Become leader*
     /// 1. Create a new `Leader` state, and set `leader` to this replica. Set `tip` to the result of applying the whole log, and
     ///    set `synced := last_position`.
     /// 2. Create a `Progress` for each other member, with `next := last_position + 1`.
     /// 3. Arm `Heartbeat` and `CheckQuorum`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn begin_leading(&mut self, epoch_start: LogPosition, in_sync: ReplicaSet) {
         let last = self.replica.durable.log.last_position();
         let exposed = &self.replica.exposed;

@@ -64,7 +64,12 @@ impl Turn<'_> {
     ///   empty log. When it votes, it compares the candidate's log with that log id. A witness never starts an election.
     /// - `arbiters`: an arbiter always acknowledges position 0, votes for a candidate whatever its log is, and never starts an
     ///   election.
-    pub(crate) fn bear_witness(&mut self, leader: ReplicaId, epoch: Epoch, last: LogMark) {
+    pub(crate) fn acknowledge_as_witness(
+        &mut self,
+        leader: ReplicaId,
+        epoch: Epoch,
+        last: LogMark,
+    ) {
         if self.policy.arbiters.contains(self.me) {
             // An arbiter stores nothing, so it acknowledges position 0. That commits nothing, but shows the leader that the arbiter is
             // up.

@@ -12,13 +12,11 @@ use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 impl Turn<'_> {
     /// Starts a replica of a new cluster.
     ///
-    /// # Rule 1.1: On start, the first time
+    /// # Core rule 1.1: On start, the first time
     /// 1. Set `epoch := 1`, set `vote` to replica 0, set `snapshot` to an empty store with the initial members, and persist.
     /// 2. Unlike in Raft, the first epoch needs no election, because every replica begins with a vote for replica 0. Replica 0 runs
     ///    *become leader* with `epoch_start := 0`, but appends no entry and sends no message. Every other replica runs *follow*, with
     ///    replica 0 as its leader.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn start_first(&mut self) {
         self.replica.leader = Some(FIRST_LEADER);
         if self.me == FIRST_LEADER {
@@ -34,11 +32,9 @@ impl Turn<'_> {
     /// Restarts a replica from its durable state, normally as a follower. With `election never`, `anyone` or `best-reachable`, a
     /// replica that was the leader resumes its epoch instead, because the other replicas may not have detected its crash.
     ///
-    /// # Rule 1.2: On start, after a crash
+    /// # Core rule 1.2: On start, after a crash
     /// 1. Start as a follower that knows of no leader. Set `exposed := snapshot`, set `commit_position` to the position of the
     ///    snapshot, and arm `Suspect`.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`, `election appointed`:

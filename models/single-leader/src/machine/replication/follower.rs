@@ -4,7 +4,7 @@
 //! A follower does not assume that its compacted entries are committed. If a leader acknowledges writes without waiting for followers,
 //! it may compact entries that the next leader never receives. The scenario `lost-update-was-compacted` shows this.
 
-use crate::machine::recovery::replay::apply_to;
+use crate::machine::replay::apply_to;
 use crate::machine::turn::Turn;
 use crate::{AckMeans, Durable, Message, Role, Safeguard, Truncation, Visibility};
 use holdfast_contract::protocol::SyncPolicy;
@@ -13,7 +13,7 @@ use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, Repli
 impl Turn<'_> {
     /// Handles an `Append` from the leader, and appends its entries if they continue this replica's log.
     ///
-    /// # Rule 3.4: On message `Append`
+    /// # Core rule 3.4: On message `Append`
     /// 1. *Follow* the sender. If the log does not contain `m.previous`, *reject* the message, and stop.
     /// 2. Go through `m.entries`, and skip each entry that the log already has at that position with the same epoch. At the first
     ///    entry that is missing or has another epoch, remove the log's entries from that position on, and append the rest of
@@ -21,8 +21,6 @@ impl Turn<'_> {
     /// 3. Let p be the position of `m.previous` plus the number of entries in the message. Set
     ///    `commit_position := max(commit_position, min(m.commit, p))`, and apply the log to `exposed` up to `commit_position`.
     /// 4. Answer `Appended` with the position p.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     pub(crate) fn on_append(
         &mut self,
         from: ReplicaId,
@@ -31,40 +29,59 @@ impl Turn<'_> {
         entries: Vec<LogEntry>,
         commit: LogPosition,
     ) {
-        if epoch < self.replica.durable.epoch {
-            self.depose(from);
-            if self.policy.has(Safeguard::StaleEpochsRejected)
-                || !matches!(self.replica.role, Role::Follower)
-            {
-                // ignored: the `Append` comes from a deposed leader, which will learn that from the new leader.
-                return;
-            }
-        } else if !self.follow(from, epoch) {
-            return;
+        let Some(previous) = self.admit_append(from, epoch, previous, &entries) else { return };
+        let Some(end) = self.append_entries(previous, entries) else {
+            return self.ask_for_snapshot(from);
+        };
+        // This message proves that the logs match only up to `end`, so entries after it must not be committed here.
+        self.commit_up_to(commit.min(end));
+        self.confirm_appended(from, epoch, end);
+    }
+
+    /// Returns the position after which the entries of an `Append` belong. If they cannot be appended, it sends any answer that is
+    /// due, and returns `None`.
+    fn admit_append(
+        &mut self,
+        from: ReplicaId,
+        epoch: Epoch,
+        previous: LogMark,
+        entries: &[LogEntry],
+    ) -> Option<LogPosition> {
+        if !self.accept_leader(from, epoch) {
+            return None;
         }
         if self.keeps_no_data() {
             // A member that stores no data gets no entries, only the epoch and position at which the leader's log ends.
-            return self.bear_witness(from, epoch, previous);
+            self.acknowledge_as_witness(from, epoch, previous);
+            return None;
         }
-        match self.agrees_with_compacted(epoch, previous, &entries) {
-            Some(true) => {}
-            Some(false) => return self.ask_for_snapshot(from),
-            None => {
+        match (self.agrees_with_compacted(epoch, previous, entries), self.position_of(previous)) {
+            (Some(true), Some(position)) => return Some(position),
+            (Some(true), None) => self.on_mismatch(from, previous),
+            (Some(false), _) => self.ask_for_snapshot(from),
+            (None, _) => {
                 let base = self.replica.durable.log.base().position;
-                return self.reject_entries(from, Some(base));
+                self.reject_entries(from, Some(base));
             }
         }
-        let Some(previous) = self.continued(previous) else {
-            return self.on_mismatch(from, previous);
-        };
-        let Some(position) = self.append_entries(previous, entries) else {
-            return self.ask_for_snapshot(from);
-        };
-        // This message proves that the logs match only up to `position`, so entries after it must not be committed here.
-        let commit = commit.min(position);
-        self.replica.commit_position = self.replica.commit_position.max(commit);
+        None
+    }
+
+    /// Follows the sender of an `Append`. Returns false if the message has to be dropped.
+    fn accept_leader(&mut self, from: ReplicaId, epoch: Epoch) -> bool {
+        if epoch >= self.replica.durable.epoch {
+            return self.follow(from, epoch);
+        }
+        // The sender is a deposed leader. It usually gets no answer, and learns the epoch from the new leader.
+        self.depose(from);
+        !self.policy.has(Safeguard::StaleEpochsRejected)
+            && matches!(self.replica.role, Role::Follower)
+    }
+
+    /// Advances a follower's commit index, and applies the committed entries.
+    pub(crate) fn commit_up_to(&mut self, position: LogPosition) {
+        self.replica.commit_position = self.replica.commit_position.max(position);
         self.expose();
-        self.confirm_appended(from, epoch, position);
     }
 
     /// Tells the leader that this replica's log matches the leader's up to `position`. A recovering replica uses `AppendedInDoubt`,
@@ -114,7 +131,7 @@ impl Turn<'_> {
     }
 
     /// The position in this log after which the message's entries belong, or `None` if this log is known not to contain `previous`.
-    fn continued(&self, previous: LogMark) -> Option<LogPosition> {
+    fn position_of(&self, previous: LogMark) -> Option<LogPosition> {
         let log = &self.replica.durable.log;
         if !self.policy.has(Safeguard::PrefixChecked) {
             return Some(previous.position.min(log.last_position()));
@@ -193,14 +210,12 @@ impl Turn<'_> {
     /// Rejects an `Append` whose `previous` is not in this log, and gives the leader an earlier position at which the logs may
     /// match.
     ///
-    /// # Rule 3.5: *Reject* an `Append`
+    /// # Core rule 3.5: *Reject* an `Append`
     /// 1. Answer `NotAppended`. Set `resume` to the last position before `m.previous` at which this log has an epoch no later
     ///    than that of `m.previous`. If there is none, `resume` is the position of the base. Raft goes back one entry at a time;
     ///    this hint lets the leader skip all entries that cannot match.
     /// 2. If `m.previous` is at the position of the base, the follower cannot go back further. Leave `resume` empty instead,
     ///    which asks for a snapshot.
-    ///
-    /// This is one of the core rules, which the specification lists first.
     ///
     /// # Other settings
     /// - `truncation high-watermark`: a follower that rejects an `Append` (rule 3.5) removes all entries after its commit index, and

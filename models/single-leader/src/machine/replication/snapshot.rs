@@ -62,7 +62,7 @@ impl Turn<'_> {
         }
         let log = Log::new(snapshot.applied, entries);
         if self.keeps_no_data() {
-            return self.bear_witness(from, epoch, log.last_mark());
+            return self.acknowledge_as_witness(from, epoch, log.last_mark());
         }
         let position = log.last_position();
         let base = self.replica.durable.log.base();

@@ -1,19 +1,10 @@
 //! Tracks the cluster time, the shared clock in which TTLs are measured. See [`Clocks`].
 
+use crate::machine::replay::Anchor;
 use crate::machine::turn::Turn;
 use crate::{Replica, Role, Safeguard, SingleLeader};
 use holdfast_contract::protocol::Readings;
-use holdfast_contract::vocabulary::{Clocks, LogPosition, Timestamp};
-
-/// The offset between a replica's own clock and the cluster time, and the log entry from which it was computed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Anchor {
-    /// The position of the log entry with the latest timestamp that the replica has seen. Leaders log timestamps to keep TTLs in step.
-    pub(crate) position: LogPosition,
-    /// The replica's own clock minus the latest timestamp in the log, in milliseconds, measured when the replica first saw the
-    /// timestamp.
-    offset: i64,
-}
+use holdfast_contract::vocabulary::{Clocks, Timestamp};
 
 impl SingleLeader {
     /// The wall-clock time and the cluster time (the shared clock for TTLs) at `replica`, when its own clock shows `now`.

@@ -3,7 +3,6 @@
 
 use std::hash::{Hash, Hasher};
 
-use crate::machine::cluster_time::Anchor;
 use holdfast_contract::vocabulary::{Command, Log, LogEntry, LogPosition, StateMachine, Timestamp};
 
 /// Values that a replica has derived from its log since it started. They are not saved to disk.
@@ -16,6 +15,16 @@ pub struct Replayed {
     pub(crate) anchor: Option<Anchor>,
     /// The time by the replica's own clock since which its log has held all its timestamps.
     pub(crate) stamped_by: Option<Timestamp>,
+}
+
+/// The offset between a replica's own clock and the cluster time, and the log entry from which it was computed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Anchor {
+    /// The position of the log entry with the latest timestamp that the replica has seen. Leaders log timestamps to keep TTLs in step.
+    pub(crate) position: LogPosition,
+    /// The replica's own clock minus the latest timestamp in the log, in milliseconds, measured when the replica first saw the
+    /// timestamp.
+    pub(crate) offset: i64,
 }
 
 impl PartialEq for Replayed {
