@@ -1,6 +1,7 @@
 //! A counterexample on real processes: `node reenact`.
 
 use std::net::{Ipv4Addr, TcpStream};
+use std::sync::Mutex;
 
 use serde_json::Value;
 
@@ -35,6 +36,9 @@ act.fire = { replica = 1, timer = "Suspect", after = 0 }
 
 /// Runs `counterexample` on nodes. Returns whether the run completed, its output, and what the clients read.
 fn reenacted(name: &str, counterexample: &str) -> (bool, String, Vec<Value>) {
+    // Two runs that start together could choose the same free ports.
+    static PORTS: Mutex<()> = Mutex::new(());
+    let _guard = PORTS.lock();
     let folder = std::env::temp_dir().join(format!("holdfast-{name}-{}", std::process::id()));
     std::fs::create_dir_all(&folder).expect("the folder can be made");
     let (file, history) = (folder.join("counterexample.toml"), folder.join("history.json"));

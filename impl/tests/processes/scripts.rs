@@ -95,7 +95,8 @@ fn pipelined_transactions_take_effect_once_and_in_order() {
 
 #[test]
 fn a_script_that_loops_changes_nothing_and_does_not_stall_scripts_on_its_key() {
-    let (nodes, leader) = started("single-leader", "looping", "[clients]\ndeadline = \"60s\"");
+    // On a busy machine, the loop ends at the deadline instead of at its limit of processor time.
+    let (nodes, leader) = started("single-leader", "looping", "[clients]\ndeadline = \"20s\"");
     let mut looping = connect(&nodes, leader);
     let script =
         "redis.call('set', KEYS[1], 100) while true do pcall(function() while true do end end) end";

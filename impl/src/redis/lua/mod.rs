@@ -88,7 +88,8 @@ pub(crate) struct Limits {
 pub(crate) enum Time {
     /// Processor time of this thread, so that a busy machine does not count against the script.
     Processor(Duration),
-    Until(Instant),
+    /// The same, but at most until this instant.
+    ProcessorUntil(Duration, Instant),
 }
 
 /// Measures whether a limit on time is exceeded.
@@ -96,24 +97,30 @@ pub(crate) struct Timer {
     limit: Time,
     /// The thread's processor time at the first look at the clock. Most scripts end before that.
     began: Cell<Option<Duration>>,
+    /// The limit cannot be exceeded before this instant. Reading the processor time takes a system call, so it waits until then.
+    safe_until: Cell<Option<Instant>>,
 }
 
 impl Timer {
     pub(crate) const fn new(limit: Time) -> Self {
-        Self { limit, began: Cell::new(None) }
+        Self { limit, began: Cell::new(None), safe_until: Cell::new(None) }
     }
 
     pub(crate) fn is_over(&self) -> bool {
-        match self.limit {
-            Time::Until(deadline) => Instant::now() >= deadline,
-            Time::Processor(most) => {
-                let now = Duration::try_from(clock_gettime(ClockId::ThreadCPUTime));
-                let now = now.unwrap_or_default();
-                let began = self.began.get().unwrap_or(now);
-                self.began.set(Some(began));
-                now > began + most
-            }
+        let (Time::Processor(most) | Time::ProcessorUntil(most, _)) = self.limit;
+        let now = Instant::now();
+        if matches!(self.limit, Time::ProcessorUntil(_, deadline) if now >= deadline) {
+            return true;
         }
+        if self.safe_until.get().is_some_and(|safe| now < safe) {
+            return false;
+        }
+        let spent = Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap_or_default();
+        let began = self.began.get().unwrap_or(spent);
+        self.began.set(Some(began));
+        let left = (began + most).checked_sub(spent);
+        self.safe_until.set(left.and_then(|left| now.checked_add(left)));
+        left.is_none()
     }
 }
 

@@ -22,7 +22,7 @@ use crate::redis::lua::{Limits, Stop, Time, Timer};
 /// What a script may use on the gateway's own thread, while all other clients wait. One that needs more runs again on another thread.
 const INLINE: Limits = Limits { time: Time::Processor(Duration::from_millis(5)), memory: 2 << 20 };
 
-/// The longest run of a transaction's scripts. The deadline of its command may end it earlier.
+/// The most processor time for a transaction's scripts. The deadline of its command may end it earlier.
 const TIME: Duration = Duration::from_secs(2);
 
 /// The most memory of one script, in bytes.
@@ -52,7 +52,7 @@ impl Job {
 
     /// Runs the job with the full limits, for at most the time that is `left`.
     pub(crate) fn run_slowly(mut self, mut snapshot: Snapshot, left: Duration) -> Ran {
-        let limits = Limits { time: Time::Until(Instant::now() + left.min(TIME)), memory: MEMORY };
+        let limits = Limits { time: Time::ProcessorUntil(TIME, Instant::now() + left), memory: MEMORY };
         let run = self.run(&mut snapshot, limits).unwrap_or_else(|stop| Run::Done(exceeded(stop)));
         Ran { job: self, snapshot, run }
     }
