@@ -158,7 +158,7 @@ fn an_unfinished_search_holds_nothing() {
 /// An old row costs time, and no truth: so a few may be out of date.
 #[test]
 fn most_known_ways_have_a_current_trace() {
-    let table = include_str!("../ask/src/ways.tsv");
+    let table = include_str!("../databases/ask/src/ways.tsv");
     let known: BTreeMap<_, _> = table
         .lines()
         .filter_map(|row| {
@@ -180,7 +180,7 @@ fn most_known_ways_have_a_current_trace() {
                 usize::from(path.is_some_and(|path| entry.cluster.retrace(path, index).is_some()));
         }
     }
-    let command = "cargo run --bin check ask ways > new; mv new checks/ask/src/ways.tsv";
+    let command = "cargo run --bin check ask ways > new; mv new checks/databases/ask/src/ways.tsv";
     assert!(current * 10 >= all * 9, "{current} of {all} lead to the violation: {command}");
 }
 

@@ -42,9 +42,12 @@ fn the_search_and_the_guarantees_name_no_protocol() {
     let protocols = ["single_leader", "multi_leader", "leaderless"];
     let camel_case = ["SingleLeader", "MultiLeader", "Leaderless"];
     let mut problems = Vec::new();
-    for folder in
-        ["models/cluster/src", "models/contract/src", "checks/search/src", "checks/space/src"]
-    {
+    for folder in [
+        "models/cluster/src",
+        "models/contract/src",
+        "checks/engine/search/src",
+        "checks/engine/space/src",
+    ] {
         let files = files(&root().join(folder), "rs");
         assert!(files.len() > 3, "{folder} was not found");
         for file in files {

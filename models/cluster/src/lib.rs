@@ -4,83 +4,32 @@
 //! [`Protocol::step`] changes, and then carries out the effects of that step in order. The number of faults that may still happen is
 //! part of the state, so every bound is explicit and the search never skips a behaviour silently.
 //!
-//! Where to read on:
-//!
-//! - [`Environment`] says which faults are possible.
-//! - [`Client`] says which requests are sent.
-//! - [`Action`] lists the steps of a cluster, and [`Cluster::next_state`] computes their effects.
-//! - [`Scenario`] combines a configuration, an environment and clients into a question for the model checker.
-//! - [`Alone`] is the same model for the single-replica check, in which one replica runs and the inputs from its peers are generated.
+//! | Folder or file | Holds | Begin with |
+//! |---|---|---|
+//! | `stateright_model.rs` | the cluster as a [`stateright::Model`] | [`Cluster`] |
+//! | `model/` | the states, the actions, and their effects | [`State`], [`Action`], [`Cluster::next_state`] |
+//! | `faults/` | what may go wrong, and how often | [`Environment`] |
+//! | `clients/` | the requests that are sent | [`Client`] |
+//! | `properties/` | what is checked | [`Property`], [`View`] |
+//! | `scenarios/` | a configuration, an environment and clients, combined into a question | [`Scenario`] |
+//! | `single_replica.rs` | the same model with one replica, whose peers are simulated | [`Alone`] |
+//! | `reductions/` | the states that a search may skip | [`Symmetry`] |
+//! | `traces/` | counterexamples as text and diagrams | [`Story`] |
+//! | `inspection/` | the fields of a protocol's values, for traces and reports | [`Description`] |
+//! | `erased/` | one protocol type that stands in for all, so that the tools are compiled once | `Erased` |
 
-mod act;
-mod action;
-mod alone;
-pub mod answers;
-mod peers;
-pub mod calm;
-mod cause;
-mod client;
-mod client_step;
-mod clocks;
-mod common;
-mod cost;
-mod describe;
-#[doc(hidden)]
-pub mod diagnosis;
-mod diagram;
-mod directive;
-#[doc(hidden)]
-pub mod dropped;
-mod enabled;
-mod environment;
+mod clients;
 #[doc(hidden)]
 pub mod erased;
 mod faults;
-mod first_wrong;
-mod wrong_answer;
-mod frame;
-mod growth;
-mod handled;
-mod heard;
-pub mod judging;
-mod kind;
+mod inspection;
 mod model;
-mod narrate;
-mod network;
-mod notes;
-mod observed;
-mod orderly;
-mod prepare;
-mod printed;
-mod problem;
-mod promise;
-mod property;
+mod properties;
 pub mod reductions;
-mod renaming;
-mod replica_step;
-pub mod requests;
-mod role;
-mod rows;
-mod scenario;
-pub mod script;
-pub mod workloads;
-#[doc(hidden)]
-pub mod designs;
-mod shared;
-mod stability;
-mod state;
-mod step_report;
-mod subject;
-mod symmetry;
-mod table;
-mod titles;
-mod trace;
-#[doc(hidden)]
-pub mod traffic;
-mod transition;
-mod unreduced;
-mod view;
-mod violation;
+mod scenarios;
+mod single_replica;
+mod stateright_model;
+mod traces;
 
 #[cfg(test)]
 mod tests;
@@ -88,43 +37,59 @@ mod tests;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-pub use act::{Act, acts};
-pub use action::{Action, Crash, Stimulus};
-pub use alone::Alone;
-pub use client::{Ask, At, Client, ClientState, Custom, CustomRequest, Session, Step, Waiting};
-pub use cost::{Cost, costs};
-pub use describe::{Description, Field, Item};
-pub use directive::{Directive, Stage, preparation};
-pub use enabled::possible;
-pub use environment::{CrashPoints, Environment, Links, Symmetry};
-pub use faults::FaultBudget;
-pub use frame::{Choice, Film, Frame};
-pub use growth::growth;
-pub use handled::{Handled, demand};
-pub use heard::{Heard, Next};
+pub use clients::client::{
+    Ask, At, Client, ClientState, Custom, CustomRequest, Session, Step, Waiting,
+};
+pub use clients::directive::{Directive, Stage, preparation};
+pub use clients::replies::{Heard, Next};
+pub use clients::requests;
+pub use clients::script;
+pub use clients::workloads;
+pub use faults::budget::FaultBudget;
+pub use faults::environment::{CrashPoints, Environment, Links, Symmetry};
+pub use faults::stability::Stability;
 #[doc(hidden)]
 pub use holdfast_contract::protocol::Kinds;
-pub use kind::Kind;
+pub use inspection::describe::{Description, Field, Item};
+pub use inspection::notes::{expect_that, probe};
+pub use model::action::{Action, Crash, Stimulus};
+pub use model::enabled::possible;
+pub use model::handled::{Handled, demand};
+pub use model::kind::Kind;
+pub use model::network::{Address, Body, Envelope, Network, NetworkKind};
+pub use model::peers::{Peers, Scripts};
+pub use model::shared::Shared;
+pub use model::state::{Disk, Place, Process, State};
+pub use properties::answers;
+pub use properties::calm;
+pub use properties::guarantee::{Conditions, Promise};
+pub use properties::judging;
+pub use properties::property::{Judge, Property};
+pub use properties::subject::Subject;
+pub use properties::view::{Memory, Seen, View, Watch};
 #[doc(hidden)]
-pub use narrate::variant;
-pub use narrate::{Narrate, Past, Violation, interned};
-pub use network::{Address, Body, Envelope, Network, NetworkKind};
-pub use notes::{expect_that, probe};
-pub use peers::{Peers, Scripts};
-pub use promise::{Conditions, Promise};
-pub use property::{Judge, Property};
-pub use renaming::{renamed_envelope, renamed_place};
-pub use rows::Row;
-pub use scenario::{Scenario, Section, Tier, Verdict};
-pub use shared::Shared;
-pub use stability::Stability;
-pub use state::{Disk, Place, Process, State};
-pub use subject::Subject;
+pub use reductions::dropped;
+pub use reductions::renaming::{renamed_envelope, renamed_place};
+pub use scenarios::cost::{Cost, costs};
 #[doc(hidden)]
-pub use table::claimed;
-pub use trace::{Arrow, Moment, Story, narrate};
-pub use view::{Memory, Seen, View, Watch};
-pub use violation::{named, violation, wrongly_obsolete};
+pub use scenarios::designs;
+pub use scenarios::scenario::{Scenario, Section, Tier, Verdict};
+#[doc(hidden)]
+pub use scenarios::table::claimed;
+#[doc(hidden)]
+pub use scenarios::traffic;
+pub use single_replica::Alone;
+#[doc(hidden)]
+pub use traces::diagnosis;
+pub use traces::frame::{Choice, Film, Frame};
+pub use traces::growth::growth;
+pub use traces::instructions::{Act, acts};
+#[doc(hidden)]
+pub use traces::narrate::variant;
+pub use traces::narrate::{Narrate, Past, Violation, interned};
+pub use traces::rows::Row;
+pub use traces::trace::{Arrow, Moment, Story, narrate};
+pub use traces::violation::{named, violation, wrongly_obsolete};
 
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;

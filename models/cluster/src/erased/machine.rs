@@ -5,7 +5,7 @@ use std::fmt;
 
 use super::faces::{Places, typed_input};
 use super::{AnyMessage, AnyTimer, AnyValue, Erased, Stepped};
-use crate::shared::digest;
+use crate::model::shared::digest;
 use crate::{
     Cluster, Conditions, Description, Environment, Judge, Kind, Narrate, Past, Property, View,
     Violation,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::{AnyMessage, AnyTimer, AnyValue, Erased};
-use crate::peers::Isolation;
+use crate::model::peers::Isolation;
 use crate::{Narrate, Peers};
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::ReplicaId;

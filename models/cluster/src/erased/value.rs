@@ -8,7 +8,7 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, PoisonError, RwLock};
 
-use crate::shared::{Content, digest};
+use crate::model::shared::{Content, digest};
 use crate::{Narrate, Shared};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::renaming::{Renamer, Renaming};

@@ -6,8 +6,8 @@ mod endless;
 mod stability;
 mod world;
 
-use super::reductions::explore_from;
-use super::*;
+use crate::reductions::equivalence::explore_from;
+use crate::*;
 use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, Reply, Timestamp, Token};
 

@@ -52,7 +52,8 @@ impl Job {
 
     /// Runs the job with the full limits, for at most the time that is `left`.
     pub(crate) fn run_slowly(mut self, mut snapshot: Snapshot, left: Duration) -> Ran {
-        let limits = Limits { time: Time::ProcessorUntil(TIME, Instant::now() + left), memory: MEMORY };
+        let limits =
+            Limits { time: Time::ProcessorUntil(TIME, Instant::now() + left), memory: MEMORY };
         let run = self.run(&mut snapshot, limits).unwrap_or_else(|stop| Run::Done(exceeded(stop)));
         Ran { job: self, snapshot, run }
     }

@@ -1,0 +1,438 @@
+//! Checks that a cluster makes progress and recovers in a *calm period*, which is a run without further faults.
+//!
+//! A calm period starts from every state that is at rest, which means that only a fault could change the state. It follows one fixed
+//! order of steps (see `orderly.rs`): crashed replicas restart, messages arrive, and clocks tick. A replica times out only if it is
+//! right to suspect a failure, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
+//!
+//! This fault-free run is repeated once for each replica, with that replica timing out first. The check therefore shows progress
+//! for these few schedules, but not for every fair schedule.
+
+mod final_reads;
+
+use std::cmp::Reverse;
+
+use crate::erased::Erased;
+use crate::inspection::notes;
+use crate::model::fixed_order::{Orderly, is_success};
+use crate::properties;
+use crate::properties::view::{Goal, Rules};
+use crate::{
+    Ask, Cluster, Crash, Directive, Property, Stage, State, Step, View, Violation, Watch,
+    preparation,
+};
+use holdfast_contract::protocol::{Protocol, Purpose};
+use holdfast_contract::vocabulary::{
+    ClientId, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId,
+};
+
+/// Rounds for each replica: in each, timers repeat messages, clocks tick, and one timeout fires.
+const ROUNDS: usize = 4;
+
+/// Attempts of a request at a replica that has just served one.
+const ATTEMPTS: usize = 4;
+
+/// What the calm period needs to know of a protocol.
+pub trait Recovering: Protocol {
+    /// The key that is written and read: by default that of most scripts, which the faults may have left locked.
+    const KEY: &'static str = "x";
+
+    /// Whether `replicas`, which run and reach each other, are enough to serve requests.
+    fn suffice(view: &View<'_, Self>, replicas: ReplicaSet) -> bool;
+
+    /// Whether the suspicion that `timer` stands for is right, where `replica` reaches `reached`.
+    fn suspects_rightly(
+        view: &View<'_, Self>,
+        replica: ReplicaId,
+        timer: Self::Timer,
+        reached: ReplicaSet,
+    ) -> bool;
+
+    /// How many ticks pass in each round. A protocol that waits for its clock needs as many as its longest wait.
+    fn ticks_per_round(view: &View<'_, Self>) -> u64 {
+        let _ = view;
+        1
+    }
+
+    /// Whether the running replicas hold the same, and none waits for anything.
+    fn has_recovered(view: &View<'_, Self>) -> bool;
+}
+
+/// The name of [`Property::MAKES_PROGRESS`].
+pub const MAKES_PROGRESS: &str = "makes-progress";
+
+/// The name of [`Property::REPLICAS_RECOVER`].
+pub const REPLICAS_RECOVER: &str = "replicas-recover";
+
+/// The name of [`Property::FINAL_READS_ARE_ALLOWED`].
+pub const FINAL_READS_ARE_ALLOWED: &str = "final-reads-are-allowed";
+
+impl<P: Protocol> Property<P> {
+    /// Whether it is checked in a calm period.
+    #[must_use]
+    pub fn needs_calm_period(&self) -> bool {
+        [MAKES_PROGRESS, REPLICAS_RECOVER, FINAL_READS_ARE_ALLOWED].contains(&self.name)
+    }
+}
+
+impl<P: Recovering> Property<P> {
+    properties! { for P;
+        /// Once faults end and enough members run, one replica goes on serving writes, reads and the operator's changes.
+        pub const MAKES_PROGRESS =
+            invariant("makes-progress", |view| !view.is_quiescent() || reach(view, Goal::Progress).is_ok());
+
+        /// Once faults end and enough members run, the replicas catch up with each other.
+        pub const REPLICAS_RECOVER =
+            invariant("replicas-recover", |view| !view.is_quiescent() || reach(view, Goal::Recovery).is_ok());
+    }
+}
+
+/// The violation of `property` in words, if it is a property of the calm period that `view` violates.
+#[must_use]
+pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Violation> {
+    let what = match property {
+        MAKES_PROGRESS => format!("No progress: {}", reach(view, Goal::Progress).err()?),
+        REPLICAS_RECOVER => format!("No recovery: {}", reach(view, Goal::Recovery).err()?),
+        _ => return None,
+    };
+    Some(Violation { what, why: None })
+}
+
+/// Runs the calm period after `view`: in the erased cluster, if that is a face of one.
+pub(crate) fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(), String> {
+    let (key, ticks_per_round) = (P::KEY, P::ticks_per_round(view));
+    let Some(erased) = view.erased() else {
+        let (suffice, suspects_rightly) = (P::suffice, P::suspects_rightly);
+        let rules = Rules {
+            key,
+            ticks_per_round,
+            suffice,
+            suspects_rightly,
+            has_recovered: P::has_recovered,
+        };
+        return (view.own().runs.calm)(view, goal, &rules);
+    };
+    let rules = Rules::<Erased> {
+        key,
+        ticks_per_round,
+        suffice: |view, replicas| view.typed(|view| P::suffice(view, replicas)),
+        suspects_rightly: |view, replica, timer, reached| {
+            view.typed(|view| P::suspects_rightly(view, replica, timer.typed(), reached))
+        },
+        has_recovered: |view| view.typed(P::has_recovered),
+    };
+    (erased.own().runs.calm)(&erased, goal, &rules)
+}
+
+impl<P: Protocol> Cluster<P> {
+    /// Whether the property with number `index` is true of a run that ends in `state`. A calm period begins by losing the messages in
+    /// flight, so it can follow any state.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn judge_end(&self, index: usize, state: &State<P>) -> bool {
+        if !self.properties[index].needs_calm_period() {
+            return self.judge(index, state);
+        }
+        self.judge_view(
+            index,
+            &View::watched(self, state, &Watch { quiescent: true, ..Watch::default() }),
+        )
+    }
+
+    /// Runs the calm period after `view`, which is no face.
+    pub(crate) fn calm_period(
+        view: &View<'_, P>,
+        goal: Goal,
+        rules: &Rules<P>,
+    ) -> Result<(), String> {
+        let mut calm = Calm::after(view, rules);
+        match goal {
+            Goal::Progress => progress(view, calm),
+            Goal::Recovery => recovery(&mut calm),
+            Goal::FinalReads(reference) => final_reads::check(view, calm, reference),
+        }
+    }
+}
+
+fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<(), String> {
+    let is_changed = scripts(view).any(|step| change(step).is_some());
+    if !calm.find_side(view) {
+        let running = named(calm.side);
+        let said = format!("a change of members was accepted, and {running} are too few to go on");
+        return if is_changed && !is_weakened(view) { Err(said) } else { Ok(()) };
+    }
+    // A change is rightly refused where it would leave too few.
+    let is_whole = !is_weakened(view) && calm.side.len() + removed(view) == view.ids().count();
+    let changes = if is_changed && is_whole { open_changes(view) } else { Vec::new() };
+    for first in calm.side.iter() {
+        let mut calm = Calm { next: first, ..calm.clone() };
+        let served = calm.serve(&changes);
+        calm.concluded(served)?;
+        if !calm.has_timed_out {
+            break;
+        }
+    }
+    Ok(())
+}
+
+fn recovery<P: Protocol>(calm: &mut Calm<'_, P>) -> Result<(), String> {
+    let is_over = |calm: &Calm<'_, P>| {
+        let now = calm.run.view();
+        (calm.rules.has_recovered)(&now) || !(calm.rules.suffice)(&now, calm.side)
+    };
+    let rounds = calm.rounds();
+    for _ in 0..rounds {
+        if is_over(calm) {
+            return calm.concluded(Ok(()));
+        }
+        begin_round();
+        calm.pass_time();
+        calm.time_out();
+    }
+    if is_over(calm) {
+        return calm.concluded(Ok(()));
+    }
+    let running = named(calm.side);
+    calm.concluded(Err(format!(
+        "the faults have ended, and after {rounds} rounds of timers {running} still differ or wait"
+    )))
+}
+
+/// Drops the steps noted so far, since a diagnosis shows only the last round.
+fn begin_round() {
+    notes::note(|notes| notes.steps.clear());
+}
+
+/// Whether a fault of the search has taken a replica away, or put one in doubt.
+fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
+    let is_loss = |stage: &&Stage| matches!(stage, Stage::Crash(_, Crash::Permanent));
+    let lost_before = preparation(view.clients()).iter().filter(is_loss).count();
+    view.ids().filter(|id| view.is_gone(*id)).count() > lost_before
+        || view.ids().any(|id| view.doubts(id) > 0)
+}
+
+/// The number of replicas that the preparation has removed from the members, and that are gone.
+fn removed<P: Protocol>(view: &View<'_, P>) -> usize {
+    let is_removal = |stage: &&Stage| matches!(stage, Stage::Succeed(Ask::RemoveReplica(id), _) if view.is_gone(ReplicaId(*id)));
+    preparation(view.clients()).iter().filter(is_removal).count()
+}
+
+/// The changes of members that operators still insist on, in order.
+fn open_changes<P: Protocol>(view: &View<'_, P>) -> Vec<Operation> {
+    view.steps_left().filter_map(change).map(Ask::operation).collect()
+}
+
+fn scripts<P: Protocol>(view: &View<'_, P>) -> impl Iterator<Item = &'static Step> {
+    view.clients().iter().flat_map(|client| client.script)
+}
+
+/// The change of members that a step insists on.
+fn change(step: &Step) -> Option<Ask> {
+    match step.directive()? {
+        Directive::Insist(ask @ (Ask::AddReplica(_) | Ask::RemoveReplica(_)), _) => Some(ask),
+        Directive::Insist(..) | Directive::Prepare(_) => None,
+    }
+}
+
+fn named(replicas: ReplicaSet) -> String {
+    let ids: Vec<_> = replicas.iter().map(|id| id.0.to_string()).collect();
+    format!("replicas {}", ids.join(", "))
+}
+
+/// A calm period under way.
+#[derive(Clone)]
+struct Calm<'a, P: Protocol> {
+    rules: &'a Rules<P>,
+    run: Orderly<P>,
+    /// The replicas that have to serve.
+    side: ReplicaSet,
+    /// The replica whose turn it is to time out.
+    next: ReplicaId,
+    has_timed_out: bool,
+    /// The number of turns so far.
+    turns: usize,
+    /// The client of the last request. Each request has a new one.
+    client: ClientId,
+}
+
+impl<'a, P: Protocol> Calm<'a, P> {
+    /// The calm period after `view`, once the replicas have restarted. All links work.
+    fn after(view: &View<'_, P>, rules: &'a Rules<P>) -> Self {
+        let own = view.own();
+        let places = view.ids().map(|id| view.place(id).clone()).collect();
+        let mut run = Orderly::new(own.cluster, State { places, ..own.state.clone() });
+        run.restart(own.cluster.environment.down);
+        let client = ClientId(view.clients().len() as u64);
+        Self {
+            rules,
+            side: run.running(),
+            run,
+            next: ReplicaId(0),
+            has_timed_out: false,
+            turns: 0,
+            client,
+        }
+    }
+
+    /// Keeps the environment's links cut if one side suffices, and heals them otherwise. Returns whether enough replicas run.
+    fn find_side(&mut self, view: &View<'_, P>) -> bool {
+        let cut = view.own().cluster.environment.cut;
+        self.run.cut(|from, to| cut.contain(from, to));
+        let is_closed = |side: &ReplicaSet| side.iter().all(|id| self.run.side_of(id) == *side);
+        let mut sides = self.side.iter().map(|replica| self.run.side_of(replica)).filter(is_closed);
+        if let Some(side) = sides.find(|side| (self.rules.suffice)(&self.run.view(), *side)) {
+            self.side = side;
+            return true;
+        }
+        self.run.cut(|_, _| false);
+        (self.rules.suffice)(&self.run.view(), self.side)
+    }
+
+    /// Finds a replica that goes on serving, and then makes the changes. The first ones that serve may be deposed by what
+    /// the faults have left: a member in a later epoch, or a removal that commits.
+    fn serve(&mut self, changes: &[Operation]) -> Result<(), String> {
+        let write = Ask::Write(self.rules.key, "calm").operation();
+        let mut stays = Ok(());
+        for _ in self.side.iter() {
+            let server = self.succeed_anywhere(&write)?;
+            stays = self.go_on_serving(server, &write);
+            if stays.is_ok() {
+                break;
+            }
+        }
+        stays?;
+        changes.iter().try_for_each(|change| self.succeed_anywhere(change).map(drop))
+    }
+
+    /// Lets each right timeout fire, and demands that `server` then serves another write and a read.
+    fn go_on_serving(&mut self, server: ReplicaId, write: &Operation) -> Result<(), String> {
+        let has_timed_out = self.has_timed_out;
+        let waiting: ReplicaSet = self.right_timeouts().into_iter().map(|(id, _)| id).collect();
+        for _ in waiting.iter() {
+            self.pass_time();
+            self.time_out();
+        }
+        // Their order is no reason for another run.
+        self.has_timed_out = has_timed_out;
+        [write, &Ask::Read(self.rules.key).operation()].into_iter().try_for_each(|operation| {
+            self.succeed_at(operation, server).map_err(|answer| {
+                format!("again and again, a replica serves one write and then fails to {operation} ({server}: {answer})")
+            })
+        })
+    }
+
+    /// Asks the replicas in turn, round after round. Returns the one at which `operation` succeeds.
+    fn succeed_anywhere(&mut self, operation: &Operation) -> Result<ReplicaId, String> {
+        let mut answers = Vec::new();
+        for _ in 0..self.rounds() {
+            begin_round();
+            answers.clear();
+            for replica in self.side.iter() {
+                match self.attempt(operation, replica) {
+                    Ok(()) => return Ok(replica),
+                    Err(answer) => answers.push((replica, answer)),
+                }
+            }
+            self.time_out();
+            self.pass_time();
+        }
+        let answers: Vec<_> =
+            answers.iter().map(|(id, answer)| format!("{id}: {answer}")).collect();
+        Err(format!(
+            "the faults have ended, and in {} rounds of timeouts every attempt to {operation} fails ({})",
+            self.rounds(),
+            answers.join("; ")
+        ))
+    }
+
+    fn succeed_at(&mut self, operation: &Operation, replica: ReplicaId) -> Result<(), Answer> {
+        let mut result = self.attempt(operation, replica);
+        for _ in 1..ATTEMPTS {
+            if result.is_err() {
+                begin_round();
+                self.pass_time();
+                result = self.attempt(operation, replica);
+            }
+        }
+        result
+    }
+
+    /// Sends one request, and waits for its answer while timers repeat messages.
+    fn attempt(&mut self, operation: &Operation, replica: ReplicaId) -> Result<(), Answer> {
+        self.client.0 += 1;
+        let mut outcome = self.run.ask((self.client, RequestId(1)), operation.clone(), replica);
+        for _ in 0..ATTEMPTS {
+            if outcome.is_none() {
+                self.pass_time();
+                outcome = self.run.answer();
+            }
+        }
+        // The settings may rule a change out, such as the removal of the last member with data.
+        let is_done =
+            |it: &Outcome| is_success(it) || *it == Outcome::Refused(Refusal::ChangeImpossible);
+        if outcome.as_ref().is_some_and(is_done) { Ok(()) } else { Err(Answer(outcome)) }
+    }
+
+    fn pass_time(&mut self) {
+        self.run.wait(self.rules.ticks_per_round);
+        self.run.repeat();
+    }
+
+    /// Fires the right timeouts of the next replica that has any. Half of the rounds go backwards: in one order, two
+    /// candidates can keep step for ever, which random timeouts do not.
+    fn time_out(&mut self) {
+        let mut timers = self.right_timeouts();
+        let goes_back = self.turns >= self.rounds() / 2;
+        if goes_back {
+            timers.sort_by_key(|(replica, _)| Reverse(*replica));
+        }
+        let is_next =
+            |id: ReplicaId| if goes_back { id.0 + 1 < self.next.0 } else { id >= self.next };
+        let later = timers.iter().find(|(replica, _)| is_next(*replica));
+        let Some(&(replica, _)) = later.or(timers.first()) else { return };
+        self.turns += 1;
+        for (_, timer) in timers.into_iter().filter(|(other, _)| *other == replica) {
+            // An earlier one may have removed its cause.
+            if (self.rules.suspects_rightly)(&self.run.view(), replica, timer, self.side) {
+                self.run.fire(replica, timer);
+            }
+        }
+        (self.next, self.has_timed_out) = (ReplicaId(replica.0 + 1), true);
+    }
+
+    fn right_timeouts(&self) -> Vec<(ReplicaId, P::Timer)> {
+        let mut timers = self.run.armed(Purpose::Suspicion);
+        timers.retain(|(replica, timer)| {
+            self.side.contains(*replica)
+                && (self.rules.suspects_rightly)(&self.run.view(), *replica, *timer, self.side)
+        });
+        timers
+    }
+
+    fn rounds(&self) -> usize {
+        ROUNDS * self.side.len().max(1)
+    }
+
+    /// The result of the calm period: a handler's panic if there was one, or else `result`.
+    fn concluded(&self, result: Result<(), String>) -> Result<(), String> {
+        let result = match &self.run.state.panicked {
+            Some(message) => Err(format!("after the faults, a handler panics: {message}")),
+            None => result,
+        };
+        result.inspect_err(|_| {
+            notes::note(|notes| notes.stuck_in = Some(Box::new(self.run.state.clone())));
+        })
+    }
+}
+
+/// The answer to a request that has not succeeded, if there is one.
+struct Answer(Option<Outcome>);
+
+impl std::fmt::Display for Answer {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match &self.0 {
+            Some(Outcome::Refused(Refusal::NotLeader { .. })) => f.write_str("not the leader"),
+            Some(outcome) => outcome.fmt(f),
+            None => f.write_str("no answer"),
+        }
+    }
+}

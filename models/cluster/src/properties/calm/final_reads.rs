@@ -1,0 +1,126 @@
+//! Reads every key once the cluster has recovered, and again whenever a TTL must have ended. The reference checks these reads
+//! together with the clients' history, so it detects a lost update or an endless TTL although no client has looked.
+//!
+//! Recovery repairs an update that too few replicas hold. So if reads are linearizable, they are first tried with each replica cut off.
+
+use std::collections::BTreeSet;
+
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{
+    Key, Operation, Outcome, ReplicaId, RequestId, Terms, Timed, Token,
+};
+use holdfast_reference::{Reference, is_special, ttls};
+
+use super::{Calm, recovery};
+use crate::model::fixed_order::is_success;
+use crate::properties::wrong_answer;
+use crate::{Ask, View};
+
+/// The calm period does not wait for longer TTLs.
+const LONGEST_TTL: u64 = 100_000;
+
+/// Passes if the cluster does not serve or recover, because other properties check that.
+pub(super) fn check<P: Protocol>(
+    view: &View<'_, P>,
+    mut calm: Calm<'_, P>,
+    reference: Reference,
+) -> Result<(), String> {
+    let clock = |calm: &Calm<'_, P>| calm.run.state.places[0].clock.0;
+    let (passed, start) = (u64::from(view.ticks_passed()), clock(&calm));
+    let now = |calm: &Calm<'_, P>| passed + clock(calm) - start;
+    let operations = || view.history().operations().map(|(_, record)| &record.operation);
+    let keys = operations().flat_map(|it| it.keys().cloned().chain(Timed::of(it).map(|it| it.key)));
+    let keys: BTreeSet<_> = keys.filter(|key| !is_special(key)).collect();
+    let waits: BTreeSet<_> =
+        operations().flat_map(ttls).filter(|it| *it <= LONGEST_TTL).chain([0]).collect();
+    // The guarantees may rest on the quorums that the clients choose.
+    if let Some(terms) = view.clients().first().and_then(|it| it.terms().next()) {
+        calm.run.terms = Terms { context: None, ..terms };
+    }
+    if reference.is_linearizable() {
+        check_without_each_replica(view, &calm, &keys, reference)?;
+    }
+    let Some(server) = calm.recovered_server().filter(|_| !keys.is_empty()) else { return Ok(()) };
+
+    let (mut history, recovered) = (view.history().clone(), now(&calm));
+    // This answer separates the final reads from the requests that are still open.
+    let barrier = history.invoke(0, barrier());
+    history.complete(barrier, Outcome::Done);
+    // The tick before the end of a TTL shows a key that expires early.
+    for wait in waits.iter().flat_map(|it| [it.saturating_sub(1), *it]).collect::<BTreeSet<_>>() {
+        calm.run.wait((recovered + wait).saturating_sub(now(&calm)));
+        for key in keys.iter().cloned() {
+            let read = Operation::Read { key };
+            let id = history.invoke_at(0, read.clone(), now(&calm));
+            if let Some(outcome) = calm.attempt(&read, server).ok().and(calm.run.answer()) {
+                history.complete_at(id, outcome, now(&calm), server, Token::default());
+            }
+        }
+    }
+    let reads = &history.sessions()[0][barrier.index + 1..];
+    wrong_answer::check(reference.recovered_before(reads[0].invoked, recovered), &history).map_err(
+        |why| {
+            let until = if waits.len() > 1 { " until all TTLs have ended" } else { "" };
+            format!("the cluster then recovers, and every key is read at {server}{until}: {why}")
+        },
+    )
+}
+
+/// No timer fires, so a replica that cannot answer at once is passed over.
+fn check_without_each_replica<P: Protocol>(
+    view: &View<'_, P>,
+    calm: &Calm<'_, P>,
+    keys: &BTreeSet<Key>,
+    reference: Reference,
+) -> Result<(), String> {
+    let (now, mut checked) = (u64::from(view.ticks_passed()), vec![Vec::new()]);
+    for absent in calm.side.iter() {
+        let mut calm = Calm { side: calm.side.without(absent), ..calm.clone() };
+        if !(calm.rules.suffice)(&calm.run.view(), calm.side) {
+            continue;
+        }
+        calm.run.cut(|from, to| (from == absent) != (to == absent));
+        let reads = keys.iter().map(|key| Operation::Read { key: key.clone() });
+        let answers = Vec::from_iter(reads.map_while(|it| Some((calm.first_answer(&it)?, it))));
+        if checked.contains(&answers) {
+            continue;
+        }
+        let mut history = view.history().clone();
+        for (outcome, read) in answers.iter().cloned() {
+            let id = history.invoke_at(0, read, now);
+            // Linearizability does not depend on which replica has answered.
+            history.complete_at(id, outcome, now, ReplicaId(0), Token::default());
+        }
+        wrong_answer::check(reference, &history)
+            .map_err(|why| format!("{absent} is then cut off, and every key is read: {why}"))?;
+        checked.push(answers);
+    }
+    Ok(())
+}
+
+/// A write to a key that no script uses.
+fn barrier() -> Operation {
+    Ask::Write("final", "reads").operation()
+}
+
+impl<P: Protocol> Calm<'_, P> {
+    /// The answer of the first replica at which `operation` succeeds.
+    fn first_answer(&mut self, operation: &Operation) -> Option<Outcome> {
+        self.side.iter().find_map(|replica| {
+            self.client.0 += 1;
+            self.run.ask((self.client, RequestId(1)), operation.clone(), replica).filter(is_success)
+        })
+    }
+
+    /// A replica that has acknowledged a write after all replicas had caught up.
+    fn recovered_server(&mut self) -> Option<ReplicaId> {
+        (self.rules.suffice)(&self.run.view(), self.side).then_some(())?;
+        self.succeed_anywhere(&barrier()).ok()?;
+        recovery(self).ok()?;
+        (self.rules.has_recovered)(&self.run.view()).then_some(())?;
+        // Replicas that hold the same data may still have to learn that from each other before they show it.
+        self.run.repeat();
+        self.run.repeat();
+        self.succeed_anywhere(&barrier()).ok()
+    }
+}

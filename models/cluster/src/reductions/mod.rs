@@ -1,0 +1,10 @@
+//! The reductions of the state space, and test helpers which check that they change no verdict.
+
+#[doc(hidden)]
+pub mod dropped;
+pub(crate) mod equivalence;
+pub(crate) mod renaming;
+pub(crate) mod symmetry;
+pub(crate) mod unreduced;
+
+pub use equivalence::{compare_crashes_inside_steps, compare_forgetting, compare_unsynced};

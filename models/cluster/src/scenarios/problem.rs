@@ -1,0 +1,91 @@
+//! Detects scenarios that are not worth exploring, for example because their search could never end.
+
+use crate::{At, Cluster, Directive, FaultBudget, NetworkKind, Stage, Step};
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::ReplicaSet;
+
+impl<P: Protocol> Cluster<P> {
+    /// Why it makes no sense to explore this cluster, as a sentence without its full stop. `None` if nothing is known.
+    #[must_use]
+    pub fn problem(&self) -> Option<String> {
+        let replicas = self.protocol.replicas();
+        if !(1..=ReplicaSet::CAPACITY).contains(&replicas) {
+            let most = ReplicaSet::CAPACITY;
+            return Some(format!("it has {replicas} replicas, and a cluster has 1 to {most}"));
+        }
+        self.repeats_copies().or_else(|| {
+            let clients = self.clients.iter().enumerate();
+            let mut steps =
+                clients.flat_map(|(me, client)| client.script.iter().map(move |step| (me, step)));
+            steps.find_map(|(me, step)| self.misled(me, step, replicas))
+        })
+    }
+
+    /// The reason why a network that delivers each copy of a message must not get copies without end.
+    fn repeats_copies(&self) -> Option<String> {
+        let FaultBudget { repeats, retries, .. } = self.environment.faults;
+        let network = match self.environment.network {
+            NetworkKind::Datagram => return None,
+            NetworkKind::AtMostOnce => "at_most_once()",
+            NetworkKind::Fifo => "NetworkKind::Fifo",
+        };
+        let (how, whose) = match (repeats, retries) {
+            (FaultBudget::UNLIMITED, _) => ("repeating()", "messages"),
+            (_, FaultBudget::UNLIMITED) => ("retrying()", "requests"),
+            (_, _) => return None,
+        };
+        Some(format!(
+            "{network} and {how} exclude each other: every copy of repeated {whose} stays on its way until it arrives, so \
+             the search has no end. Leave out {network}, since copies make no difference to datagrams, or limit the \
+             repetitions"
+        ))
+    }
+
+    fn misled(&self, me: usize, step: &Step, replicas: u8) -> Option<String> {
+        let has_client = |client: &u8| usize::from(*client) < self.clients.len();
+        if let Some(Directive::Prepare(stages)) = step.directive() {
+            if !std::ptr::eq(step, &self.clients[0].script[0]) {
+                return Some(
+                    "only the first step of the first client can be a preparation".to_owned(),
+                );
+            }
+            if stages.iter().skip(1).any(|it| matches!(it, Stage::StartClocks(_))) {
+                return Some(
+                    "only the first stage of a preparation can start the clocks".to_owned(),
+                );
+            }
+            let jumps = self.environment.faults.clock_jumps > 0
+                || stages.iter().any(|it| matches!(it, Stage::SetClock(..)));
+            let misfits =
+                |it: &Stage| matches!(it, Stage::StepWallClock { tick, .. } if jumps || *tick == 0);
+            if stages.iter().any(misfits) {
+                return Some(
+                    "a wall clock can step only from tick 1 on, and only where no clock jumps"
+                        .to_owned(),
+                );
+            }
+            let stranger = stages.iter().flat_map(Stage::replicas).find(|id| *id >= replicas)?;
+            return Some(format!(
+                "the preparation names replica {stranger}, and the last one is {}",
+                replicas - 1
+            ));
+        }
+        match step {
+            Step::Ask(_, At::Replica(at)) | Step::Next(_, At::Replica(at)) => (*at >= replicas)
+                .then(|| {
+                    format!("client {me} asks replica {at}, and the last one is {}", replicas - 1)
+                }),
+            Step::Ask(_, At::Any) | Step::Next(_, At::Any) => None,
+            Step::Tell(other) => (!has_client(other))
+                .then(|| format!("client {me} tells client {other}, which does not exist")),
+            Step::HearFrom(other) => {
+                let tells =
+                    |step: &Step| matches!(step, Step::Tell(told) if usize::from(*told) == me);
+                let teller = self.clients.get(usize::from(*other));
+                (!teller.is_some_and(|teller| teller.script.iter().any(tells))).then(|| {
+                    format!("client {me} waits to hear from client {other}, which never tells it")
+                })
+            }
+        }
+    }
+}
