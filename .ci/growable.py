@@ -41,7 +41,8 @@ def closed_types(folder: Path) -> Counter[str]:
         package = json.loads(file.read_text())
         index = package["index"]
         items = {item["id"]: item for item in exported(index[str(package["root"])], index)}
-        names.update(f"{file.stem}::{item['name']}" for item in items.values() if is_closed(item, index))
+        # A protocol re-exports the types of its theorems.
+        names.update(f"{file.stem.removesuffix('_theorems')}::{item['name']}" for item in items.values() if is_closed(item, index))
     if not names:
         sys.exit(f"{folder} has no types: run .ci/semver first")
     return names

@@ -9,7 +9,7 @@
 //! | The protocols and their scenarios are listed, and a filter selects some of them | [`catalog`], `filter.rs` |
 //! | Flags limit time, memory and threads | `resources.rs` |
 //! | Protocols with edited files are checked first | `change/order.rs` |
-//! | The single-replica check and the random runs come first | `alone.rs`, `random.rs` |
+//! | The single-replica check and the random runs come first | `single_replica.rs`, `random.rs` |
 //! | The hand-written scenarios follow, then the generated ones | `scenarios.rs`, [`generated`] |
 //! | Each scenario becomes a job, whose states the package `holdfast-search` explores | [`schedule`], [`explore`] |
 //! | The findings of each search are compared with the claimed verdicts | [`verdict`] |
@@ -21,7 +21,7 @@
 //! Each of the other commands has a module of its name in [`command`]. A package with a protocol of its own gets all the commands by
 //! calling [`main`].
 
-mod alone;
+mod single_replica;
 #[cfg(feature = "documents")]
 pub mod atlas;
 #[cfg(feature = "documents")]

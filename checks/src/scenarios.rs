@@ -33,7 +33,7 @@ pub(crate) struct Exploring<'a> {
     /// Whether the run ends at the first panic, broken guarantee or broken proof.
     pub(crate) fail_fast: bool,
     /// Whether a failure goes to standard error at once.
-    pub(crate) tells_news: bool,
+    pub(crate) reports_progressively: bool,
     /// Whether the guided search takes turns with a large search.
     pub(crate) is_guided: bool,
     pub(crate) storage: Storage,
@@ -227,7 +227,7 @@ mod tests {
             let exploring = Exploring {
                 limits,
                 fail_fast,
-                tells_news: false,
+                reports_progressively: false,
                 is_guided: false,
                 storage: Storage::PLAIN,
                 deliveries,

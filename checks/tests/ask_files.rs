@@ -1,7 +1,9 @@
 //! `check ask --config`: a file can show danger, never safety.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use holdfast_products::Chosen;
 use proptest::prop_assert;
@@ -10,7 +12,7 @@ use proptest::test_runner::{Config, RngSeed, TestRunner};
 use serde_json::Value;
 
 use crate::support::binary::{command, ran};
-use crate::support::sample::{few, some, turn};
+use crate::support::sample::{few, part, some, turn};
 
 const SAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/configurations");
 
@@ -26,6 +28,7 @@ pub(crate) const PAIR: &str =
 pub(crate) const THREE: &str = "--members 3 --consistency l";
 
 /// An answer about keeping writes.
+#[derive(Clone)]
 pub(crate) struct Answer {
     /// `yes`, `no`, `open` or `refused`.
     pub(crate) word: &'static str,
@@ -35,7 +38,20 @@ pub(crate) struct Answer {
     pub(crate) again: Option<Vec<String>>,
 }
 
+/// Several tests ask the same question about the samples, which never change, so they share its search.
 pub(crate) fn ask(folder: &Path, words: &[String]) -> Answer {
+    static ANSWERS: Mutex<BTreeMap<Vec<String>, Arc<OnceLock<Answer>>>> =
+        Mutex::new(BTreeMap::new());
+    let names_other_files = words.iter().any(|word| Path::new(word).is_absolute());
+    if folder != Path::new(SAMPLES) || names_other_files {
+        return ask_anew(folder, words);
+    }
+    let answer =
+        Arc::clone(ANSWERS.lock().expect("no holder panics").entry(words.to_vec()).or_default());
+    answer.get_or_init(|| ask_anew(folder, words)).clone()
+}
+
+fn ask_anew(folder: &Path, words: &[String]) -> Answer {
     const KEPT: &str = "no-acknowledged-update-is-lost";
     let mut ask = command(&["ask"]);
     ask.args(words).args(["--no-advice", "--threads", "1", "--memory", "2G"]).current_dir(folder);
@@ -141,7 +157,8 @@ fn leaving_something_out_gives_no_yes() {
             }
         };
         let rng_seed = RngSeed::Fixed(turn(u64::MAX) as u64);
-        let config = Config { cases: 3, rng_seed, failure_persistence: None, ..Config::default() };
+        let cases = part(3) as u32;
+        let config = Config { cases, rng_seed, failure_persistence: None, ..Config::default() };
         let suspects: Vec<_> = parts(&words).into_iter().filter(|it| !may_give_yes(it)).collect();
         let law = TestRunner::new(config).run(&select(suspects), |deleted| {
             let after = without(&words, &deleted);

@@ -47,13 +47,16 @@ fn mentioned(text: &str, is_top: bool) -> Vec<String> {
         .collect()
 }
 
-/// For each module directly in `folder`, the neighbours that it names after `super::`.
+/// For each module directly in `folder`, the neighbours that it names after `super::` or by their whole paths.
 fn neighbours(folder: &Path) -> BTreeMap<String, BTreeSet<String>> {
+    let below_src = name(folder).split_once("/src/").map(|(_, it)| it.replace('/', "::"));
+    let own_path = format!("crate::{}::", below_src.unwrap_or_default());
     let graph = files(folder, "rs").into_iter().filter_map(|file| {
         let module = file.to_str()?.trim_end_matches(".rs").trim_end_matches("/mod");
         let of = Path::new(module).strip_prefix(folder).ok()?.to_str()?.to_owned();
         (!of.contains('/') && !["", "lib", "main", "tests"].contains(&&*of)).then_some(())?;
-        let code = text(&file).replace("super::super::", "").replace("crate::", "");
+        let code = text(&file).replace("super::super::", "").replace(&own_path, "super::");
+        let code = code.replace("crate::", "");
         let named = mentioned(&code, true).into_iter().filter(|name| *name != of).collect();
         Some((of, named))
     });

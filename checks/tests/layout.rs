@@ -64,15 +64,13 @@ fn the_search_and_the_guarantees_name_no_protocol() {
     assert_none(&problems);
 }
 
-/// The folders of protocols, which are those with scenarios.
+/// The folders of protocols, which are those with a state machine.
 fn protocol_folders() -> Vec<std::path::PathBuf> {
-    let has_scenarios = |folder: &std::path::PathBuf| {
-        folder.join("scenarios").is_dir() || folder.join("scenarios.rs").is_file()
-    };
+    let has_machine = |folder: &std::path::PathBuf| folder.join("machine").is_dir();
     let packages = listed(&root().join("models"));
     let below = packages.iter().filter(|path| path.is_dir()).flat_map(|path| listed(path));
     let sources = packages.iter().cloned().chain(below).map(|package| package.join("src"));
-    sources.filter(has_scenarios).collect()
+    sources.filter(has_machine).collect()
 }
 
 #[test]
@@ -82,9 +80,9 @@ fn all_protocols_have_the_same_rooms() {
     for folder in folders {
         let mut found: Vec<_> = listed(&folder).iter().map(|path| name(path)).collect();
         // The sharded protocol has no theorem, no single-replica check and no generated scenarios.
-        let others = ["/proof", "/alone", "/promises.rs"];
+        let others = ["/proof", "/single_replica", "/promises.rs"];
         found.retain(|path| !others.iter().any(|room| path.ends_with(room)));
-        let rooms = ["check", "config", "family", "lib.rs", "machine", "scenarios", "tests"];
+        let rooms = ["check", "config", "family", "lib.rs", "machine", "scenarios"];
         assert_eq!(found, rooms.map(|room| name(&folder.join(room))));
     }
 }
@@ -98,7 +96,7 @@ fn the_tours_name_what_exists() {
         let code: String = files(&machine, "rs").iter().map(|file| text(file)).collect();
         let tour = text(&folder.join("lib.rs"));
         let (_, tour) = tour.split_once("//! # A write").expect("it has a tour");
-        let (tour, _) = tour.split_once("//! # Rooms").expect("it lists its rooms");
+        let (tour, _) = tour.split_once("//! # Folders").expect("it lists its folders");
         let exists =
             |word: &&str| machine.join(word).exists() || code.contains(&format!("fn {word}("));
         let unknown = tour.split('`').skip(1).step_by(2).filter(|word| !exists(word));

@@ -2,7 +2,7 @@
 //! are tested with the feature `scale-out`.
 
 mod advice;
-mod alone;
+mod single_replica;
 mod ask;
 mod ask_all_clears;
 mod ask_answers;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use holdfast_check::catalog::{families, family, find};
 use holdfast_check::explore::Explorable;
+use holdfast_cluster::Tier;
 use holdfast_cluster::{Cluster, Conditions, Property};
 use holdfast_family::generated::random::Options;
 use holdfast_family::runs::RandomRuns;
@@ -93,6 +94,23 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
             });
             if missing.is_empty() {
                 break;
+            }
+        }
+        // A timer has no content to vary, so it is enough that a scenario of `check` fires it.
+        for entry in family.entries().filter(|entry| entry.tier == Tier::Quick) {
+            let is_timer = |shape: &&str| shape.starts_with("timer: ");
+            let Some(cluster) = entry.cluster.any().filter(|_| missing.iter().any(is_timer)) else {
+                continue;
+            };
+            for seed in 0..40 {
+                cluster.inputs(seed, 50, &mut |input, readings| {
+                    let shapes = shapes(input, readings);
+                    shapes
+                        .iter()
+                        .map(String::as_str)
+                        .filter(is_timer)
+                        .for_each(|it| _ = missing.remove(it));
+                });
             }
         }
         never_delivered.extend(missing.iter().map(|it| format!("{}: {it}", family.name)));

@@ -146,3 +146,47 @@ fn a_refactoring_changes_no_definition() {
 fn the_generator_of_walks_keeps_its_path_and_its_numbers() {
     assert_eq!(holdfast_space::walk::Random(0).next(), 0xe220_a839_7b1d_cdaf);
 }
+
+/// `.ci/semver` cannot follow these into the packages of the theorems.
+#[test]
+#[allow(deprecated, unused_imports, reason = "the imports are what is tested")]
+fn the_theorems_keep_their_paths() {
+    use holdfast_models::leaderless::proof::{
+        QUORUM_READS, QUORUM_REGISTER, ReadQuorum, Registers, Version, WriteQuorum,
+    };
+    use holdfast_models::leaderless::proof::{Replica as _, Request as _};
+    use holdfast_models::multi_leader::certification::proof::{Decisions, FIRST_COMMITTER_WINS};
+    use holdfast_models::multi_leader::certification::proof::{Replica as _, Transaction as _};
+    use holdfast_models::multi_leader::convergent::proof::{
+        CONVERGENCE, Copies, Replica as _, Update,
+    };
+    use holdfast_models::multi_leader::home_region::proof::ONE_HOME;
+    use holdfast_models::multi_leader::locking::proof::{
+        Key, Locks, Replica as _, TWO_PHASE_LOCKING, Transaction,
+    };
+    use holdfast_models::single_leader::proof::in_sync::{IN_SYNC_SET, InSync};
+    use holdfast_models::single_leader::proof::joint::{JOINT_CONSENSUS, Joint, Majority, Members};
+    use holdfast_models::single_leader::proof::{
+        AckQuorum, Entry, Epoch, REPLICATED_LOG, Read, Replica, Replicas, Request, VoteQuorum,
+    };
+
+    let theorems = [
+        QUORUM_READS,
+        QUORUM_REGISTER,
+        FIRST_COMMITTER_WINS,
+        CONVERGENCE,
+        ONE_HOME,
+        TWO_PHASE_LOCKING,
+        IN_SYNC_SET,
+        JOINT_CONSENSUS,
+        REPLICATED_LOG,
+    ];
+    let families = families();
+    for theorem in theorems {
+        assert!(
+            families.iter().flat_map(|it| it.theorems).any(|it| it.name == theorem.name),
+            "{}",
+            theorem.name
+        );
+    }
+}

@@ -166,9 +166,10 @@ fn the_first_page_passes_a_raft_that_syncs_early_and_fails_each_classic_bug() {
 /// A replica that recites the recorded outputs. With the argument `forgetful`, it never saves its vote for another replica.
 const RECITER: &str = r#"
 import json, sys
-lines = [json.loads(line) for line in open(sys.argv[1], encoding="utf-8")]
+lines = open(sys.argv[1], encoding="utf-8")
 case, disk = json.loads(input()), {}
-for given, step in zip(map(json.loads, sys.stdin), lines[lines.index(case) + 1:]):
+assert json.loads(next(line for line in lines if line.startswith('{"case":%d,' % case["case"]))) == case
+for given, step in zip(map(json.loads, sys.stdin), map(json.loads, lines)):
     disk = given.get("disk", disk) | step.get("disk", {})
     if "forgetful" in sys.argv and "RequestVote" in step.get("message", {}):
         disk["vote"] = None

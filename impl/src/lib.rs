@@ -41,7 +41,7 @@ pub mod redis {
 }
 mod refusals;
 mod released;
-mod room;
+mod socket_buffer;
 pub mod submission;
 #[doc(hidden)]
 pub mod time;

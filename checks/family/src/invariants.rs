@@ -1,7 +1,7 @@
 //! The three invariants of replication, and the properties by which each protocol checks them.
 //!
 //! Each invariant has one name, which is accepted wherever a command takes a property. What a replica *holds* differs between protocols, so
-//! the properties themselves are defined in each protocol's `check/properties.rs`.
+//! the properties themselves are defined in each protocol's folder `check`: Raft's in `properties.rs` and `intersection.rs`.
 
 use crate::error::Failure;
 use crate::suggest::unknown;

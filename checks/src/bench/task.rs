@@ -140,7 +140,7 @@ impl Request {
             is_guided: false,
             limits: &limits,
             fail_fast: false,
-            tells_news: false,
+            reports_progressively: false,
             storage: Storage::PLAIN,
             deliveries,
         };

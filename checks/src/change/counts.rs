@@ -32,7 +32,7 @@ const FACTOR: usize = 10;
 const FEW: usize = 100_000;
 
 /// The maximum number of explosions that a summary lists.
-const MOST_TOLD: usize = 3;
+const MOST_LISTED: usize = 3;
 
 /// Numbers by the kind of a message, or by the title of a replica.
 type Numbers = BTreeMap<String, usize>;
@@ -168,8 +168,8 @@ impl Counts {
         });
         let mut all: Vec<_> = all.collect();
         all.sort();
-        let others = all.len().checked_sub(MOST_TOLD).filter(|others| *others > 0);
-        let largest = all.into_iter().rev().take(MOST_TOLD).map(|(_, told)| told);
+        let others = all.len().checked_sub(MOST_LISTED).filter(|others| *others > 0);
+        let largest = all.into_iter().rev().take(MOST_LISTED).map(|(_, told)| told);
         largest.chain(others.map(|others| format!("So have {others} more scenarios."))).collect()
     }
 

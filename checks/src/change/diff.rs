@@ -30,11 +30,11 @@ impl Changed {
         if !told.status.success() {
             return Err(format!("git diff: {}", String::from_utf8_lossy(&told.stderr).trim()));
         }
-        Ok(Self::told(&String::from_utf8_lossy(&told.stdout)))
+        Ok(Self::parse_diff(&String::from_utf8_lossy(&told.stdout)))
     }
 
     /// Parses the output of `git diff --unified=0`.
-    pub(crate) fn told(difference: &str) -> Self {
+    pub(crate) fn parse_diff(difference: &str) -> Self {
         let mut changed = Self::default();
         let mut file = PathBuf::new();
         for line in difference.lines() {
@@ -77,7 +77,7 @@ mod tests {
 
     #[test]
     fn a_difference_names_the_new_lines() {
-        let changed = Changed::told(
+        let changed = Changed::parse_diff(
             "diff --git a/a.rs b/a.rs\n--- a/a.rs\n+++ b/a.rs\n@@ -3 +3,2 @@ fn a() {\n-x\n+y\n+z\n\
              @@ -9,2 +9,0 @@\n-x\n-y\n",
         );

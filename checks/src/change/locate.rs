@@ -124,7 +124,9 @@ impl Locate for Locator<'_> {
 
     fn definition(&self, family: &str, name: &str) -> Option<String> {
         let root = &self.sources.root;
-        let folders = self.folder(family, "").into_iter().chain(SHARED.map(PathBuf::from));
+        let theorems = self.package(family).map(|it| it.join("theorems"));
+        let own = self.folder(family, "").into_iter().chain(theorems);
+        let folders = own.chain(SHARED.map(PathBuf::from));
         let files = folders.flat_map(|it| files_below(&root.join(it), "rs").unwrap_or_default());
         let is_a_test = |file: &Path| file.iter().any(|it| it == "tests" || it == "tests.rs");
         let quoted = format!("{name:?}");
@@ -145,8 +147,13 @@ impl Locate for Locator<'_> {
             Some(format!("`{}` at {}:{}", it.name, it.file.display(), it.line_naming(variant)?))
         };
         // Postconditions match on messages, too, but neither send nor map them.
-        let is_postcondition =
-            |it: &&Function| it.file.iter().any(|part| part == "duties" || part == "duties.rs");
+        let is_postcondition = |it: &&Function| {
+            it.file.iter().any(|part| {
+                Path::new(part)
+                    .file_stem()
+                    .is_some_and(|it| it == "postconditions" || it == "duties")
+            })
+        };
         syntax.functions.iter().filter(|it| !is_postcondition(it)).filter_map(located).collect()
     }
 

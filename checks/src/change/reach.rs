@@ -47,7 +47,8 @@ mod tests {
         let rows = rows.map(|(name, it)| (name.to_owned(), BTreeSet::from([it.to_owned()])));
         RareFunctions(rows.into()).record(root).expect("there is room");
         let at = |line: usize| {
-            let changed = Changed::told(&format!("+++ b/machine/vote.rs\n@@ -{line} +{line} @@\n"));
+            let changed =
+                Changed::parse_diff(&format!("+++ b/machine/vote.rs\n@@ -{line} +{line} @@\n"));
             Vec::from_iter(reaching(root, &changed))
         };
         assert_eq!([at(2), at(4), at(6)], [vec!["grants"], vec![], vec!["counts"]]);

@@ -15,15 +15,19 @@ use crate::report::{width, wrap_whole};
 const MOST_NAMED: usize = 3;
 
 /// The folders and files whose code decides what is demanded, with what they hold.
-const CHECKS: [(&str, &str); 9] = [
+const CHECKS: [(&str, &str); 12] = [
     ("check", "properties"),
     ("consistency", "guarantees"),
     ("promises", "the conditions under which guarantees are claimed"),
     ("cluster", "the model of the cluster"),
     ("refinement", "the refinement mapping"),
+    ("postconditions", "postconditions"),
+    ("single_replica", "simulated peers"),
+    ("theorems", "theorems"),
+    ("proof", "theorems, and the settings that they cover"),
+    // Users' packages may follow the layout of 0.4.0.
     ("duties", "postconditions"),
     ("alone", "simulated peers"),
-    ("proof", "theorems, and the settings that they cover"),
     ("scenarios", "scenarios"),
 ];
 
@@ -275,10 +279,16 @@ mod tests {
 
     #[test]
     fn edits_to_checks_are_listed_and_edits_to_handlers_are_not() {
-        let files =
-            ["p/src/machine/vote.rs", "p/src/alone/duties/mod.rs", "p/src/check/narrate.rs"];
+        let files = [
+            "p/src/machine/vote.rs",
+            "p/src/single_replica/postconditions/mod.rs",
+            "p/src/check/narrate.rs",
+        ];
         let listed = of_sources(files.into_iter().map(Path::new), |_| String::new());
-        assert_eq!(listed, ["Review the edits to postconditions: p/src/alone/duties/mod.rs."]);
+        assert_eq!(
+            listed,
+            ["Review the edits to postconditions: p/src/single_replica/postconditions/mod.rs."]
+        );
         let listed = of_sources([Path::new("src/protocol.rs")].into_iter(), |_| {
             "Property::invariant".to_owned()
         });

@@ -66,7 +66,7 @@ impl Explain {
         interrupt::listen();
         let (scenario, property) = meant(&self.scenario, self.property.as_deref())?;
         if self.format == Format::Text
-            && tell_exemption(find(&families, &scenario)?, property, out)?
+            && print_exemption(find(&families, &scenario)?, property, out)?
         {
             return Ok(Status::Fine);
         }
@@ -145,7 +145,7 @@ pub(super) fn meant<'a>(
 }
 
 /// Says why `property` does not apply, if it is an invariant from which the protocol of `entry` is exempt. Returns whether it is.
-pub(super) fn tell_exemption(
+pub(super) fn print_exemption(
     entry: &Entry,
     property: Option<&str>,
     out: &mut dyn Write,

@@ -5,7 +5,7 @@ use std::io::Write;
 use clap::Args;
 
 use super::Limits;
-use super::explain::{chosen, meant, shown, tell_exemption};
+use super::explain::{chosen, meant, print_exemption, shown};
 use crate::catalog::{families, find};
 use crate::error::Failure;
 use crate::explore::interrupt;
@@ -38,7 +38,7 @@ impl Explore {
         // Report a wrong name or a busy port before a long search.
         if let Some((name, property)) = &meant {
             let entry = find(&families, name)?;
-            if tell_exemption(entry, *property, out)? {
+            if print_exemption(entry, *property, out)? {
                 return Ok(Status::Fine);
             }
             chosen(entry, *property)?;

@@ -88,7 +88,7 @@ impl Saved {
 }
 
 /// Shrinks the violation in a generated scenario, and returns it as Rust source. `None` if `world` is not generated.
-pub(super) fn of_world(
+pub(super) fn of_generated(
     families: &[Family],
     world: &Entry,
     judged: &Judged,

@@ -15,7 +15,7 @@
 
 mod model;
 mod plain;
-mod world;
+mod open_scenario;
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -34,7 +34,7 @@ use crate::report::html::trace::{Exhibit, Source, film, spelt};
 use crate::report::{known_for, marked};
 use crate::resources::Limits;
 use crate::scenarios::nearest;
-use world::World;
+use open_scenario::OpenScenario;
 
 /// The usual port.
 pub(crate) const PORT: u16 = 3000;
@@ -55,12 +55,12 @@ pub(crate) struct Explorer {
 type Answer = (&'static str, String);
 
 /// What the threads of a server share.
-struct Worlds {
+struct OpenScenarios {
     families: Vec<Family>,
     limits: Limits,
-    first: Option<Arc<World>>,
+    first: Option<Arc<OpenScenario>>,
     /// The scenarios that were opened, by name and property.
-    opened: Mutex<BTreeMap<(String, String), Arc<World>>>,
+    opened: Mutex<BTreeMap<(String, String), Arc<OpenScenario>>>,
 }
 
 /// Serves `exhibit` at the usual port, or else at any, until the process ends.
@@ -118,8 +118,9 @@ impl Explorer {
             return error.into();
         }
         interrupt::end_process();
-        let first = exhibit.map(|exhibit| World::open(exhibit, limits));
-        let worlds = Worlds { families: families(), limits, first, opened: Mutex::default() };
+        let first = exhibit.map(|exhibit| OpenScenario::open(exhibit, limits));
+        let worlds =
+            OpenScenarios { families: families(), limits, first, opened: Mutex::default() };
         let server = match Server::from_listener(self.listener, None) {
             Ok(server) => server,
             Err(error) => return Failure::Usage(format!("port {}: {error}", self.port)),
@@ -133,7 +134,7 @@ impl Explorer {
     }
 }
 
-impl Worlds {
+impl OpenScenarios {
     fn respond(&self, request: Request) {
         let (code, (kind, content)) = match self.answer(&request) {
             Ok(answer) => (200, answer),
@@ -204,7 +205,7 @@ impl Worlds {
     }
 
     /// The scenario that a query names. It is searched when it is first asked for.
-    fn world(&self, query: &str) -> Result<Option<Arc<World>>, String> {
+    fn world(&self, query: &str) -> Result<Option<Arc<OpenScenario>>, String> {
         let value = |name: &str| {
             query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
         };
@@ -218,7 +219,7 @@ impl Worlds {
         let property = value("property").map_or(Ok(known_for(entry)), |name| entry.property(name));
         let property = property.map_err(|failure| failure.to_string())?;
         let judged = nearest(entry, property, &self.limits).judged.swap_remove(property);
-        let world = World::open(Exhibit::of(entry, vec![judged]), self.limits);
+        let world = OpenScenario::open(Exhibit::of(entry, vec![judged]), self.limits);
         Ok(Some(Arc::clone(opened().entry(key).or_insert(world))))
     }
 }

@@ -8,12 +8,12 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use super::world::{World, no_path};
+use super::open_scenario::{OpenScenario, no_path};
 use crate::report::html::trace::spelt;
 use crate::verdict::{Judged, Kind, Statement};
 
 /// The steps after `path`, each with the properties of the state that it leads to.
-pub(super) fn states(world: &World, path: &[usize]) -> Result<Value, String> {
+pub(super) fn states(world: &OpenScenario, path: &[usize]) -> Result<Value, String> {
     // The Explorer would panic on some paths that do not exist.
     let choices = if path.is_empty() {
         Arc::default()
@@ -35,7 +35,7 @@ pub(super) fn states(world: &World, path: &[usize]) -> Result<Value, String> {
     Ok(steps.into())
 }
 
-fn in_state(world: &World, path: &[usize]) -> Value {
+fn in_state(world: &OpenScenario, path: &[usize]) -> Value {
     let Some(frame) = world.paths.frame(path) else { return json!([]) };
     let judged = world.exhibit.case.statements.iter().zip(&frame.truths);
     let told = judged.filter_map(|(statement, is_true)| {
@@ -53,7 +53,7 @@ fn in_state(world: &World, path: &[usize]) -> Value {
 }
 
 /// The verdicts about all states. A property without a discovery counts as kept only after a search that was exhausted.
-pub(super) fn status(world: &Arc<World>) -> Value {
+pub(super) fn status(world: &Arc<OpenScenario>) -> Value {
     let (exhibit, complete) = (&world.exhibit, world.complete());
     let properties = exhibit.case.statements.iter().map(|statement| {
         let by_all = || known(&complete?.judged, statement);

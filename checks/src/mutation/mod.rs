@@ -4,4 +4,6 @@
 pub mod bounded;
 pub mod edits;
 pub mod recorded;
+#[doc(hidden)]
+pub mod worker;
 pub(crate) mod written;

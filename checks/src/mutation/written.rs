@@ -139,11 +139,24 @@ pub fn explore(program: &Path, folder: &Path, time: &str) -> Result<Fate, String
     judge(&explored)
 }
 
-/// Copies changed files only, so that little is built again.
+/// Copies a file or a folder, without build results. It writes only the files that differ, so that little is built again.
 ///
 /// # Errors
 /// If a file cannot be read or written.
 pub fn mirror(from: &Path, to: &Path) -> Result<(), String> {
+    mirror_with(from, to, &|_| None)
+}
+
+/// Like [`mirror`], but writes the `other` text of a file if there is one.
+///
+/// # Errors
+/// If a file cannot be read or written.
+#[doc(hidden)]
+pub fn mirror_with(
+    from: &Path,
+    to: &Path,
+    other: &dyn Fn(&Path) -> Option<String>,
+) -> Result<(), String> {
     if from.is_dir() {
         fs::create_dir_all(to).map_err(about(to))?;
         for entry in fs::read_dir(to).map_err(about(to))? {
@@ -157,11 +170,15 @@ pub fn mirror(from: &Path, to: &Path) -> Result<(), String> {
         }
         for entry in fs::read_dir(from).map_err(about(from))? {
             let entry = entry.map_err(about(from))?;
-            mirror(&entry.path(), &to.join(entry.file_name()))?;
+            // Cargo marks its target folders with this file.
+            if !entry.path().join("CACHEDIR.TAG").exists() {
+                mirror_with(&entry.path(), &to.join(entry.file_name()), other)?;
+            }
         }
         return Ok(());
     }
-    let wanted = fs::read(from).map_err(about(from))?;
+    let wanted =
+        other(from).map_or_else(|| fs::read(from), |it| Ok(it.into())).map_err(about(from))?;
     if !fs::read(to).is_ok_and(|present| present == wanted) {
         fs::write(to, wanted).map_err(about(to))?;
     }
@@ -206,11 +223,11 @@ fn difference(scenario: &Value) -> Option<String> {
 /// # Errors
 /// If `out` cannot be written.
 pub fn tell(fault: &Fault, fate: &Fate, out: &mut dyn Write) -> io::Result<u8> {
-    tell_named((&fault.id, &fault.what), fate, out)
+    print_named((&fault.id, &fault.what), fate, out)
 }
 
 /// Like [`tell`], but takes the mutant's name and description.
-pub(crate) fn tell_named(
+pub(crate) fn print_named(
     (id, what): (&str, &str),
     fate: &Fate,
     out: &mut dyn Write,

@@ -66,20 +66,20 @@ impl Gap {
                 )
             }
             (Stage::SingleReplica, Form::Timer(_)) => {
-                let worlds = at(locator.function(self.family, "alone", "worlds"));
-                format!("Add a single-replica scenario in which the timer is armed{worlds}.")
+                let cases = at(locator.function(self.family, "single_replica", "cases"));
+                format!("Add a single-replica scenario in which the timer is armed{cases}.")
             }
             (Stage::SingleReplica, form @ (Form::Message(_) | Form::Field { .. })) => {
                 let places = match form {
                     Form::Field { field, .. } => locator.naming(
                         self.family,
-                        "alone",
+                        "single_replica",
                         field.split('.').next().unwrap_or(field),
                     ),
                     Form::Message(_) | Form::Timer(_) => Vec::new(),
                 };
                 if places.is_empty() {
-                    let inputs = at(locator.function(self.family, "alone", "inputs"));
+                    let inputs = at(locator.function(self.family, "single_replica", "inputs"));
                     return format!("Let the simulated peers send it, in `Peers::inputs`{inputs}.");
                 }
                 format!("Let the simulated peers vary the field, in {}.", places.join(" or "))

@@ -5,11 +5,11 @@ use std::io::{self, Write};
 use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
-use super::alone::Isolated;
 use super::diagnosis::Diagnosed;
 use super::differences::{Difference, Gravity};
 use super::fallback::Fallback;
 use super::locate::Locate;
+use super::single_replica::Isolated;
 use super::theorems::Attempt;
 use super::{Outcome, Results, Surveyed};
 use crate::describe::configuration;
@@ -56,7 +56,7 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
         report["random"] = results.random.iter().map(|it| it.json(word(it.status()))).collect();
     }
     if !results.isolated.is_empty() {
-        report["alone"] = results.isolated.iter().map(alone).collect();
+        report["alone"] = results.isolated.iter().map(single_replica_check).collect();
     }
     report
 }
@@ -216,7 +216,7 @@ fn survey(survey: &Surveyed) -> Value {
     })
 }
 
-fn alone(isolated: &Isolated) -> Value {
+fn single_replica_check(isolated: &Isolated) -> Value {
     let Isolated { family, worlds, right, states, time, whole, .. } = isolated;
     let run = whole.as_ref().and_then(|it| it.found.as_ref());
     json!({

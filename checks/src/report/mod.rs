@@ -1,6 +1,6 @@
 //! Reports of results in several formats.
 
-pub(crate) mod alone;
+pub(crate) mod single_replica;
 mod columns;
 mod coverage;
 pub(crate) mod diagnosis;

@@ -1,13 +1,13 @@
 //! Collects all results of one `check run`. The exit code and the headline are computed here, so that all output formats agree on
 //! them.
 
-use super::alone::Isolated;
 use super::designs::Designs;
 use super::differences::{Difference, Gravity, differences};
 use super::fallback::Fallback;
 use super::gaps::Gap;
 use super::locate::Locate;
 use super::random::Tried;
+use super::single_replica::Isolated;
 use super::theorems::Attempt;
 use super::vanished::Vanished;
 use super::vectors::BehaviourDiff;

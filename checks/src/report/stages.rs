@@ -4,7 +4,7 @@ use std::io::{self, Write};
 
 use super::prose::{paragraph, sum};
 use super::theorems::not_tied;
-use super::{Length, Results, Tone, alone, generated, random};
+use super::{Length, Results, Tone, generated, random, single_replica};
 use crate::verdict::Status;
 
 type Line = Option<(Status, String)>;
@@ -23,7 +23,7 @@ fn vectors(Results { vectors, .. }: &Results<'_>) -> Line {
 
 fn single_replica(Results { isolated, .. }: &Results<'_>) -> Line {
     isolated.first()?;
-    Some((alone::status_of(isolated), alone::line(isolated)))
+    Some((single_replica::status_of(isolated), single_replica::line(isolated)))
 }
 
 fn random(Results { random, .. }: &Results<'_>) -> Line {

@@ -14,8 +14,8 @@ use super::length::{Length, fit};
 use super::locate::Locate;
 use super::prose::{indented, paragraph};
 use super::{
-    Outcome, Results, Surveyed, Tone, alone, count, designs, rule, stages, status, styled, trace,
-    wrap_whole as wrap,
+    Outcome, Results, Surveyed, Tone, count, designs, rule, single_replica, stages, status, styled,
+    trace, wrap_whole as wrap,
 };
 use crate::catalog::{Entry, program};
 use crate::describe::configuration;
@@ -151,7 +151,7 @@ fn write_findings(
     let mut undecided =
         results.theorems.iter().filter(|it| it.proof.is_some() && it.status() == Status::Truncated);
     undecided.try_for_each(|it| it.write(remarks.locator, width, out))?;
-    alone::write_whole_runs(&results.isolated, (width, length), out)?;
+    single_replica::write_whole_runs(&results.isolated, (width, length), out)?;
     if length == Length::Whole {
         return Ok(());
     }

@@ -10,8 +10,8 @@ use super::differences::Difference;
 use super::locate::Locate;
 use super::tone::{Tone, styled};
 use super::{
-    Outcome, Results, alone, by_family, by_section, columns, count, generated, rule, status,
-    terminal_width, theorems, trace, width, wrap_whole,
+    Outcome, Results, by_family, by_section, columns, count, generated, rule, single_replica,
+    status, terminal_width, theorems, trace, width, wrap_whole,
 };
 use crate::explore::{End, Exploration, Kept};
 use crate::units::{seconds, thousands};
@@ -39,8 +39,8 @@ pub(super) fn write(
     results.fallbacks.iter().try_for_each(|it| it.write(locator, width, out))?;
     families(&results.scenarios, width, out)?;
     summary(outcomes, out)?;
-    alone::write_whole_runs(&results.isolated, (width, super::Length::Whole), out)?;
-    alone::write(&results.isolated, width, out)?;
+    single_replica::write_whole_runs(&results.isolated, (width, super::Length::Whole), out)?;
+    single_replica::write(&results.isolated, width, out)?;
     super::random::write(&results.random, width, out)?;
     generated::write(&results.surveys, results.partition, width, out)?;
     theorems::write(&results.theorems, results.is_refinement_checked(), width, out)?;

@@ -92,9 +92,11 @@ fn a_failed_postcondition_does_not_hide_a_step_outside_the_proof() {
     let chain = Chain::called("chain-with-a-postcondition");
     let is_right = "|step| allows(step).and(step.postconditions(|it| \
                     holdfast::cluster::demand(it.input.is_none(), \"stay idle\")))";
-    chain.edit("src/alone.rs", "every_step(allows)", &format!("every_step({is_right})"));
-    let (check, handler) =
-        (chain.line("src/alone.rs", "stay idle"), chain.line("src/protocol.rs", "fn step("));
+    chain.edit("src/single_replica.rs", "every_step(allows)", &format!("every_step({is_right})"));
+    let (check, handler) = (
+        chain.line("src/single_replica.rs", "stay idle"),
+        chain.line("src/protocol.rs", "fn step("),
+    );
     let parts = ["it does not stay idle", &check, &handler, "8 of 8 scenarios as claimed"];
     chain.assert_reports(&["--fail-fast"], (1, BEHAVIOUR), &parts);
     // The postcondition ends every path at its first write, and this bug takes two.
@@ -127,10 +129,10 @@ fn a_failed_postcondition_does_not_hide_a_step_outside_the_proof() {
 #[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
 fn a_field_that_peers_never_vary_fails_the_run_and_a_panic_has_its_location() {
     let chain = Chain::called("chain-with-a-constant-field");
-    chain.edit("src/alone.rs", "Entry { number, key", "Entry { number: 0, key");
+    chain.edit("src/single_replica.rs", "Entry { number, key", "Entry { number: 0, key");
     let parts = [
         "`Entry.number` is not 0, although the code sends one",
-        &chain.line("src/alone.rs", "fn inputs"),
+        &chain.line("src/single_replica.rs", "fn inputs"),
     ];
     chain.assert_reports(&[], (1, "✗ New behaviour was never exercised."), &parts);
     chain.edit(

@@ -13,14 +13,14 @@ use crate::hosted::{
 use crate::wire::Dropped;
 
 /// A callback for a metric: its name, type, help text, and values by their labels.
-type Tell<'a> = dyn FnMut(&str, &str, &str, &[(String, u64)]) + 'a;
+type ReportMetric<'a> = dyn FnMut(&str, &str, &str, &[(String, u64)]) + 'a;
 
 /// A value without labels.
 fn one(value: u64) -> [(String, u64); 1] {
     [(String::new(), value)]
 }
 
-fn log(facts: &LogFacts, role: &str, tell: &mut Tell<'_>) {
+fn log(facts: &LogFacts, role: &str, tell: &mut ReportMetric<'_>) {
     let roles = ["leader", "candidate", "follower", "controller"];
     let roles = roles.map(|known| (format!("{{role=\"{known}\"}}"), u64::from(known == role)));
     tell("role", "gauge", "The replica's role.", &roles);
@@ -39,7 +39,7 @@ fn log(facts: &LogFacts, role: &str, tell: &mut Tell<'_>) {
     );
 }
 
-fn registers(facts: &RegisterFacts, tell: &mut Tell<'_>) {
+fn registers(facts: &RegisterFacts, tell: &mut ReportMetric<'_>) {
     for (name, help, count) in [
         ("registers", "Registers, deleted ones included.", facts.registers),
         ("tombstones", "Registers that hold only tombstones.", facts.tombstones),
@@ -50,7 +50,7 @@ fn registers(facts: &RegisterFacts, tell: &mut Tell<'_>) {
     }
 }
 
-fn cells(facts: &CellFacts, tell: &mut Tell<'_>) {
+fn cells(facts: &CellFacts, tell: &mut ReportMetric<'_>) {
     for (name, help, count) in [
         ("keys", "Keys with a value.", facts.keys),
         ("cells", "Keys that ever had a value.", facts.cells),
@@ -67,7 +67,7 @@ fn cells(facts: &CellFacts, tell: &mut Tell<'_>) {
     tell("delivered", "gauge", "Applied updates of each replica.", &delivered);
 }
 
-fn order(facts: &OrderFacts, role: &str, tell: &mut Tell<'_>) {
+fn order(facts: &OrderFacts, role: &str, tell: &mut ReportMetric<'_>) {
     log(&facts.log, role, tell);
     let help = "Requests that wait for the log to reach their snapshot.";
     tell("asked", "gauge", help, &one(facts.asked as u64));
@@ -75,7 +75,7 @@ fn order(facts: &OrderFacts, role: &str, tell: &mut Tell<'_>) {
     tell("handed_in", "gauge", help, &one(facts.handed_in as u64));
 }
 
-fn regions(facts: &RegionFacts, tell: &mut Tell<'_>) {
+fn regions(facts: &RegionFacts, tell: &mut ReportMetric<'_>) {
     let of = |counts: &[(ReplicaId, u64)]| {
         let counts = counts.iter();
         counts.map(|(id, count)| (format!("{{region=\"{}\"}}", id.0), *count)).collect::<Vec<_>>()
@@ -93,7 +93,7 @@ fn regions(facts: &RegionFacts, tell: &mut Tell<'_>) {
     tell("suspected", "gauge", help, &one(facts.suspected.len() as u64));
 }
 
-fn locks(facts: &LockFacts, tell: &mut Tell<'_>) {
+fn locks(facts: &LockFacts, tell: &mut ReportMetric<'_>) {
     for (name, help, count) in [
         ("lock_pending", "Undecided updates that the replica coordinates.", facts.pending),
         ("lock_locked", "Keys locked by transactions that are not prepared.", facts.locked),
@@ -188,7 +188,7 @@ pub(super) fn text(
     text
 }
 
-fn clients(gateway: &Counters, tell: &mut Tell<'_>) {
+fn clients(gateway: &Counters, tell: &mut ReportMetric<'_>) {
     let counted: Vec<_> = Counter::ALL
         .iter()
         .map(|(counter, name)| (format!("{{what=\"{name}\"}}"), gateway.get(*counter)))

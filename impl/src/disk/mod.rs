@@ -33,7 +33,7 @@ mod label;
 mod log_thread;
 mod record;
 mod recovery;
-mod runs;
+mod boots;
 mod snapshot;
 mod store;
 mod window;

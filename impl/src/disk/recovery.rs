@@ -5,13 +5,13 @@ use holdfast_models::multi_leader::convergent::Fork;
 use holdfast_models::vocabulary::ReplicaSet;
 use serde::{Deserialize, Serialize};
 
+use super::boots::BootRecords;
 use super::files::{
     BOOT, DiskIdentity, Head, IDENTITY, decode, encode, is_unfinished, numbered, payload, replace,
     segment_name, snapshot_name, unknown,
 };
 use super::heard::{self, Heard};
 use super::record::{Found, known_to_be_synced, write_record};
-use super::runs::Runs;
 use super::snapshot::{Checked, LENGTHS};
 use super::window::Window;
 use super::{Change, Disk, DiskError, Journal};
@@ -42,7 +42,7 @@ pub(super) struct Starts {
     /// Whether a peer has shown that the disk has lost synced data, and the replica has not started its recovery yet.
     pub(super) is_outlived: bool,
     #[serde(deserialize_with = "last_field")]
-    pub(super) runs: Runs,
+    pub(super) runs: BootRecords,
     /// The point at which the disk diverged from the history that a peer knows.
     #[serde(deserialize_with = "last_field")]
     pub(super) fork: Option<Fork>,

@@ -38,7 +38,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.storage.store.hear()?;
         loop {
             self.connect()?;
-            self.tell_synced(now);
+            self.report_synced(now);
             self.write(now)?;
             self.machine.tracer.iter_mut().for_each(Tracer::flush);
             let released = self.storage.store.progress();
@@ -110,7 +110,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     /// Reports completed syncs to the state machine, if it is waiting for them.
-    fn tell_synced(&mut self, now: Moment) {
+    fn report_synced(&mut self, now: Moment) {
         let Some((unsynced, notification)) = self.storage.take_synced() else { return };
         self.work.syncs += 1;
         self.machine.tracer.iter_mut().for_each(|tracer| tracer.synced(unsynced));
@@ -135,8 +135,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if self.repeats_heartbeats() {
             self.sender.keep_alive(&mut self.peers, timers, now);
         }
-        self.peers.wire.tell_synced(store.told_synced());
-        self.tell_updates();
+        self.peers.wire.report_synced(store.reported_synced());
+        self.report_updates();
         self.peers.wire.flush(now, transmit);
         if let Some(tracer) = &mut self.machine.tracer {
             replies.iter().for_each(|(client, reply)| tracer.replied(*client, reply));
@@ -148,14 +148,14 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Tells the network layer how many updates of each replica are on the disk, so that it can detect an old copy. If the policy has
     /// no recovery, the numbers are left out, because each detection would restart the node without repairing anything.
-    fn tell_updates(&mut self) {
+    fn report_updates(&mut self) {
         let Some(durable) = self.storage.store.durable().filter(|_| P::NAMES_UPDATES) else {
             return;
         };
         let can_recover = self.protocol.doubting(durable, true, 0).is_some();
         self.peers
             .wire
-            .tell_updates(|author| P::applied_updates(durable, author).filter(|_| can_recover));
+            .report_updates(|author| P::applied_updates(durable, author).filter(|_| can_recover));
     }
 
     /// Whether the disk is syncing something.

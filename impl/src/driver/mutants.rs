@@ -22,7 +22,7 @@ const CONFIGURATION: u64 = 1;
 type Node = Driver<SingleLeader, FaultyDisk>;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Mistake {
+enum Bug {
     None,
     /// Every message is handled twice.
     HandlesTwice,
@@ -36,11 +36,11 @@ enum Mistake {
 
 /// The policy under which the bug shows: the leader either acknowledges updates without waiting for followers, or counts its own
 /// disk together with theirs.
-fn policy(mistake: Mistake) -> SingleLeader {
+fn policy(mistake: Bug) -> SingleLeader {
     let majority = SingleLeader::majority(3);
     match mistake {
-        Mistake::CountsEarly => SingleLeader { persistence: Persistence::InParallel, ..majority },
-        Mistake::None | Mistake::HandlesTwice | Mistake::AnswersEarly | Mistake::Embellishes => {
+        Bug::CountsEarly => SingleLeader { persistence: Persistence::InParallel, ..majority },
+        Bug::None | Bug::HandlesTwice | Bug::AnswersEarly | Bug::Embellishes => {
             SingleLeader { ack: AckRule::Asynchronous, ..majority }
         }
     }
@@ -58,8 +58,8 @@ fn node(me: ReplicaId, policy: SingleLeader, trace: Memory) -> Node {
 }
 
 /// Does the same as [`Driver::datagram`], but with the given bug.
-fn receive(node: &mut Node, datagram: &mut [u8], now: Moment, mistake: Mistake) {
-    if mistake != Mistake::HandlesTwice {
+fn receive(node: &mut Node, datagram: &mut [u8], now: Moment, mistake: Bug) {
+    if mistake != Bug::HandlesTwice {
         return node.datagram(datagram, now);
     }
     let mut delivered = Vec::new();
@@ -74,19 +74,19 @@ fn receive(node: &mut Node, datagram: &mut [u8], now: Moment, mistake: Mistake) 
 fn commit(
     node: &mut Node,
     now: Moment,
-    mistake: Mistake,
+    mistake: Bug,
     mut transmit: impl FnMut(ReplicaId, &[u8]),
 ) -> Result<(), DiskError> {
-    if mistake == Mistake::Embellishes {
+    if mistake == Bug::Embellishes {
         for (_, said) in node.outbox.waiting_mut() {
             said.reply.iter_mut().for_each(|(_, reply)| reply.outcome = Outcome::Done);
         }
     }
-    if mistake == Mistake::AnswersEarly {
+    if mistake == Bug::AnswersEarly {
         node.outbox.waiting_mut().for_each(|(needed, _)| *needed = Progress::default());
         node.release(now, &mut transmit);
     }
-    if mistake == Mistake::CountsEarly
+    if mistake == Bug::CountsEarly
         && let Some(message) =
             node.machine.durable().and_then(|durable| node.protocol.synced(&durable))
     {
@@ -96,7 +96,7 @@ fn commit(
 }
 
 /// A run in which clients write at the leader and at a follower, which refuses.
-fn run(mistake: Mistake) -> Result<Joined, Disagreement> {
+fn run(mistake: Bug) -> Result<Joined, Disagreement> {
     let traces = [0, 1, 2].map(|_| Memory::default());
     let mut nodes =
         [0, 1, 2].map(|id| node(ReplicaId(id), policy(mistake), traces[usize::from(id)].clone()));
@@ -127,22 +127,22 @@ fn run(mistake: Mistake) -> Result<Joined, Disagreement> {
 
 #[test]
 fn the_traces_of_a_right_driver_are_a_run_of_the_cluster() {
-    let joined = run(Mistake::None).expect("it is right");
+    let joined = run(Bug::None).expect("it is right");
     assert!(joined.messages > 10 && joined.replies > 10, "{joined:?}");
 }
 
 #[test]
 fn a_driver_that_handles_messages_twice_is_noticed() {
-    let found = run(Mistake::HandlesTwice);
+    let found = run(Bug::HandlesTwice);
     assert!(matches!(found, Err(Disagreement::Unsent { .. })), "{found:?}");
 }
 
 #[test]
 fn a_driver_that_answers_early_or_wrongly_is_noticed() {
     for (mistake, reason) in [
-        (Mistake::AnswersEarly, "was told Done before the state behind it was on disk"),
-        (Mistake::Embellishes, "got a reply that the state machine had not given"),
-        (Mistake::CountsEarly, "before its disk had synced that"),
+        (Bug::AnswersEarly, "was told Done before the state behind it was on disk"),
+        (Bug::Embellishes, "got a reply that the state machine had not given"),
+        (Bug::CountsEarly, "before its disk had synced that"),
     ] {
         let found = run(mistake).expect_err("it is wrong");
         assert!(found.to_string().contains(reason), "{mistake:?}: {found}");

@@ -14,7 +14,7 @@ use crate::disk::Progress;
 
 pub(super) struct Outbox<P: Batched> {
     /// The queued output, with the disk progress that it needs. That progress never decreases along the queue.
-    waiting: VecDeque<(Progress, Said<P>)>,
+    waiting: VecDeque<(Progress, Output<P>)>,
     /// What the next effects wait for.
     needed: Progress,
     unwritten: Option<Unwritten<P>>,
@@ -29,7 +29,7 @@ pub(super) struct Unwritten<P: Batched> {
 }
 
 /// Messages and replies, in the order of the steps that led to them.
-pub(super) struct Said<P: Batched> {
+pub(super) struct Output<P: Batched> {
     pub(super) send: Vec<(ReplicaId, P::Message)>,
     pub(super) reply: Vec<(ClientId, Reply)>,
     /// For each replica, the index in `send` of its last message, and the number of its messages.
@@ -48,7 +48,7 @@ impl<P: Batched> Default for Outbox<P> {
     }
 }
 
-impl<P: Batched> Default for Said<P> {
+impl<P: Batched> Default for Output<P> {
     fn default() -> Self {
         Self { send: Vec::new(), reply: Vec::new(), last: BTreeMap::new() }
     }
@@ -79,7 +79,7 @@ impl<P: Batched> Outbox<P> {
             return;
         }
         if self.waiting.back().is_none_or(|(needed, _)| *needed != self.needed) {
-            self.waiting.push_back((self.needed, Said::default()));
+            self.waiting.push_back((self.needed, Output::default()));
         }
         if let Some((_, said)) = self.waiting.back_mut() {
             said.send_all(protocol, send, room);
@@ -93,7 +93,7 @@ impl<P: Batched> Outbox<P> {
     }
 
     /// Messages and replies that may leave now that the disk has made this `progress`.
-    pub(super) fn take_ready(&mut self, progress: Progress) -> Option<Said<P>> {
+    pub(super) fn take_ready(&mut self, progress: Progress) -> Option<Output<P>> {
         self.waiting.pop_front_if(|(needed, _)| progress.reaches(*needed)).map(|(_, said)| said)
     }
 
@@ -106,11 +106,11 @@ impl<P: Batched> Outbox<P> {
     }
 
     #[cfg(test)]
-    pub(super) fn waiting_mut(&mut self) -> impl Iterator<Item = &mut (Progress, Said<P>)> {
+    pub(super) fn waiting_mut(&mut self) -> impl Iterator<Item = &mut (Progress, Output<P>)> {
         self.waiting.iter_mut()
     }
 }
-impl<P: Batched> Said<P> {
+impl<P: Batched> Output<P> {
     /// Adds messages, each merged with the last one to the same replica if the protocol can.
     pub(super) fn send_all(
         &mut self,

@@ -18,7 +18,7 @@ use super::{Clock, Driver, EventLoop, Host, Report};
 use crate::disk::{Disk, DiskError};
 use crate::hosted::Hosted;
 use crate::moment::Moment;
-use crate::room::make_room;
+use crate::socket_buffer::make_room;
 use crate::submission::{Submitted, Submitter};
 use crate::time;
 

@@ -13,7 +13,7 @@ mod counters;
 mod lanes;
 mod latencies;
 mod long_updates;
-mod looks;
+mod scans;
 mod mailbox;
 mod native;
 mod pipeline;

@@ -149,12 +149,12 @@ impl Hosted for Convergent {
     }
 
     fn take_store(message: &mut Message) -> Option<Contents> {
-        told_in(message).map(|told| Contents::Cells(std::mem::take(&mut told.cells)))
+        state_in(message).map(|told| Contents::Cells(std::mem::take(&mut told.cells)))
     }
 
     fn with_store(mut message: Message, store: Contents) -> Option<Message> {
         let Contents::Cells(cells) = store else { return None };
-        told_in(&mut message)?.cells = cells;
+        state_in(&mut message)?.cells = cells;
         Some(message)
     }
 
@@ -226,7 +226,7 @@ impl Hosted for Convergent {
 }
 
 /// The sender's state in a message, if it has one.
-const fn told_in(message: &mut Message) -> Option<&mut Told> {
+const fn state_in(message: &mut Message) -> Option<&mut Told> {
     match message {
         Message::State(told) => Some(told),
         Message::Recover { told, .. } | Message::Recovered { told, .. } => told.as_mut(),

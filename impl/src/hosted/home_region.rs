@@ -61,12 +61,12 @@ impl Hosted for HomeRegion {
     }
 
     fn take_store(message: &mut Message) -> Option<Contents> {
-        told_in(message).map(|told| Contents::Regions(std::mem::take(&mut told.records)))
+        state_in(message).map(|told| Contents::Regions(std::mem::take(&mut told.records)))
     }
 
     fn with_store(mut message: Message, store: Contents) -> Option<Message> {
         let Contents::Regions(records) = store else { return None };
-        told_in(&mut message)?.records = records;
+        state_in(&mut message)?.records = records;
         Some(message)
     }
 
@@ -124,7 +124,7 @@ impl Hosted for HomeRegion {
             }
             Message::Answer { reply, client: _ } => reply.token.0.0 < LATEST,
             Message::Recover { nonce: _, told } | Message::Recovered { nonce: _, told } => {
-                told.as_ref().is_none_or(|told| could_be_told(told, self.replicas))
+                told.as_ref().is_none_or(|told| is_plausible_state(told, self.replicas))
             }
         }
     }
@@ -165,7 +165,7 @@ impl Hosted for HomeRegion {
 }
 
 /// The sender's state in a message, if it has one.
-const fn told_in(message: &mut Message) -> Option<&mut Told> {
+const fn state_in(message: &mut Message) -> Option<&mut Told> {
     match message {
         Message::Recover { told, .. } | Message::Recovered { told, .. } => told.as_mut(),
         Message::Entries(_)
@@ -176,7 +176,7 @@ const fn told_in(message: &mut Message) -> Option<&mut Told> {
 }
 
 /// Whether one of `replicas` regions could be in this state.
-fn could_be_told(told: &Told, replicas: u8) -> bool {
+fn is_plausible_state(told: &Told, replicas: u8) -> bool {
     let exists = |region: &ReplicaId| region.0 < replicas;
     let Told { time, applied, closed, records, answered: _ } = told;
     *time < LATEST

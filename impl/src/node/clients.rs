@@ -16,7 +16,7 @@ use crate::gateway::{Config, Gateway, Seals, Sockets};
 use crate::hosted::Hosted;
 use crate::native::ClientKey;
 use crate::redis::command::Expiry;
-use crate::room::make_room;
+use crate::socket_buffer::make_room;
 use crate::submission::Submitter;
 use crate::tls::{self, Certificates};
 

@@ -64,7 +64,7 @@ pub(super) fn has_diverged<P: Hosted, D: Disk>(
     store: &Store<D, P::Durable>,
     heard: u64,
 ) -> bool {
-    let is_short = store.fork().is_some() || heard > store.told_synced();
+    let is_short = store.fork().is_some() || heard > store.reported_synced();
     let cannot_recover = P::NAMES_UPDATES && is_short && blank_in_doubt(protocol, me).is_none();
     // With two leaders in one epoch, for example, logs that differ pass Raft's consistency check.
     let used = store.durable().and_then(|it| P::used_numbers(it, me));

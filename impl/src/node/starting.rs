@@ -104,7 +104,7 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         };
         let mut wire = (self.wire_of)(count);
         if count != GREETED_AT {
-            wire.tell_updates(|author| P::applied_updates(self.store.durable()?, author));
+            wire.report_updates(|author| P::applied_updates(self.store.durable()?, author));
             wire.inquire(&self.store.lineage().with(self.store.start(self.origin.salt)));
         }
         self.greeting = Some(Greeting::new(question, wire, self.replicas));

@@ -12,8 +12,8 @@ use crate::lineage::{Lineage, Start};
 use crate::moment::Moment;
 
 /// The first pause between two inquiries, and the longest.
-const ASKED_AFTER: Duration = Duration::from_millis(20);
-const ASKED_AFTER_AT_MOST: Duration = Duration::from_millis(500);
+const FIRST_INQUIRY_PAUSE: Duration = Duration::from_millis(20);
+const LONGEST_INQUIRY_PAUSE: Duration = Duration::from_millis(500);
 
 /// What a replica knows about the peer at the other end of a link.
 #[derive(Default)]
@@ -103,7 +103,7 @@ impl Acquaintance {
     pub(super) fn take_note(&mut self, newest: u8, now: Moment) -> Option<Frame<'static>> {
         if let Some(inquiry) = self.inquiry.as_mut().filter(|inquiry| inquiry.due <= now) {
             inquiry.due = now + inquiry.pause;
-            inquiry.pause = (inquiry.pause * 2).min(ASKED_AFTER_AT_MOST);
+            inquiry.pause = (inquiry.pause * 2).min(LONGEST_INQUIRY_PAUSE);
             self.show_up();
         }
         let (transfer, mark) = self.note.take()?;
@@ -126,7 +126,8 @@ impl Acquaintance {
 
 impl Acquaintance {
     pub(super) fn inquire(&mut self, lineage: Lineage) {
-        self.inquiry = Some(Inquiry { lineage, due: Moment(0), pause: ASKED_AFTER, lacking: None });
+        self.inquiry =
+            Some(Inquiry { lineage, due: Moment(0), pause: FIRST_INQUIRY_PAUSE, lacking: None });
     }
 
     /// When the inquiry is next repeated, unless it has ended.
@@ -137,7 +138,7 @@ impl Acquaintance {
     /// Repeats the inquiry at once, because the peer has started.
     pub(super) const fn hurry(&mut self) {
         if let Some(inquiry) = &mut self.inquiry {
-            (inquiry.due, inquiry.pause) = (Moment(0), ASKED_AFTER);
+            (inquiry.due, inquiry.pause) = (Moment(0), FIRST_INQUIRY_PAUSE);
         }
     }
 

@@ -286,7 +286,7 @@ impl Wire {
     }
 
     /// Sets the number of updates that this replica has of each replica, itself included. Inquiries compare these numbers.
-    pub(crate) fn tell_updates(&mut self, count: impl Fn(ReplicaId) -> Option<u64>) {
+    pub(crate) fn report_updates(&mut self, count: impl Fn(ReplicaId) -> Option<u64>) {
         let own = count(self.identity.me);
         for (link, id) in self.links.iter_mut().zip(0..) {
             let Some(Link { acquaintance, .. }) = link else { continue };
@@ -296,7 +296,7 @@ impl Wire {
     }
 
     /// Sets the number of synced records that this replica's datagrams report.
-    pub(crate) const fn tell_synced(&mut self, records: u64) {
+    pub(crate) const fn report_synced(&mut self, records: u64) {
         self.synced = records;
     }
 

@@ -205,7 +205,7 @@ fn a_replica_that_starts_hears_how_much_it_has_synced_unless_the_other_is_older(
     for (newest, heard) in [(VERSION, 17), (1, 0)] {
         let (mut zero, mut one) = (wire(0), wire(1));
         one.forget_versions_after(newest);
-        zero.tell_synced(17);
+        zero.report_synced(17);
         versions_spoken(&mut zero, &mut one, 2);
         let mut again = wire_of(identity(0, Boot { count: 2, salt: 8 }), 1);
         for _ in 0..2 {

@@ -18,7 +18,7 @@ fn await_value(processes: &Processes, replica: usize, key: &str) {
     processes.wait(key, |of| of.ask(replica, &["GET", key]).is_ok_and(|said| said == key));
 }
 
-fn is_in_doubt_at_its_start(processes: &mut Processes, replica: usize) -> bool {
+fn is_recovering_at_its_start(processes: &mut Processes, replica: usize) -> bool {
     processes.start(replica);
     let mut state = None;
     processes.wait("it runs", |of| {
@@ -68,7 +68,7 @@ fn a_backup_is_doubted_although_it_is_written_over_the_files_of_its_original() {
         let content = std::fs::read(file.path()).expect("it can be read");
         std::fs::write(processes.data(1).join(file.file_name()), content).expect("it is ours");
     }
-    assert!(is_in_doubt_at_its_start(&mut processes, 1));
+    assert!(is_recovering_at_its_start(&mut processes, 1));
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn a_log_without_records_is_doubted_and_no_new_replica() {
         let content = std::fs::read(&log).expect("it was written");
         let second = content.windows(4).skip(1).position(|magic| magic == b"HFRC");
         std::fs::write(&log, &content[..=second.expect("it has records")]).expect("it is ours");
-        assert!(is_in_doubt_at_its_start(&mut processes, 0), "{protocol}");
+        assert!(is_recovering_at_its_start(&mut processes, 0), "{protocol}");
         (1..3).for_each(|replica| processes.start(replica));
         await_value(&processes, 0, "before");
     }

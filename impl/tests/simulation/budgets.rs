@@ -5,10 +5,10 @@ use std::time::Duration;
 use holdfast_models::vocabulary::ReplicaSet;
 use holdfast_node::moment::Moment;
 
+use crate::simulation::cluster::Simulation;
 use crate::simulation::link::Capacity;
 use crate::simulation::site::Site;
 use crate::simulation::subject::Subject;
-use crate::simulation::world::World;
 
 /// The bytes a second that an idle replica may receive from each other one.
 const IDLE: u64 = 10_000;
@@ -41,13 +41,13 @@ pub(crate) struct Meter {
 }
 
 impl Meter {
-    pub(crate) fn start<P: Subject>(world: &World<P>) -> Self {
+    pub(crate) fn start<P: Subject>(world: &Simulation<P>) -> Self {
         let carried = world.sites.iter().map(|site| site.link.carried).collect();
         Self { since: world.now, carried }
     }
 
     /// The bytes that `site` has received since the start, beyond those of an idle cluster.
-    fn beyond_idle<P: Subject>(&self, world: &World<P>, site: usize) -> u64 {
+    fn beyond_idle<P: Subject>(&self, world: &Simulation<P>, site: usize) -> u64 {
         let (peers, millis) = (world.sites.len() as u64 - 1, (world.now - self.since).as_millis());
         let idle = IDLE * peers * millis as u64 / 1_000;
         (world.sites[site].link.carried - self.carried[site]).saturating_sub(idle)
@@ -56,7 +56,7 @@ impl Meter {
     /// Checks that `site` has received at most a small multiple of the bytes that it has `lacked`.
     pub(crate) fn bytes_follow_work<P: Subject>(
         &self,
-        world: &World<P>,
+        world: &Simulation<P>,
         site: usize,
         lacked: u64,
     ) -> Outcome {
@@ -68,7 +68,7 @@ impl Meter {
 }
 
 /// Lets the cluster come to rest, and demands that its `members` then get little more than heartbeats.
-pub(crate) fn idle_is_quiet<P: Subject>(world: &mut World<P>, members: ReplicaSet) -> Outcome {
+pub(crate) fn idle_is_quiet<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) -> Outcome {
     world.settle(IDLE_AFTER + world.plan.round_trip() * LAST_MESSAGE);
     let outcome = is_quiet(world, members);
     // The oldest wire version carries eight long messages in a round trip, so a queue of duplicates can outlast convergence.
@@ -79,7 +79,7 @@ pub(crate) fn idle_is_quiet<P: Subject>(world: &mut World<P>, members: ReplicaSe
     outcome
 }
 
-fn is_quiet<P: Subject>(world: &mut World<P>, members: ReplicaSet) -> Outcome {
+fn is_quiet<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) -> Outcome {
     let meter = Meter::start(world);
     world.settle(Duration::from_secs(1));
     members.iter().try_for_each(|id| {
@@ -96,7 +96,7 @@ pub(crate) fn catches_up(took: Duration, lacked: u64, link: Capacity) -> Outcome
     })
 }
 
-pub(crate) fn steps_are_short<P: Subject>(world: &World<P>) -> Outcome {
+pub(crate) fn steps_are_short<P: Subject>(world: &Simulation<P>) -> Outcome {
     world.sites.iter().try_for_each(|site| {
         let (me, bytes) = (site.me, site.longest_step);
         demand(bytes <= STEP, || format!("long step: {me} handles {bytes} bytes at once"))

@@ -191,7 +191,8 @@ fn clock_skew_loses_acknowledged_writes() {
         let verdict = judge::run(&Plan::random(*seed, policy), &[]);
         matches!(verdict, Verdict::Broken(reason) if reason.contains("was acknowledged, and"))
     });
-    assert_eq!(lost.take(4).count(), 4);
+    let wanted = if cfg!(feature = "long-tests") { 4 } else { 1 };
+    assert_eq!(lost.take(wanted).count(), wanted);
 }
 
 /// The models predict permanent divergence (`last-arrival-wins`) if the last arrival wins.

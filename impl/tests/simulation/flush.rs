@@ -8,19 +8,19 @@ use holdfast_node::hosted::Contents;
 use holdfast_node::redis::resp::Response;
 use holdfast_node::wire::VERSION;
 
+use super::cluster::Simulation;
 use super::commands::words;
 use super::cost::calm;
 use super::subject::{Subject, deployed};
-use super::world::World;
 
-fn cluster<P: Subject>(policies: &[(&'static str, &'static str)]) -> World<P> {
-    let mut world = World::new(&calm(0, deployed::<P>(3, policies), Duration::ZERO));
+fn cluster<P: Subject>(policies: &[(&'static str, &'static str)]) -> Simulation<P> {
+    let mut world = Simulation::new(&calm(0, deployed::<P>(3, policies), Duration::ZERO));
     world.settle(Duration::from_secs(3));
     world
 }
 
 /// Restarts a node with this wire `version`.
-fn restart<P: Subject>(world: &mut World<P>, site: usize, version: u8) {
+fn restart<P: Subject>(world: &mut Simulation<P>, site: usize, version: u8) {
     world.keep_down(site);
     world.sites[site].version = version;
     world.bring_up(site);
@@ -28,12 +28,12 @@ fn restart<P: Subject>(world: &mut World<P>, site: usize, version: u8) {
 }
 
 /// Fills two databases, and flushes one of them at `site`. Returns the number of log entries that the flush takes.
-fn flush<P: Subject>(world: &mut World<P>, site: usize, [flushed, spared]: [u8; 2]) -> u64 {
-    let position = |world: &World<P>| match world.sites[0].replica().map(P::contents) {
+fn flush<P: Subject>(world: &mut Simulation<P>, site: usize, [flushed, spared]: [u8; 2]) -> u64 {
+    let position = |world: &Simulation<P>| match world.sites[0].replica().map(P::contents) {
         Some(Contents::Log(store)) => store.applied.position.0,
         _ => panic!("replica 0 runs, and has data"),
     };
-    let ask = |world: &mut World<P>, site, database, command: &str| {
+    let ask = |world: &mut Simulation<P>, site, database, command: &str| {
         let responses = world.ask(site, &[words(&format!("select {database}")), words(command)]);
         world.settle(Duration::from_millis(200));
         responses.expect("the node runs").remove(1)

@@ -8,10 +8,10 @@ use holdfast_models::vocabulary::{Operation, Outcome, Refusal, ReplicaSet, Value
 use holdfast_node::config::Timers;
 use holdfast_node::trace::join;
 
+use crate::simulation::cluster::Simulation;
 use crate::simulation::plan::{Plan, TROUBLE};
 use crate::simulation::site::{CONFIGURATION, Site, differing};
 use crate::simulation::subject::Subject;
-use crate::simulation::world::World;
 use crate::simulation::{phases, shapes};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,7 +29,7 @@ const CONVERGENCE: Duration = Duration::from_secs(15);
 
 /// The history of the clients.
 pub(crate) fn history<P: Subject>(plan: &Plan<P>) -> History {
-    let mut world = World::new(plan);
+    let mut world = Simulation::new(plan);
     world.run(TROUBLE + RECOVERY);
     world.history.clone()
 }
@@ -62,7 +62,7 @@ pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict
 
 fn run_unguarded<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
     let fails = |reason: String| Verdict::Broken(reason);
-    let mut world = World::new(plan);
+    let mut world = Simulation::new(plan);
     if plan.clients.is_empty() {
         phases::run(&mut world);
         return world.violation.take().map_or(Verdict::Kept, fails);

@@ -5,11 +5,11 @@ use holdfast_models::leaderless::{
     Agreement, AntiEntropy, Fallback, Leaderless, Versions, WriteBack,
 };
 
+use crate::simulation::cluster::Simulation;
 use crate::simulation::judge::{self, Verdict};
 use crate::simulation::plan::{Plan, TROUBLE};
 use crate::simulation::site::Site;
 use crate::simulation::terms;
-use crate::simulation::world::World;
 
 /// Configurations with names and guarantees. All use anti-entropy, so that replicas converge.
 pub(crate) fn promised() -> Vec<(&'static str, Leaderless, &'static [Guarantee])> {
@@ -93,7 +93,7 @@ fn last_writer_wins_loses_concurrent_writes() {
     let policy = Leaderless { anti_entropy: AntiEntropy::Ranges, ..Leaderless::majority(3) };
     let forgetting = (0..20).filter(|seed| {
         let plan = Plan::random(*seed, policy);
-        let mut world = World::new(&plan);
+        let mut world = Simulation::new(&plan);
         world.run(TROUBLE);
         world.settle(TROUBLE * 4);
         let replicas: Vec<_> = world.sites.iter().filter_map(Site::replica).collect();

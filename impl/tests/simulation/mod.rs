@@ -42,7 +42,7 @@ mod sockets;
 mod subject;
 mod terms;
 mod tour;
-mod world;
+mod cluster;
 
 use std::ops::Range;
 use std::sync::Mutex;

@@ -11,11 +11,11 @@ use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::single_leader::SingleLeader;
 
+use super::cluster::{SIMULATED, UNDECIDED};
 use super::judge::{Verdict, run};
 use super::plan::Plan;
 use super::shrink::shrunk;
 use super::subject::Subject;
-use super::world::{SIMULATED, UNDECIDED};
 use super::{assert_each, number};
 
 /// The policies that a seed draws.
@@ -114,6 +114,13 @@ fn rare_policies_are_kept() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_locking_coordinator_on_an_old_copy_presumes_no_abort() {
     assert_eq!(broken(540_958, Policies::Default, Mode::Search), None);
+}
+
+/// The copy is from the follower's first boot, when it had met only one peer.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_follower_that_has_never_voted_reports_no_divergence() {
+    assert_eq!(broken(13_000_124, Policies::Any, Mode::Search), None);
 }
 
 /// Two peers hold different updates under one id, and merging does not make them equal.

@@ -5,10 +5,10 @@ use std::time::{Duration, Instant};
 use holdfast_models::vocabulary::{Operation, ReplicaId, ReplicaSet, Reply, Request, Terms, Token};
 use holdfast_node::native::{Body, ClientKey, Numbers, Operator, Procedure};
 
+use super::cluster::{NAME, Simulation, cluster};
 use super::plan::told;
 use super::sockets::{Address, Sent, instant};
 use super::subject::Subject;
-use super::world::{NAME, World, cluster};
 
 /// What the operator knows.
 pub(crate) struct Desk {
@@ -23,8 +23,8 @@ pub(crate) struct Desk {
 }
 
 /// One run of `kv`.
-struct Run<'a, P: Subject> {
-    world: &'a mut World<P>,
+struct OperatedCluster<'a, P: Subject> {
+    world: &'a mut Simulation<P>,
     key: ClientKey,
     numbers: Option<Numbers>,
     /// The second operator's replica, until it has joined.
@@ -42,11 +42,11 @@ impl Desk {
     /// Runs a procedure for at most `patience`. Returns why it has failed, if it has.
     pub(crate) fn execute<P: Subject>(
         &mut self,
-        world: &mut World<P>,
+        world: &mut Simulation<P>,
         procedure: Procedure,
         patience: Duration,
     ) -> Option<String> {
-        let live = |members: ReplicaSet, world: &World<P>| {
+        let live = |members: ReplicaSet, world: &Simulation<P>| {
             members.iter().filter(|id| !world.sites[usize::from(id.0)].is_gone).count()
         };
         if self.pending.is_none() {
@@ -54,7 +54,7 @@ impl Desk {
         }
         let (found, deadline) = (live(self.found, world), instant(world.now + patience));
         let checked = procedure.check(&cluster(&world.plan));
-        let mut run = Run::new(world, self.joins_meanwhile);
+        let mut run = OperatedCluster::new(world, self.joins_meanwhile);
         let mut note = |step: &Operation| {
             if let Operation::AddReplica(new) = *step {
                 self.members = self.members.with(new);
@@ -100,8 +100,8 @@ impl Desk {
     }
 }
 
-impl<'a, P: Subject> Run<'a, P> {
-    fn new(world: &'a mut World<P>, joins_meanwhile: Option<ReplicaId>) -> Self {
+impl<'a, P: Subject> OperatedCluster<'a, P> {
+    fn new(world: &'a mut Simulation<P>, joins_meanwhile: Option<ReplicaId>) -> Self {
         Self { world, key: ClientKey::derive(NAME, None), numbers: None, joins_meanwhile }
     }
 
@@ -131,7 +131,7 @@ impl<'a, P: Subject> Run<'a, P> {
     }
 }
 
-impl<P: Subject> Operator for Run<'_, P> {
+impl<P: Subject> Operator for OperatedCluster<'_, P> {
     fn replicas(&self) -> u8 {
         self.world.plan.policy.replicas()
     }
@@ -178,7 +178,7 @@ impl<P: Subject> Operator for Run<'_, P> {
         let attempt = ATTEMPT + self.world.plan.round_trip() * 3;
         let (until, deadline) = (self.world.now + duration, instant(self.world.now + attempt));
         self.joins_meanwhile.take_if(|new| {
-            let second = &mut Run::new(self.world, None);
+            let second = &mut OperatedCluster::new(self.world, None);
             Procedure::Join(*new).execute(second, deadline, &mut |_| ()).is_ok()
         });
         self.world.settle(until - self.world.now);

@@ -16,6 +16,7 @@ use holdfast_node::redis::resp::Response;
 
 use super::budgets::idle_is_quiet;
 use super::chance::any;
+use super::cluster::Simulation;
 use super::commands::{CONTENDED, COUNTER, Words, words};
 use super::fault::Fault;
 use super::operator::Desk;
@@ -23,7 +24,6 @@ use super::plan::{TROUBLE, told};
 use super::reference::{is_open, is_refusal, shown};
 use super::site::{Site, differing};
 use super::subject::Subject;
-use super::world::World;
 
 /// The time limit for each thing that has to happen once faults have ended.
 pub(crate) const BOUND: Duration = Duration::from_secs(60);
@@ -35,7 +35,7 @@ const KV_DEADLINE: Duration = Duration::from_secs(5);
 const RETRIED_AFTER: Duration = Duration::from_millis(200);
 
 /// Runs all phases. The world has the violation, if there is one.
-pub(crate) fn run<P: Subject>(world: &mut World<P>) {
+pub(crate) fn run<P: Subject>(world: &mut Simulation<P>) {
     // A separate generator keeps these choices the same while a plan is shrunk.
     let random = &mut Random::new(world.plan.seed ^ 0x5eed);
     let members = world.plan.policy.members();
@@ -67,12 +67,12 @@ pub(crate) fn run<P: Subject>(world: &mut World<P>) {
 }
 
 /// Whether an old copy has worked with a peer that knew nothing of the lost data, and its node says so.
-fn needs_an_operator<P: Subject>(world: &World<P>) -> bool {
+fn needs_an_operator<P: Subject>(world: &Simulation<P>) -> bool {
     world.was_misled && world.sites.iter().any(Site::reports_divergence)
 }
 
 /// Faults happen, while the operator changes the members.
-fn trouble<P: Subject>(world: &mut World<P>, desk: &mut Desk, random: &mut Random) {
+fn trouble<P: Subject>(world: &mut Simulation<P>, desk: &mut Desk, random: &mut Random) {
     for (at, procedure) in world.plan.procedures.clone() {
         world.settle(world.began + at - world.now);
         let has_lost_one = desk.members.iter().any(|id| world.sites[index(id)].is_gone);
@@ -94,7 +94,7 @@ fn trouble<P: Subject>(world: &mut World<P>, desk: &mut Desk, random: &mut Rando
 
 /// The core has to serve, whatever the others do. Clients go on. Breaks if the runbook says to begin a new cluster.
 fn liveness<P: Subject>(
-    world: &mut World<P>,
+    world: &mut Simulation<P>,
     desk: &mut Desk,
     random: &mut Random,
 ) -> ControlFlow<()> {
@@ -157,7 +157,7 @@ fn liveness<P: Subject>(
 
 /// With `rejoin = "always-in-doubt"`, crashes can leave too few replicas that vote. The runbook then says to restart all with
 /// `rejoin = "trusted"`.
-fn trust_disks_if_needed<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
+fn trust_disks_if_needed<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) {
     let Some(trusting) = world.plan.policy.trusting() else { return };
     world.settle(BOUND / 4);
     if world.sites.iter().all(|site| site.is_ready() || site.is_gone && !members.contains(site.me))
@@ -171,7 +171,7 @@ fn trust_disks_if_needed<P: Subject>(world: &mut World<P>, members: ReplicaSet) 
 
 /// Repeats the procedures that have failed. Breaks if one cannot replace a lost member, and the policy needs that member.
 fn finish_procedures<P: Subject>(
-    world: &mut World<P>,
+    world: &mut Simulation<P>,
     desk: &mut Desk,
     fates: &str,
 ) -> ControlFlow<()> {
@@ -194,7 +194,7 @@ fn finish_procedures<P: Subject>(
 }
 
 /// Replicas that are enough to serve, and mostly no more.
-fn core<P: Subject>(world: &World<P>, desk: &Desk, random: &mut Random) -> ReplicaSet {
+fn core<P: Subject>(world: &Simulation<P>, desk: &Desk, random: &mut Random) -> ReplicaSet {
     let mut core: ReplicaSet =
         world.sites.iter().filter(|site| !site.is_gone).map(|site| site.me).collect();
     let joining = match desk.pending {
@@ -220,7 +220,7 @@ fn core<P: Subject>(world: &World<P>, desk: &Desk, random: &mut Random) -> Repli
 }
 
 /// Ends the faults of a site, except the lasting one that `fate` names.
-fn heal<P: Subject>(world: &mut World<P>, site: usize, fate: &str) {
+fn heal<P: Subject>(world: &mut Simulation<P>, site: usize, fate: &str) {
     let until = |lasting: &str| Moment(if fate == lasting { u64::MAX } else { 0 });
     let healed = &mut world.sites[site];
     healed.cut_to.fill(Moment(0));
@@ -230,7 +230,7 @@ fn heal<P: Subject>(world: &mut World<P>, site: usize, fate: &str) {
 }
 
 /// Clients stop and all replicas return. They converge, and each member has what was acknowledged.
-fn audit<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
+fn audit<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) {
     world.sessions.iter_mut().for_each(|session| session.is_stopped = true);
     (0..world.sites.len()).for_each(|site| heal(world, site, "is healed"));
     if !world.run_until(BOUND * 10, |world| {
@@ -245,7 +245,7 @@ fn audit<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
         .iter()
         .any(|(name, value)| *name == "batch" && value.parse().is_ok_and(|it: u32| it <= 8));
     let deadline = world.now + if has_small_batches { BOUND * 10 } else { BOUND };
-    let differing = |world: &World<P>| {
+    let differing = |world: &Simulation<P>| {
         let hindered = members.iter().find(|id| !world.sites[index(*id)].is_ready());
         let hindered = hindered.map(|id| format!("not ready: {id}, long after the last fault"));
         hindered
@@ -285,7 +285,7 @@ fn audit<P: Subject>(world: &mut World<P>, members: ReplicaSet) {
 }
 
 fn judge_read<P: Subject>(
-    world: &mut World<P>,
+    world: &mut Simulation<P>,
     read: &Words,
     response: &Response,
     since: Moment,
@@ -305,7 +305,7 @@ fn judge_read<P: Subject>(
 }
 
 /// All keys are deleted, in one of the ways that users have. Then every member accepts writes.
-fn empty<P: Subject>(world: &mut World<P>, members: ReplicaSet, random: &mut Random) {
+fn empty<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet, random: &mut Random) {
     let Some(first) = members.iter().next() else { return };
     let mut keys = Vec::new();
     for id in members.iter() {
@@ -349,7 +349,7 @@ fn empty<P: Subject>(world: &mut World<P>, members: ReplicaSet, random: &mut Ran
 /// # Errors
 /// With the last bad response, after the [`BOUND`].
 pub(crate) fn insist<P: Subject>(
-    world: &mut World<P>,
+    world: &mut Simulation<P>,
     id: ReplicaId,
     commands: &[Words],
     is_good: impl Fn(&Response) -> bool,

@@ -135,7 +135,7 @@ impl<P: Subject> Plan<P> {
             ..
         } = self;
         let mut lines = vec![
-            self.told_policy(),
+            self.describe_policy(),
             format!("limits in bytes: log {log}, message {message}, store {store}"),
             format!(
                 "of a thousand datagrams {lost} are lost, {duplicated} sent twice, slowest {slow:?}; {slow_syncs} syncs are slow"
@@ -164,7 +164,7 @@ impl<P: Subject> Plan<P> {
         lines.join("\n")
     }
 
-    fn told_policy(&self) -> String {
+    fn describe_policy(&self) -> String {
         let (replicas, members) = (self.policy.replicas(), self.policy.members().len());
         if self.clients.is_empty() {
             let Self { lines, skew, .. } = self;

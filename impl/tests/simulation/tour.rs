@@ -11,16 +11,16 @@ use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::random::Random;
 use holdfast_node::redis::commands::{COMMANDS, Meaning};
 
+use super::cluster::Simulation;
 use super::commands::{Keys, request, words};
 use super::cost::calm;
 use super::shapes::{forget, unlisted};
 use super::subject::{Subject, deployed};
-use super::world::World;
 
 /// Random clients use neither empty keys and values nor other databases, so this sends each command with them.
 fn tour<P: Subject>() -> Option<String> {
     forget();
-    let mut world = World::new(&calm(0, deployed::<P>(3, &[]), Duration::ZERO));
+    let mut world = Simulation::new(&calm(0, deployed::<P>(3, &[]), Duration::ZERO));
     world.settle(Duration::from_secs(3));
     let (random, long) = (&mut Random::new(1), "~".repeat(300));
     for (site, setup, key, value) in

@@ -69,7 +69,7 @@ impl Cluster {
             members.push(Member::new(policy, id, submitter.clone(), submitted));
             submitters.push(submitter);
         }
-        let mut world = World { policy, members, messages: VecDeque::new() };
+        let mut world = Replicas { policy, members, messages: VecDeque::new() };
         let thread = std::thread::spawn(move || world.run(&taken, &woken));
         Self { submitters, addresses, sockets, policy, orders, wake, thread: Some(thread) }
     }
@@ -143,7 +143,7 @@ fn status(replica: ReplicaId) -> Status {
     Status::new("test".to_owned(), replica, 1)
 }
 
-struct World {
+struct Replicas {
     policy: SingleLeader,
     members: Vec<Member>,
     messages: VecDeque<(ReplicaId, ReplicaId, Message)>,
@@ -185,7 +185,7 @@ impl Member {
     }
 }
 
-impl World {
+impl Replicas {
     fn run(&mut self, orders: &Receiver<(Order, SyncSender<()>)>, woken: &Receiver<()>) {
         loop {
             let is_quiet = woken.recv_timeout(HEARTBEAT).is_err();

@@ -135,7 +135,11 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Adds the actions that only a replica alone has. Returns whether it may take any: not beyond the bounds.
-    pub(crate) fn actions_alone(&self, state: &State<P>, actions: &mut Vec<Action<P>>) -> bool {
+    pub(crate) fn single_replica_actions(
+        &self,
+        state: &State<P>,
+        actions: &mut Vec<Action<P>>,
+    ) -> bool {
         let Some(Isolation { me, peers }) = self.isolation() else { return true };
         let Some(process) = &state.place(*me).process else { return true };
         if !peers.is_within_bounds(&process.replica) {

@@ -1,9 +1,11 @@
 //! The cluster as a [`stateright::Model`], for Stateright's checkers and its Explorer.
 //!
+//! The actions of a state are listed in `model/enabled.rs`, and `model/transition.rs` computes the next state. This file only passes
+//! Stateright's calls on to them.
+//!
 //! Stateright's `eventually` accounts for neither faults nor fairness, so a liveness property is given to Stateright as an
-//! invariant of quiescent states. Some properties (*witnesses*) ask whether a state is reachable, and a scenario may expect the
-//! answer no. The public types `Cluster` and `Property` have no field for that expectation, so this module reads it from the
-//! property's description.
+//! invariant of quiescent states. A scenario may also expect that a state is unreachable. `Property` is a released type without a
+//! field for that, so [`Cluster::new`] marks such a property in its description.
 
 use std::sync::atomic::Ordering;
 

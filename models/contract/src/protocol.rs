@@ -260,6 +260,13 @@ impl<P: Protocol> Effects<P> {
         Self { persist: None, send: Vec::new(), reply: Vec::new(), arm: Vec::new() }
     }
 
+    /// Replaces the state to save. If an earlier part of the step has asked for a sync, the new state is synced too.
+    pub fn save(&mut self, persist: Persist<P::Durable>) {
+        let sync =
+            self.persist.as_ref().map_or(persist.sync, |earlier| earlier.sync.min(persist.sync));
+        self.persist = Some(Persist { sync, ..persist });
+    }
+
     /// Whether the step has produced no effects.
     #[must_use]
     pub const fn is_empty(&self) -> bool {

@@ -3,9 +3,10 @@
 //! The laws are that a replica accepts every input in every state, that its steps are deterministic, and that a message stays
 //! irrelevant to a replica once the protocol has declared it obsolete.
 //!
-//! To test these laws, a protocol implements [`Generate`] in its tests, mostly with the strategies in [`generate`], and writes one
-//! test that calls each law. Every step runs on a [`Bench`], which checks the protocol's invariants.
+//! To test these laws, a protocol's tests build [`Laws`], mostly from the strategies in [`generate`], and have one test that calls
+//! each law. Every step runs on a [`Bench`], which checks the protocol's invariants.
 
+mod by_trait;
 pub mod generate;
 #[doc(hidden)]
 pub mod shape;
@@ -21,17 +22,10 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::{TestError, TestRunner};
 
-/// Configurations and inputs of a protocol, sensible or not.
-pub trait Generate: Invariants {
-    /// Its configurations.
-    fn configurations() -> impl Strategy<Value = Self>;
-
-    /// Messages of every kind.
-    fn messages() -> impl Strategy<Value = Self::Message>;
-
-    /// All timers.
-    fn timers() -> impl Strategy<Value = Self::Timer>;
-}
+pub use by_trait::{
+    Generate, an_only_replica_never_doubts, every_input_is_legal, lives,
+    obsolete_messages_stay_obsolete, steps_are_deterministic, strangers_are_ignored,
+};
 
 /// An event at one replica.
 #[derive(Clone, Debug)]
@@ -55,27 +49,166 @@ pub struct Life<P: Protocol> {
     pub events: Vec<Event<P>>,
 }
 
-/// Lives of replicas. None receives messages of its own.
-pub fn lives<P: Generate>() -> impl Strategy<Value = Life<P>> {
-    let message = (generate::replicas(), P::messages())
-        .prop_map(|(from, message)| Event::Input(Input::Message { from, message }));
-    let request = (generate::clients(), generate::requests())
-        .prop_map(|(from, request)| Event::Input(Input::Request { from, request }));
-    let event = prop_oneof![
-        8 => message,
-        5 => request,
-        4 => P::timers().prop_map(|timer| Event::Input(Input::Timeout(timer))),
-        1 => generate::numbers().prop_map(|reading| Event::Clock(Timestamp(reading))),
-        1 => Just(Event::Restart),
-    ];
-    (P::configurations(), any::<u8>(), vec(event, 0..40)).prop_map(|(protocol, me, mut events)| {
-        let me = me % protocol.replicas();
-        events.retain(|event| match event {
-            Event::Input(Input::Message { from, .. }) => *from != ReplicaId(me),
-            Event::Input(_) | Event::Clock(_) | Event::Restart => true,
+/// The laws, with the strategies that draw a protocol's configurations and inputs.
+pub struct Laws<P: Protocol> {
+    configurations: BoxedStrategy<P>,
+    messages: BoxedStrategy<P::Message>,
+    timers: BoxedStrategy<P::Timer>,
+}
+
+impl<P: Invariants> Laws<P> {
+    /// The strategies should draw messages of every kind, and all timers.
+    pub fn new(
+        configurations: impl Strategy<Value = P> + 'static,
+        messages: impl Strategy<Value = P::Message> + 'static,
+        timers: impl Strategy<Value = P::Timer> + 'static,
+    ) -> Self {
+        Self {
+            configurations: configurations.boxed(),
+            messages: messages.boxed(),
+            timers: timers.boxed(),
+        }
+    }
+
+    /// Lives of replicas. None receives messages of its own.
+    pub fn lives(&self) -> impl Strategy<Value = Life<P>> + use<P> {
+        let message = (generate::replicas(), self.messages.clone())
+            .prop_map(|(from, message)| Event::Input(Input::Message { from, message }));
+        let request = (generate::clients(), generate::requests())
+            .prop_map(|(from, request)| Event::Input(Input::Request { from, request }));
+        let event = prop_oneof![
+            8 => message,
+            5 => request,
+            4 => self.timers.clone().prop_map(|timer| Event::Input(Input::Timeout(timer))),
+            1 => generate::numbers().prop_map(|reading| Event::Clock(Timestamp(reading))),
+            1 => Just(Event::Restart),
+        ];
+        (self.configurations.clone(), any::<u8>(), vec(event, 0..40)).prop_map(
+            |(protocol, me, mut events)| {
+                let me = me % protocol.replicas();
+                events.retain(|event| match event {
+                    Event::Input(Input::Message { from, .. }) => *from != ReplicaId(me),
+                    Event::Input(_) | Event::Clock(_) | Event::Restart => true,
+                });
+                Life { protocol, me, events }
+            },
+        )
+    }
+
+    /// Every input is legal in every state: none causes a panic or violates an invariant, and the replica can start
+    /// again from what it has persisted.
+    ///
+    /// # Panics
+    /// With the shortest life that was found, if the law is broken.
+    pub fn every_input_is_legal(&self) {
+        check(&self.lives(), |life| {
+            let mut bench = Bench::start(life.protocol, life.me);
+            for event in life.events.into_iter().chain(once(Event::Restart)) {
+                happen(&mut bench, event);
+            }
         });
-        Life { protocol, me, events }
-    })
+    }
+
+    /// The same events have the same effects and lead to the same state.
+    ///
+    /// # Panics
+    /// With the shortest life that was found, if the law is broken.
+    pub fn steps_are_deterministic(&self) {
+        check(&self.lives(), |life| {
+            let mut one = Bench::start(life.protocol.clone(), life.me);
+            let mut other = Bench::start(life.protocol, life.me);
+            for event in life.events {
+                assert_eq!(happen(&mut one, event.clone()), happen(&mut other, event));
+                assert_eq!(one.replica, other.replica);
+            }
+        });
+    }
+
+    /// A message does nothing if its sender is one of `strangers`, which are named for a replica: those that cannot have sent it.
+    ///
+    /// # Panics
+    /// With the shortest life that was found, if the law is broken.
+    pub fn strangers_are_ignored(&self, strangers: impl Fn(&Bench<P>) -> Vec<u8>) {
+        check(&(self.lives(), vec(self.messages.clone(), 1..20)), |(life, messages)| {
+            let mut bench = Bench::start(life.protocol, life.me);
+            for event in life.events {
+                happen(&mut bench, event);
+            }
+            let known = bench.replica.clone();
+            for from in strangers(&bench) {
+                for message in &messages {
+                    assert_eq!(
+                        bench.receive(from, message.clone()),
+                        Effects::none(),
+                        "{message:?}"
+                    );
+                    assert_eq!(bench.replica, known, "{message:?}");
+                }
+            }
+        });
+    }
+
+    /// The only replica of a cluster does not doubt its disk: only other replicas can end a doubt.
+    ///
+    /// # Panics
+    /// With the shortest life that was found, if the law is broken; and if no replica was the only one.
+    pub fn an_only_replica_never_recovers(&self) {
+        let found = Cell::new(false);
+        check(&self.lives(), |life| {
+            let mut bench = Bench::start(life.protocol, life.me);
+            for event in life.events {
+                happen(&mut bench, event);
+            }
+            if let Some(disk) = bench.disk.as_ref().filter(|_| bench.protocol.replicas() == 1) {
+                found.set(true);
+                assert_eq!(bench.protocol.doubting(disk, true, 1), None);
+            }
+        });
+        assert!(found.get(), "no replica was the only one");
+    }
+
+    /// A message that its receiver calls obsolete does nothing, neither at once nor after any later events. At most it
+    /// restarts a timer that is armed.
+    ///
+    /// Only messages count that `may_arrive` at a replica in this state: a protocol may rely on what its other replicas
+    /// never send.
+    ///
+    /// # Panics
+    /// With the shortest life that was found, if the law is broken; and if no message was obsolete.
+    pub fn obsolete_messages_stay_obsolete(
+        &self,
+        lives: impl Strategy<Value = Life<P>>,
+        may_arrive: impl Fn(&P::Message, &Bench<P>) -> bool,
+    ) {
+        let found = Cell::new(false);
+        let messages = vec((generate::replicas(), self.messages.clone()), 1..40);
+        check(&(lives, messages, 0..40_usize), |(life, messages, now)| {
+            let (mut before, mut bench) = (life.events, Bench::start(life.protocol, life.me));
+            let after = before.split_off(now.min(before.len()));
+            for event in before {
+                happen(&mut bench, event);
+            }
+            let is_obsolete = |(from, message): &(ReplicaId, P::Message)| {
+                *from != bench.me
+                    && may_arrive(message, &bench)
+                    && bench.protocol.is_obsolete(message, *from, &bench.replica)
+            };
+            let obsolete: Vec<_> = messages.into_iter().filter(is_obsolete).collect();
+            found.set(found.get() || !obsolete.is_empty());
+            for event in once(None).chain(after.into_iter().map(Some)) {
+                if let Some(event) = event {
+                    happen(&mut bench, event);
+                }
+                for (from, message) in &obsolete {
+                    let (known, armed) = (bench.replica.clone(), bench.armed.clone());
+                    let effects = bench.receive(from.0, message.clone());
+                    assert_eq!(effects.outward_count(), 0, "{message:?}: {effects:?}");
+                    assert_eq!((&bench.replica, &bench.armed), (&known, &armed), "{message:?}");
+                }
+            }
+        });
+        assert!(found.get(), "no message was obsolete");
+    }
 }
 
 /// Lets an event happen.
@@ -88,116 +221,6 @@ pub fn happen<P: Invariants>(bench: &mut Bench<P>, event: Event<P>) -> Effects<P
         }
         Event::Restart => bench.restart(),
     }
-}
-
-/// Every input is legal in every state: none causes a panic or violates an invariant, and the replica can start
-/// again from what it has persisted.
-///
-/// # Panics
-/// With the shortest life that was found, if the law is broken.
-pub fn every_input_is_legal<P: Generate>() {
-    check(&lives::<P>(), |life| {
-        let mut bench = Bench::start(life.protocol, life.me);
-        for event in life.events.into_iter().chain(once(Event::Restart)) {
-            happen(&mut bench, event);
-        }
-    });
-}
-
-/// The same events have the same effects and lead to the same state.
-///
-/// # Panics
-/// With the shortest life that was found, if the law is broken.
-pub fn steps_are_deterministic<P: Generate>() {
-    check(&lives::<P>(), |life| {
-        let mut one = Bench::start(life.protocol.clone(), life.me);
-        let mut other = Bench::start(life.protocol, life.me);
-        for event in life.events {
-            assert_eq!(happen(&mut one, event.clone()), happen(&mut other, event));
-            assert_eq!(one.replica, other.replica);
-        }
-    });
-}
-
-/// A message does nothing if its sender is one of `strangers`, which are named for a replica: those that cannot have sent it.
-///
-/// # Panics
-/// With the shortest life that was found, if the law is broken.
-pub fn strangers_are_ignored<P: Generate>(strangers: impl Fn(&Bench<P>) -> Vec<u8>) {
-    check(&(lives::<P>(), vec(P::messages(), 1..20)), |(life, messages)| {
-        let mut bench = Bench::start(life.protocol, life.me);
-        for event in life.events {
-            happen(&mut bench, event);
-        }
-        let known = bench.replica.clone();
-        for from in strangers(&bench) {
-            for message in &messages {
-                assert_eq!(bench.receive(from, message.clone()), Effects::none(), "{message:?}");
-                assert_eq!(bench.replica, known, "{message:?}");
-            }
-        }
-    });
-}
-
-/// The only replica of a cluster does not doubt its disk: only other replicas can end a doubt.
-///
-/// # Panics
-/// With the shortest life that was found, if the law is broken; and if no replica was the only one.
-pub fn an_only_replica_never_doubts<P: Generate>() {
-    let found = Cell::new(false);
-    check(&lives::<P>(), |life| {
-        let mut bench = Bench::start(life.protocol, life.me);
-        for event in life.events {
-            happen(&mut bench, event);
-        }
-        if let Some(disk) = bench.disk.as_ref().filter(|_| bench.protocol.replicas() == 1) {
-            found.set(true);
-            assert_eq!(bench.protocol.doubting(disk, true, 1), None);
-        }
-    });
-    assert!(found.get(), "no replica was the only one");
-}
-
-/// A message that its receiver calls obsolete does nothing, neither at once nor after any later events. At most it
-/// restarts a timer that is armed.
-///
-/// Only messages count that `may_arrive` at a replica in this state: a protocol may rely on what its other replicas
-/// never send.
-///
-/// # Panics
-/// With the shortest life that was found, if the law is broken; and if no message was obsolete.
-pub fn obsolete_messages_stay_obsolete<P: Generate>(
-    lives: impl Strategy<Value = Life<P>>,
-    may_arrive: impl Fn(&P::Message, &Bench<P>) -> bool,
-) {
-    let found = Cell::new(false);
-    let messages = vec((generate::replicas(), P::messages()), 1..40);
-    check(&(lives, messages, 0..40_usize), |(life, messages, now)| {
-        let (mut before, mut bench) = (life.events, Bench::start(life.protocol, life.me));
-        let after = before.split_off(now.min(before.len()));
-        for event in before {
-            happen(&mut bench, event);
-        }
-        let is_obsolete = |(from, message): &(ReplicaId, P::Message)| {
-            *from != bench.me
-                && may_arrive(message, &bench)
-                && bench.protocol.is_obsolete(message, *from, &bench.replica)
-        };
-        let obsolete: Vec<_> = messages.into_iter().filter(is_obsolete).collect();
-        found.set(found.get() || !obsolete.is_empty());
-        for event in once(None).chain(after.into_iter().map(Some)) {
-            if let Some(event) = event {
-                happen(&mut bench, event);
-            }
-            for (from, message) in &obsolete {
-                let (known, armed) = (bench.replica.clone(), bench.armed.clone());
-                let effects = bench.receive(from.0, message.clone());
-                assert_eq!(effects.outward_count(), 0, "{message:?}: {effects:?}");
-                assert_eq!((&bench.replica, &bench.armed), (&known, &armed), "{message:?}");
-            }
-        }
-    });
-    assert!(found.get(), "no message was obsolete");
 }
 
 /// Tries a law with many values.

@@ -26,7 +26,7 @@
 //!
 //! A replica that was down gets the writes that it missed when reads write them back. If they are enabled, hinted handoff
 //! (`handoff.rs`) and anti-entropy (`anti_entropy.rs`) deliver them, too. A replica whose disk has lost synced data copies the
-//! data of the other replicas before it answers queries again (`doubt.rs`).
+//! data of the other replicas before it answers queries again (`lost_disk.rs`).
 //!
 //! # A read
 //!
@@ -39,7 +39,7 @@
 //! | a replica adopts a value with a greater timestamp | `on_store` |
 //! | propagation phase, of both writes and reads | `store`, `on_stored` |
 //!
-//! # Rooms
+//! # Folders
 //!
 //! | Folder | Contents |
 //! |---|---|
@@ -47,8 +47,9 @@
 //! | `machine/` | the state, the messages and the handlers; `step.rs` dispatches each input to its handler |
 //! | `check/` | the properties to check, the events that scenarios must reach (witnesses), and the wording of traces |
 //! | `promises.rs` | the settings and faults under which each property is guaranteed |
-//! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping from the code to the theorems |
-//! | `alone/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
+//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
+//! | `proof/` | the configurations that the theorems cover, and the refinement mapping from the handlers' steps to a theorem's actions |
+//! | `single_replica/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
 //! | `scenarios/` | the scenarios, with their expected verdicts |
 
 mod config;
@@ -56,7 +57,7 @@ mod machine;
 
 #[cfg(feature = "model-checking")]
 #[doc(hidden)]
-pub mod alone;
+pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
 #[cfg(feature = "model-checking")]
@@ -68,9 +69,6 @@ pub mod scenarios;
 
 #[cfg(feature = "command-line")]
 pub mod family;
-
-#[cfg(test)]
-mod tests;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};

@@ -1,10 +1,10 @@
 //! States the protocol's guarantees: the settings and faults under which each property must hold, and what the cluster must achieve
 //! once faults end.
 
-use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::{Moment, have_converged};
 use crate::check::properties::*;
 use crate::proof::coverage::choose_quorums;
+use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, Membership, PartialWrite,
     Safeguards, TieBreak, Timer, Versions, WriteBack,

@@ -32,7 +32,7 @@
 //! waits for any prepared transaction that the read might have to see. The coordinator collects the answers in `on_found`, and
 //! reads again if a shard has moved the timestamp forward.
 //!
-//! # Rooms
+//! # Folders
 //!
 //! | Folder | Contents |
 //! |---|---|
@@ -51,9 +51,6 @@ pub mod scenarios;
 
 #[cfg(feature = "command-line")]
 pub mod family;
-
-#[cfg(test)]
-mod tests;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};

@@ -7,7 +7,8 @@
 //!
 //! This tour follows the default settings of nodes, with which the protocol is Raft with pre-vote. A majority commits entries and
 //! elects the leader, and the leader syncs its own disk in parallel with the followers. An *epoch* is Raft's term, and a *position*
-//! is a log index. Paths are relative to `machine/`.
+//! is a log index. A replica's applied state is called *exposed*, and the leader's state after its whole log is called the *tip*. Paths
+//! are relative to `machine/`.
 //!
 //! # A write
 //!
@@ -15,8 +16,9 @@
 //! 2. In `replication/leader.rs`, `on_update` first checks whether the request is a retry, and answers a retry from the client
 //!    table. For a new request, `append` adds an entry to the log and saves it without waiting for the disk, and `replicate` sends
 //!    it to the followers.
-//! 3. In `replication/follower.rs`, `on_append` checks that the follower has the preceding entry. Then `append_entries` truncates
-//!    conflicting entries, appends the new ones and syncs them, and `confirm_appended` sends the acknowledgement.
+//! 3. In `replication/follower.rs`, `on_append` first has `admit_append` check that the follower has the preceding entry. Then
+//!    `append_entries` truncates conflicting entries, appends the new ones and syncs them, and `confirm_appended` sends the
+//!    acknowledgement.
 //! 4. Back in `replication/leader.rs`, `on_appended` records the follower's acknowledgement, and `on_synced` records that the
 //!    leader's own disk has synced. `advance_commit_index` asks `replication/quorum.rs` which position a majority has stored, and
 //!    applies the log up to there. Finally `answer_committed` replies to the client.
@@ -32,7 +34,7 @@
 //! 4. A follower whose log differs from the new leader's rejects its entries, and `on_not_appended` retries from an earlier
 //!    position. If the leader has already compacted that position, `replication/snapshot.rs` sends a snapshot instead.
 //! 5. The old leader restarts as a follower (`recovery/start.rs`). If its disk has lost synced data, it first has to recover, which
-//!    the code calls being in doubt (`recovery/doubt.rs`).
+//!    `recovery/lost_disk.rs` implements.
 //!
 //! # A read
 //!
@@ -45,9 +47,9 @@
 //! | Ongaro and Ousterhout 2014 | Function |
 //! |---|---|
 //! | All servers: become a follower on seeing a higher term | `observe_epoch` |
-//! | AppendEntries 1 and 2: reject an old term, or a missing previous entry | `on_append` |
+//! | AppendEntries 1 and 2: reject an old term, or a missing previous entry | `admit_append` |
 //! | AppendEntries 3 and 4: truncate conflicts, append new entries | `append_entries` |
-//! | AppendEntries 5: take the leader's commit index | `on_append` |
+//! | AppendEntries 5: take the leader's commit index | `commit_up_to` |
 //! | RequestVote: one vote in a term, for an up-to-date log | `grant_vote`, `is_up_to_date` |
 //! | Candidates: vote for oneself, win by a majority | `become_candidate`, `count_votes` |
 //! | Leaders: heartbeats; next and match index | `on_heartbeat`, `on_appended`, `on_not_appended` |
@@ -55,10 +57,10 @@
 //! | InstallSnapshot (§7) | `send_snapshot`, `on_snapshot` |
 //! | Client sessions and read-only requests (§8) | `on_duplicate`, `on_read` |
 //!
-//! Most other settings are branches in these same functions. Two larger topics have their own folders: `membership/` for membership
-//! changes, and `in_sync/` for Kafka's in-sync sets.
+//! Most other settings are branches in these same functions. Three larger topics have their own folders: `membership/` for membership
+//! changes, `in_sync/` for Kafka's in-sync sets, and `ttl/` for keys that expire.
 //!
-//! # Rooms
+//! # Folders
 //!
 //! | Folder | Holds |
 //! |---|---|
@@ -66,8 +68,9 @@
 //! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties to check, the events that scenarios must reach, and the text of counterexamples |
 //! | `promises.rs` | which property is guaranteed under which settings and faults |
-//! | `proof/` | the theorems, the configurations that they cover, and the refinement mapping from the code to them |
-//! | `alone/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
+//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
+//! | `proof/` | the configurations that the theorems cover, and the refinement mapping from the handlers' steps to a theorem's actions |
+//! | `single_replica/` | the single-replica check: what simulated peers may send to one replica, and how that replica must respond |
 //! | `scenarios/` | the scenarios, each with its expected results |
 
 mod config;
@@ -75,7 +78,7 @@ mod machine;
 
 #[cfg(feature = "model-checking")]
 #[doc(hidden)]
-pub mod alone;
+pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
 #[cfg(feature = "model-checking")]
@@ -88,9 +91,6 @@ pub mod scenarios;
 #[cfg(feature = "command-line")]
 pub mod family;
 
-#[cfg(test)]
-mod tests;
-
 #[cfg(feature = "model-checking")]
 pub use check::{properties, recovering, witnesses};
 pub use config::policy::{Accepting, Changing, Joining, Leaving, Monitors};
@@ -102,6 +102,8 @@ pub use config::safeguard::{Safeguard, Safeguards};
 pub use config::spelling;
 pub use config::validity::NeverAcknowledged;
 pub use machine::message::Message;
+#[doc(hidden)]
+pub use machine::recovery::lost_disk::REMINDER;
 pub use machine::recovery::saving::{Part, SAVING_ORDER};
 pub use machine::replay::Replayed;
 pub use machine::state::{

@@ -1,7 +1,7 @@
 //! Lists which properties are guaranteed under which settings and faults.
 
-use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::properties::*;
+use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{
     AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Persistence, ReadRule,
     Rejoin, Safeguards, SingleLeader, Truncation, Visibility,

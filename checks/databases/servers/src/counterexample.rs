@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use holdfast_cluster::{Address, Verdict};
 use holdfast_products::{Chosen, Product, Promise, Translation};
 
-use super::deeds::{Deed, deeds, with_partition};
+use super::actions::{ServerAction, deeds, with_partition};
 use holdfast_ask::Decision;
 use holdfast_family::ask::Workload;
 use holdfast_family::catalog::{Family, family};
@@ -51,7 +51,7 @@ impl<'a> Search<'a> {
 pub(super) struct Counterexample {
     pub(super) statement: Statement,
     pub(super) replicas: usize,
-    pub(super) deeds: Vec<Deed>,
+    pub(super) deeds: Vec<ServerAction>,
     /// The leader at the end of the trace.
     pub(super) leader: usize,
 }
@@ -160,7 +160,7 @@ fn repeated(
     Some(deeds(&world.cluster.acts(&trace.path)?).map(|(mut deeds, leader)| {
         if ![SINGLE_LEADER, MULTI_LEADER].contains(&family) {
             // Before they acknowledge, equals send messages that are theirs alone.
-            deeds.retain(|deed| !matches!(deed, Deed::Replicate { .. }));
+            deeds.retain(|deed| !matches!(deed, ServerAction::Replicate { .. }));
         }
         let deeds = if is_replaced { with_partition(deeds) } else { deeds };
         Counterexample { statement: judged.statement, replicas, deeds, leader }

@@ -9,7 +9,7 @@ mod client;
 mod consul;
 mod couchdb;
 mod counterexample;
-mod deeds;
+mod actions;
 mod engines;
 mod epmd;
 mod etcd;
@@ -40,9 +40,9 @@ use std::time::Duration;
 use holdfast_contract::vocabulary::{Key, Operation, Value};
 use holdfast_products::{Chosen, Outcome, Product, Recipe, is_same};
 
+use actions::ServerAction;
 pub use counterexample::Search;
 use counterexample::{Counterexample, MULTI_LEADER};
-use deeds::Deed;
 use engines::{ENGINES, Engine};
 use holdfast_family::error::Failure;
 use holdfast_family::verdict::Status;
@@ -228,7 +228,7 @@ fn perform(
     let mut servers = start(engine, chosen, &names)?;
     introduce(&*servers, chosen, &names, out)?;
     let mut stage = Stage::new(&mut *servers, &names);
-    let is_cut_off = matches!(found.deeds.first(), Some(Deed::CutOff(_)));
+    let is_cut_off = matches!(found.deeds.first(), Some(ServerAction::CutOff(_)));
     if !stage.servers.elects() && !is_cut_off && names.len() > 1 {
         stage.lag(out)?;
     }
@@ -239,8 +239,8 @@ fn perform(
     stage.look(leader, &found.deeds, out)?;
     let mut evidence = Vec::new();
     let history = stage.history();
-    let is_seen = seen::tell_judged(&history, &found.statement, &mut evidence)?
-        || seen::tell_unseen(&history, &found.statement, &mut evidence)?;
+    let is_seen = seen::print_violation(&history, &found.statement, &mut evidence)?
+        || seen::print_no_violation(&history, &found.statement, &mut evidence)?;
     let missing = missing(&stage, leader).filter(|_| is_seen);
     match &missing {
         Some((_, missing)) => writeln!(out, "\n{}", styled(BAD, &format!("✗ {missing}")))?,

@@ -92,7 +92,7 @@ impl Machine {
         let program = command.get_program().to_string_lossy();
         let child = started.map_err(Failure::while_doing(format!("starting {program}")))?;
         self.running.insert(id, child);
-        self.tell_cleaner()
+        self.notify_cleaner()
     }
 
     /// The file with the output of a server.
@@ -101,7 +101,7 @@ impl Machine {
     }
 
     /// Tells the cleaner which servers run.
-    fn tell_cleaner(&mut self) -> Result<(), Failure> {
+    fn notify_cleaner(&mut self) -> Result<(), Failure> {
         let running: Vec<_> =
             self.running.values().map(|child| format!("-{}", child.id())).collect();
         let told = self.cleaner.stdin.as_mut().map_or(Ok(()), |input| {
@@ -207,7 +207,7 @@ impl Machine {
             // ignored: it may have ended by itself.
             let _ = child.kill().and_then(|()| child.wait());
             // ignored: the id of a process that has ended does no harm.
-            let _ = self.tell_cleaner();
+            let _ = self.notify_cleaner();
         }
     }
 }

@@ -32,7 +32,7 @@ pub(super) fn survive(
     rounds: usize,
     out: &mut dyn Write,
 ) -> Result<Outcome, Failure> {
-    let mut run = Run::new(Stage::new(servers, names), names.len());
+    let mut run = Experiment::new(Stage::new(servers, names), names.len());
     for round in 1..=rounds {
         let restarts = restart && !round.is_multiple_of(2);
         let followers: Vec<_> = (0..names.len()).filter(|id| *id != run.leader).collect();
@@ -46,7 +46,7 @@ pub(super) fn survive(
         let lives_on = confirmed && round.is_multiple_of(2);
         let next = run.fail_over(lives_on)?;
         if let Some(found) = run.missed(next, round)? {
-            return run.tell_missed(&found, next, round, out);
+            return run.print_missed_write(&found, next, round, out);
         }
         if lives_on {
             run.ask_the_old_leader(next)?;
@@ -65,7 +65,7 @@ pub(super) fn survive(
 }
 
 /// The servers, and what clients know.
-struct Run<'a> {
+struct Experiment<'a> {
     stage: Stage<'a>,
     /// How many servers there are.
     servers: usize,
@@ -77,7 +77,7 @@ struct Run<'a> {
     unanswered: usize,
 }
 
-impl<'a> Run<'a> {
+impl<'a> Experiment<'a> {
     fn new(stage: Stage<'a>, servers: usize) -> Self {
         Self { stage, servers, leader: 0, written: 0, acknowledged: 0, unanswered: 0 }
     }
@@ -148,7 +148,7 @@ impl<'a> Run<'a> {
     }
 
     /// Prints what the new leader has instead of the last acknowledged value: it may only be late.
-    fn tell_missed(
+    fn print_missed_write(
         &mut self,
         found: &str,
         next: usize,

@@ -41,7 +41,7 @@ pub fn verdict(history: &str) -> String {
 
 /// Prints the violation of `statement` that the nodes' clients saw. Returns whether there was one.
 pub fn tell(history: &str, statement: &Statement, out: &mut dyn Write) -> Result<bool, Failure> {
-    if tell_judged(history, statement, out)? {
+    if print_violation(history, statement, out)? {
         return Ok(true);
     }
     if let Some(seen) = unjudged(history, statement) {
@@ -52,11 +52,11 @@ pub fn tell(history: &str, statement: &Statement, out: &mut dyn Write) -> Result
         let said = "nodes cannot reproduce this: they do not offer a command of the trace with these policies";
         return Err(Failure::Usage(said.to_owned()));
     }
-    tell_unseen(history, statement, out)
+    print_no_violation(history, statement, out)
 }
 
 /// Prints the violation of `statement` that `check judge` finds in `history`. Returns whether there was one.
-pub(super) fn tell_judged(
+pub(super) fn print_violation(
     history: &str,
     statement: &Statement,
     out: &mut dyn Write,
@@ -80,7 +80,7 @@ pub(super) fn tell_judged(
 }
 
 /// Prints that clients saw no violation of `statement`.
-pub(super) fn tell_unseen(
+pub(super) fn print_no_violation(
     history: &str,
     statement: &Statement,
     out: &mut dyn Write,

@@ -10,7 +10,7 @@ use holdfast_contract::vocabulary::{ClientId, Key, Operation};
 use holdfast_products::Outcome;
 use serde_json::json;
 
-use super::deeds::Deed;
+use super::actions::ServerAction;
 use super::machine::until;
 use super::{Servers, text};
 use holdfast_family::error::Failure;
@@ -47,27 +47,31 @@ impl<'a> Stage<'a> {
         self.history.iter().map(|line| format!("{line}\n")).collect()
     }
 
-    pub(super) fn perform(&mut self, deed: &Deed, out: &mut dyn Write) -> Result<(), Failure> {
+    pub(super) fn perform(
+        &mut self,
+        deed: &ServerAction,
+        out: &mut dyn Write,
+    ) -> Result<(), Failure> {
         match &deed.played(|replica| self.server(replica)) {
-            Deed::Ask { client, at, operation } => {
+            ServerAction::Ask { client, at, operation } => {
                 if self.ask(*client, *at, operation, out)? {
                     writeln!(out, "       (waits)")?;
                 } else {
                     self.hear(*client, false, out)?;
                 }
             }
-            Deed::Hear { client } if self.clients.contains_key(client) => {
+            ServerAction::Hear { client } if self.clients.contains_key(client) => {
                 self.tell(&format!("Client {} is answered:", client.0), out)?;
                 self.hear(*client, true, out)?;
             }
             // It was answered at once.
-            Deed::Hear { .. } => {}
-            Deed::CutOff(id) => {
+            ServerAction::Hear { .. } => {}
+            ServerAction::CutOff(id) => {
                 self.servers.cut_off(*id);
                 let (one, how) = (the(&self.names[*id]), self.servers.isolation());
                 self.tell(&format!("{one} {how}."), out)?;
             }
-            Deed::Replicate { to } => {
+            ServerAction::Replicate { to } => {
                 self.servers.replicate(*to);
                 self.tell(
                     &format!(
@@ -78,16 +82,16 @@ impl<'a> Stage<'a> {
                     out,
                 )?;
             }
-            Deed::Kill(id) => {
+            ServerAction::Kill(id) => {
                 self.tell(&format!("The process of the {} is killed.", self.names[*id]), out)?;
                 self.servers.kill(*id);
             }
-            Deed::Start(id) => {
+            ServerAction::Start(id) => {
                 self.tell(&format!("The {} starts again.", self.names[*id]), out)?;
                 self.servers.start_again(*id)?;
             }
-            Deed::StopWaiting(id) => self.stop_waiting(*id, out)?,
-            Deed::Promote { follower, old } => {
+            ServerAction::StopWaiting(id) => self.stop_waiting(*id, out)?,
+            ServerAction::Promote { follower, old } => {
                 let fails = old.map(|old| {
                     self.servers.kill(old);
                     format!("The {} fails, and ", self.names[old])
@@ -130,8 +134,8 @@ impl<'a> Stage<'a> {
             return self.tell(&waited, out);
         }
         // A leader shows what waits when it restarts.
-        self.perform(&Deed::Kill(id), out)?;
-        self.perform(&Deed::Start(id), out)
+        self.perform(&ServerAction::Kill(id), out)?;
+        self.perform(&ServerAction::Start(id), out)
     }
 
     fn tell(&mut self, what: &str, out: &mut dyn Write) -> Result<(), Failure> {
@@ -240,20 +244,20 @@ impl<'a> Stage<'a> {
     pub(super) fn look(
         &mut self,
         leader: usize,
-        deeds: &[Deed],
+        deeds: &[ServerAction],
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
         for client in self.clients.keys().copied().collect::<Vec<_>>() {
             self.hear(client, false, &mut sink())?;
         }
         let written = deeds.iter().find_map(|deed| match deed {
-            Deed::Ask { operation: Operation::Write { key, .. }, .. } => Some(key.clone()),
+            ServerAction::Ask { operation: Operation::Write { key, .. }, .. } => Some(key.clone()),
             _ => None,
         });
         let Some(key) = written else { return Ok(()) };
         let read = Operation::Read { key };
         let asked = deeds.iter().filter_map(|deed| match deed {
-            Deed::Ask { client, at, operation } => Some((*client, *at, operation)),
+            ServerAction::Ask { client, at, operation } => Some((*client, *at, operation)),
             _ => None,
         });
         if asked.clone().next_back().is_some_and(|(_, at, last)| (at, last) == (leader, &read)) {

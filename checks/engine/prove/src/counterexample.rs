@@ -78,7 +78,7 @@ fn spaced(name: &str) -> String {
 }
 
 /// Describes the structure `found`, in which `goal` is false after `effect`.
-pub(crate) fn tell(
+pub(crate) fn describe_structure(
     solver: &mut Solver,
     found: &Proposal,
     system: &System,
@@ -110,7 +110,7 @@ pub(crate) fn tell(
     });
     let fixed = Vec::from_iter(fixed.map(|relation| {
         let (name, sorts) = &vocabulary.relations[relation];
-        Fixed { name, sorts, tuples: found.structure.tuples(vocabulary, relation) }
+        FixedRelation { name, sorts, tuples: found.structure.tuples(vocabulary, relation) }
     }));
     let orders =
         fixed.iter().filter_map(|it| Some((it.ordered_sort()?, it.tuples.clone()))).collect();
@@ -213,13 +213,13 @@ fn satisfying(
 }
 
 /// A relation that no action changes.
-struct Fixed<'a> {
+struct FixedRelation<'a> {
     name: &'a str,
     sorts: &'a [SortId],
     tuples: Vec<Vec<usize>>,
 }
 
-impl Fixed<'_> {
+impl FixedRelation<'_> {
     /// The sort of both arguments, if this is a binary relation on one sort.
     fn ordered_sort(&self) -> Option<SortId> {
         matches!(self.sorts, [one, other] if one == other).then(|| self.sorts[0])
@@ -256,7 +256,7 @@ impl Fixed<'_> {
 }
 
 /// The fixed relations, and the values of functions.
-fn setting(names: &Names<'_>, relations: &[Fixed<'_>]) -> Vec<String> {
+fn setting(names: &Names<'_>, relations: &[FixedRelation<'_>]) -> Vec<String> {
     let mut lines: Vec<_> = relations.iter().map(|it| it.line(names)).collect();
     let functions = names.solver.vocabulary.functions.iter().zip(&names.found.structure.functions);
     for ((name, from, to), values) in functions {

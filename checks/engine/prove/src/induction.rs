@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use crate::counterexample::{Counterexample, tell};
+use crate::counterexample::{Counterexample, describe_structure};
 use crate::formula::{Formula, Variable, fresh};
 use crate::protocol::{Effect, System, plain};
 use crate::sat::Lit;
@@ -240,7 +240,8 @@ impl<'a> Claim<'a> {
                 solver.read(&relation.holds, true);
             }
             let Some(found) = smallest(&mut solver, most) else { continue };
-            let told = tell(&mut solver, &found, self.system, self.effect, self.goal());
+            let told =
+                describe_structure(&mut solver, &found, self.system, self.effect, self.goal());
             return Answer::Broken(Box::new(told));
         }
         Answer::Undecided("no counterexample is small".to_owned())

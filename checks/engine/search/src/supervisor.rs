@@ -94,7 +94,7 @@ pub struct Ticket {
     cause: OnceLock<Cause>,
     states: AtomicUsize,
     most_states: AtomicUsize,
-    interlude: Mutex<Option<Interlude>>,
+    interlude: Mutex<Option<BetweenLevels>>,
     /// The time of finished interludes, which does not count against the limit.
     credit: Mutex<Duration>,
     replica_states: OnceLock<Vec<(String, usize)>>,
@@ -109,9 +109,9 @@ pub struct Ticket {
 type Work = dyn FnMut(usize, &Ticket) + Send;
 
 /// See [`Ticket::between_levels`].
-struct Interlude(Box<Work>);
+struct BetweenLevels(Box<Work>);
 
-impl fmt::Debug for Interlude {
+impl fmt::Debug for BetweenLevels {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Interlude")
     }
@@ -199,11 +199,11 @@ impl Ticket {
     /// Makes the search call `work` with its state count after each level. The counts do not depend on the number of threads.
     #[doc(hidden)]
     pub fn between_levels(&self, work: Box<Work>) {
-        *self.interlude.lock().unwrap_or_else(PoisonError::into_inner) = Some(Interlude(work));
+        *self.interlude.lock().unwrap_or_else(PoisonError::into_inner) = Some(BetweenLevels(work));
     }
 
     pub(crate) fn end_level(&self, states: usize) {
-        if let Some(Interlude(work)) =
+        if let Some(BetweenLevels(work)) =
             &mut *self.interlude.lock().unwrap_or_else(PoisonError::into_inner)
         {
             let begun = Instant::now();

@@ -21,15 +21,15 @@ pub fn search_together(
     team: &Team<'_>,
     ticket: &Arc<Ticket>,
 ) -> Result<(Option<Found>, Share), Failure> {
-    use crate::team::{Group, Trouble};
+    use crate::team::{Group, JoinError};
 
     match Group::gather(team, ticket) {
         Ok(group) => {
             let (found, share) = crate::scale_out::search(new, space, group, ticket);
             Ok((Some(found), share))
         }
-        Err(Trouble::Failure(failure)) => Err(failure),
-        Err(Trouble::Stopped(loss)) => Ok((None, Share { loss, ..Share::default() })),
+        Err(JoinError::Failure(failure)) => Err(failure),
+        Err(JoinError::Stopped(loss)) => Ok((None, Share { loss, ..Share::default() })),
     }
 }
 

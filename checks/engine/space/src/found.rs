@@ -12,8 +12,8 @@ use holdfast_search::supervisor::{Cause, Ticket};
 
 use crate::model::Cluster;
 use crate::parts::Parts;
-use crate::trace::{Path, Trace, told};
-use crate::way::Ways;
+use crate::paths::PathBuilder;
+use crate::trace::{Path, Trace, describe_path};
 
 /// The result of a search.
 #[derive(Clone, Debug)]
@@ -67,7 +67,7 @@ impl Exploration {
         let has_path = panic.is_some() || !latest.is_empty() || routes.iter().any(Option::is_some);
         let orbits = if found.orbits.is_some() && has_path { Orbits::of(parts) } else { None };
         let mut ways =
-            Ways { parts, representatives: orbits.as_ref().map(Orbits::representatives) };
+            PathBuilder { parts, representatives: orbits.as_ref().map(Orbits::representatives) };
         let cluster = &parts.judged;
         let states =
             |id: ReplicaId| (cluster.protocol.title(id), parts.tables.replica_states(id.0.into()));
@@ -76,7 +76,7 @@ impl Exploration {
         let end = End::of(cluster, panic.map(|panic| ways.panic(&panic)), found.exhausted, ticket);
         let traces = routes.iter().enumerate().map(|(property, route)| {
             let route = route.as_ref()?;
-            told(cluster, &ways.route(route), route.then, Some(property))
+            describe_path(cluster, &ways.route(route), route.then, Some(property))
         });
         Self {
             states: found.states,
@@ -132,7 +132,7 @@ impl End {
             Some(path) => {
                 let said = path.last().and_then(|(state, _)| state.panicked.as_deref());
                 let message = said.unwrap_or("a panic without a message").to_owned();
-                Self::Panicked { message, trace: told(cluster, &path, Then::Found, None) }
+                Self::Panicked { message, trace: describe_path(cluster, &path, Then::Found, None) }
             }
             None if exhausted => Self::Exhausted,
             None => ticket.cause().map_or(Self::Satisfied, Self::Truncated),

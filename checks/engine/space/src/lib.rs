@@ -4,7 +4,7 @@
 //! [`explore`] is the interface of this package. The search itself is in [`holdfast_search`], which is independent of any protocol.
 //! This package gives the search the steps and the results of properties, which the cluster model computes once for each part of a
 //! state. It works on the type-erased protocol (`any`), so it is compiled once. `parts` defines the parts, `step` computes their steps,
-//! `judge` evaluates properties, and `way` turns numbers into traces. `obsolete` and `symmetric` test what two reductions assume.
+//! `judge` evaluates properties, and `paths` turns numbers into traces. `obsolete` and `symmetric` test what two reductions assume.
 //!
 //! A state has one *node* for each replica with its inbox, and a *front* with everything else. The replica's own state, without the inbox,
 //! is its *place*. The steps of a node may depend only on the node, on whether machines can still crash, and on the partition. The steps of
@@ -16,7 +16,7 @@ pub mod any;
 pub mod explore;
 mod corpus;
 mod counts;
-mod faces;
+mod typed;
 mod found;
 #[doc(hidden)]
 pub mod guided;
@@ -35,8 +35,8 @@ mod space;
 mod stateright;
 mod step;
 mod symmetric;
-mod terrain;
+mod walkable;
 pub mod trace;
 mod traffic;
 pub mod walk;
-mod way;
+mod paths;

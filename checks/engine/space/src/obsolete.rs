@@ -20,7 +20,7 @@ use crate::action::next_state;
 use crate::found::{End, Exploration};
 use crate::model::{Action, Cluster, Envelope, Property, State};
 use crate::parts::Parts;
-use crate::trace::{Path, told};
+use crate::trace::{Path, describe_path};
 
 type Messages = BTreeSet<Shared<Envelope>>;
 
@@ -70,7 +70,7 @@ impl Parts {
         match self.run_that_misses(&suspects, &dropping, ticket) {
             Some(actions) => {
                 let trace = path_of(cluster, actions)
-                    .and_then(|path| told(cluster, &path, Then::Found, Some(property)));
+                    .and_then(|path| describe_path(cluster, &path, Then::Found, Some(property)));
                 found.traces[property] = Some(trace.expect("the cluster has taken these steps"));
             }
             None => found.end = ticket.cause().map_or(End::Exhausted, End::Truncated),

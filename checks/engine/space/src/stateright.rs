@@ -23,7 +23,7 @@ use stateright::{Checker, Expectation, Model};
 use crate::action::next_state;
 use crate::found::{End, Exploration};
 use crate::model::{Action, Cluster, Property, State};
-use crate::trace::{Path, ending_in_panic, told};
+use crate::trace::{Path, describe_path, ending_in_panic};
 
 /// Explores `cluster` breadth first with `threads` threads. With one thread, every path is the shortest.
 pub(crate) fn search_breadth_first(
@@ -47,7 +47,9 @@ pub(crate) fn search_breadth_first(
     };
     // This comes first, because the time limit may pass while the traces are built.
     let counted = counted(&checker, panic);
-    let trace = |(index, path): (usize, Option<_>)| told(cluster, &path?, Then::Found, Some(index));
+    let trace = |(index, path): (usize, Option<_>)| {
+        describe_path(cluster, &path?, Then::Found, Some(index))
+    };
     let traces = paths.into_iter().enumerate().map(trace).collect();
     // Stateright's parallel searches do not report the depth.
     let depth = (threads == 1).then(|| checker.max_depth().saturating_sub(1));

@@ -72,7 +72,7 @@ pub(crate) fn retraced(cluster: &Cluster, path: &[usize], property: usize) -> Op
             _ => (cluster.is_quiescent(last) && !is_good(last)).then_some(Then::Nothing),
         },
     };
-    told(cluster, &steps, then?, Some(property))
+    describe_path(cluster, &steps, then?, Some(property))
 }
 
 /// Whether a cycle is weakly fair: it only takes steps that are due, and postpones none that is always possible.
@@ -111,7 +111,7 @@ pub(crate) fn follow(cluster: &Cluster, path: &[usize]) -> Option<Path> {
 }
 
 /// Describes a path to a finding about `property` as text and as indices. `None` if the cluster has no such path.
-pub(crate) fn told(
+pub(crate) fn describe_path(
     cluster: &Cluster,
     steps: &Path,
     then: Then,

@@ -19,7 +19,7 @@ use holdfast_search::walk::{Properties, Walk, Walker};
 use crate::action::{next_state, possible};
 use crate::model::{Action, Cluster, State};
 use crate::parts::Parts;
-use crate::trace::{Path, Trace, told};
+use crate::trace::{Path, Trace, describe_path};
 
 /// The number of steps that may be replayed to shorten one trace.
 const REPLAYED: usize = 400_000;
@@ -227,7 +227,7 @@ impl Replay<'_> {
             Goal::Panic => None,
             Goal::OnTheWay(property) | Goal::AtTheEnd(property) => Some(property),
         };
-        told(self.cluster, &shortest, Then::Found, property)
+        describe_path(self.cluster, &shortest, Then::Found, property)
     }
 
     /// Takes `steps`, skipping those that are disabled. Returns the path if it reaches the goal.

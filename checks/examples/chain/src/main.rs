@@ -1,6 +1,6 @@
 //! An example that model-checks chain replication. Try `cargo run`, and then `cargo run -- explain reads-anywhere`.
 
-mod alone;
+mod single_replica;
 mod proof;
 mod protocol;
 mod refinement;
@@ -21,7 +21,7 @@ impl Own for Chain {
     }
 
     fn alone() -> Vec<Alone<Self>> {
-        alone::worlds()
+        single_replica::cases()
     }
 }
 

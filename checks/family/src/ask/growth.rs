@@ -92,7 +92,7 @@ impl<'a> Growth<'a> {
         for round in 0..7 {
             if round == 3 {
                 self.walk(resources);
-                self.tell_violations(&mut tell);
+                self.describe_violations(&mut tell);
             }
             for at in 0..own {
                 let (workload, found) = &self.workloads[at];
@@ -105,7 +105,7 @@ impl<'a> Growth<'a> {
                     let both = self.workloads[at].1.take().into_iter();
                     let both = both.chain(schedule::run(&jobs, resources.clone()));
                     self.workloads[at].1 = both.max_by_key(|it| it.exploration.states);
-                    self.tell_violations(&mut tell);
+                    self.describe_violations(&mut tell);
                 }
             }
             if round == 1 && !std::mem::replace(&mut self.has_told, true) {
@@ -160,7 +160,7 @@ impl<'a> Growth<'a> {
         }
     }
 
-    fn tell_violations(&mut self, tell: &mut impl FnMut(News)) {
+    fn describe_violations(&mut self, tell: &mut impl FnMut(News)) {
         let found = self.workloads.iter().filter_map(|(it, found)| Some((it, found.as_ref()?)));
         for (workload, judged) in
             found.flat_map(|(it, found)| found.told().map(move |one| (it, one)))

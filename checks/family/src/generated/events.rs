@@ -67,7 +67,7 @@ pub(super) enum Event {
 
 /// The evidence that an event has taken effect in a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Sign {
+pub(super) enum Evidence {
     /// The preparation is complete, or the event is a property of the whole scenario.
     Given,
     /// A step of this kind has happened.
@@ -92,7 +92,7 @@ pub(super) struct Described {
     pub(super) subject: &'static str,
     /// The event multiplies the number of states by about 2 to this power.
     pub(super) weight: i8,
-    pub(super) sign: Sign,
+    pub(super) sign: Evidence,
 }
 
 const fn event(
@@ -100,7 +100,7 @@ const fn event(
     name: &'static str,
     group: Events,
     weight: i8,
-    sign: Sign,
+    sign: Evidence,
 ) -> Described {
     Described { event, name, group, subject: name, weight, sign }
 }
@@ -111,15 +111,15 @@ impl Described {
     }
 }
 
-const fn crash(crash: Crash) -> Sign {
-    Sign::Step(Kind::Crash(crash))
+const fn crash(crash: Crash) -> Evidence {
+    Evidence::Step(Kind::Crash(crash))
 }
 
 /// All events, in the order of [`Event`].
 #[rustfmt::skip]
 pub(super) const EVENTS: &[Described] = {
     use Events::{Clocks, Collections, Common, Log, Members, Quorums, ThirdReplica, Timeouts, Transactions};
-    use Sign::{Given, Requests, Step, Suspicion};
+    use Evidence::{Given, Requests, Step, Suspicion};
     &[
         event(Event::Everything, "everything", Common, 0, Given),
         event(Event::Three, "three", ThirdReplica, 3, Given).of("size"),
@@ -140,8 +140,8 @@ pub(super) const EVENTS: &[Described] = {
         event(Event::ReplicaLoss, "replica-loss", Common, 1, crash(Crash::Permanent)),
         event(Event::Failover, "failover", Log, 5, Suspicion { is_at_server: false }),
         event(Event::Timeout, "timeout", Timeouts, 3, Suspicion { is_at_server: true }),
-        event(Event::SecondTimeout, "second-timeout", Events::SecondTimeout, 2, Sign::LastSuspicion),
-        event(Event::Repetition, "repetition", Common, 3, Sign::Repetition),
+        event(Event::SecondTimeout, "second-timeout", Events::SecondTimeout, 2, Evidence::LastSuspicion),
+        event(Event::Repetition, "repetition", Common, 3, Evidence::Repetition),
         event(Event::Tick, "tick", Clocks, 2, Step(Kind::Tick)),
         event(Event::ClockJump, "clock-jump", Clocks, 2, Step(Kind::SetClock)).of("clock"),
         event(Event::WallClockAhead, "wall-clock-ahead", Clocks, 2, Step(Kind::Tick)).of("clock"),

@@ -12,7 +12,7 @@ use holdfast_cluster::Tier;
 
 use super::events::Event;
 use super::features::{Features, Set};
-use super::generator::{Generator, Made};
+use super::generator::{Generator, GuaranteeSet};
 use super::trial::{HASTY, Memos, PATIENT, Trial};
 use crate::explore::interrupt;
 
@@ -112,7 +112,7 @@ struct Planner<'a> {
     needs: Vec<Set>,
     /// The uncovered combinations. Maps a combination that lacks one feature to the features that complete it.
     open: BTreeMap<Set, Set>,
-    promises: BTreeMap<Set, Option<Made>>,
+    promises: BTreeMap<Set, Option<GuaranteeSet>>,
     /// The trials so far, with their number of runs.
     tried: BTreeSet<(Set, u64)>,
     memos: Memos,
@@ -227,11 +227,11 @@ impl<'a> Planner<'a> {
     }
 
     /// The guarantees in the smallest scenario of `set`. `None` if nodes do not run it.
-    fn promises_of(&mut self, set: Set) -> Option<Made> {
+    fn promises_of(&mut self, set: Set) -> Option<GuaranteeSet> {
         self.promises_in(self.with_needs(set))
     }
 
-    fn promises_in(&mut self, world: Set) -> Option<Made> {
+    fn promises_in(&mut self, world: Set) -> Option<GuaranteeSet> {
         let generator = self.generator;
         *self.promises.entry(world).or_insert_with(|| generator.promises(world).ok())
     }
@@ -275,7 +275,7 @@ impl<'a> Planner<'a> {
         let filled = self.filled(smallest, combination.is_subset(self.events));
         for (world, runs) in [(filled, HASTY), (smallest, PATIENT)] {
             if self.is_open(combination) && self.tried.insert((world, runs)) {
-                self.try_world(world, runs, combination);
+                self.keep_if_covering(world, runs, combination);
             }
         }
         if self.is_open(combination) {
@@ -301,7 +301,7 @@ impl<'a> Planner<'a> {
             for at in best {
                 candidates = candidates.difference(Set::of(at));
                 let grown = world.union(self.with_needs(Set::of(at)));
-                let is_made = |promises: Option<Made>| {
+                let is_made = |promises: Option<GuaranteeSet>| {
                     promises.zip(made).is_some_and(|(it, made)| made & !it == 0)
                 };
                 if self.features.weight(grown) <= heaviest
@@ -323,7 +323,7 @@ impl<'a> Planner<'a> {
     }
 
     /// Keeps `world` if it covers `wanted`.
-    fn try_world(&mut self, world: Set, runs: u64, wanted: Set) {
+    fn keep_if_covering(&mut self, world: Set, runs: u64, wanted: Set) {
         let Some(made) = self.promises_in(world) else { return };
         let Ok(trial) = self.generator.trial(world, runs, &mut self.memos) else { return };
         if !trial.acted.iter().any(|acted| wanted.is_subset(*acted)) {

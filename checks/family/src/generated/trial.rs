@@ -9,7 +9,7 @@ use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, State}
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{Outcome, Refusal};
 
-use super::events::{Event, Sign};
+use super::events::{Event, Evidence};
 use super::features::{Features, Set};
 use super::setup::Setup;
 use crate::explore::{AnyCluster, Random};
@@ -88,7 +88,8 @@ impl Tried<'_> {
     }
 
     fn run(&self, mut state: State<Erased>, mut random: Random) -> (Set, State<Erased>) {
-        let given = self.features.events(self.set).filter(|(_, event)| event.sign == Sign::Given);
+        let given =
+            self.features.events(self.set).filter(|(_, event)| event.sign == Evidence::Given);
         let without_twin = self.twins.iter().filter(|(_, twin)| twin.is_none());
         let mut acted: Set =
             given.map(|(at, _)| at).chain(without_twin.map(|(at, _)| *at)).collect();
@@ -135,7 +136,7 @@ impl Tried<'_> {
     fn shows(
         &self,
         event: Event,
-        sign: Sign,
+        sign: Evidence,
         before: &State<Erased>,
         action: &Action<Erased>,
         after: &State<Erased>,
@@ -147,18 +148,18 @@ impl Tried<'_> {
             _ => None,
         };
         match sign {
-            Sign::Given => true,
-            Sign::Step(kind) => Kind::of(action) == kind,
-            Sign::Repetition => timer.is_some_and(|(_, purpose)| purpose == Purpose::Progress),
-            Sign::Suspicion { is_at_server } => timer.is_some_and(|(replica, purpose)| {
+            Evidence::Given => true,
+            Evidence::Step(kind) => Kind::of(action) == kind,
+            Evidence::Repetition => timer.is_some_and(|(_, purpose)| purpose == Purpose::Progress),
+            Evidence::Suspicion { is_at_server } => timer.is_some_and(|(replica, purpose)| {
                 let [was, is] = [before, after]
                     .map(|of| of.place(replica).process.as_ref().map(|it| &it.replica));
                 purpose == Purpose::Suspicion
                     && (replica == self.setup.server) == is_at_server
                     && (was != is || before.network != after.network)
             }),
-            Sign::LastSuspicion => after.budget.suspicions == 0,
-            Sign::Requests => self.takes_up(event, before, action, after),
+            Evidence::LastSuspicion => after.budget.suspicions == 0,
+            Evidence::Requests => self.takes_up(event, before, action, after),
         }
     }
 

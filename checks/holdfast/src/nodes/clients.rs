@@ -15,13 +15,13 @@ use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Valu
 use holdfast_family::calls::Call;
 use holdfast_family::own::Own;
 
-use super::trying::words;
+use super::commands::words;
 
 /// The timeout for a reply. Nodes time out earlier, and then reply with an error.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// The clients of a scenario, while they run.
-struct Run<'a, P: Own> {
+struct RunningClients<'a, P: Own> {
     protocol: &'a P,
     clients: &'static [Client],
     gateways: &'a [SocketAddr],
@@ -61,7 +61,7 @@ pub(super) fn run<P: Own>(
         heard_from: vec![0; count],
         has_failed: false,
     };
-    let run = Run {
+    let run = RunningClients {
         protocol,
         clients: scenario.clients,
         gateways,
@@ -118,7 +118,7 @@ fn judge<P: Own>(scenario: &Scenario<P>, history: &History) -> Result<(), String
     if broken.is_empty() { Ok(()) } else { Err(format!("nodes violated {}", broken.join(", "))) }
 }
 
-impl<P: Own> Run<'_, P> {
+impl<P: Own> RunningClients<'_, P> {
     fn told(&self) -> MutexGuard<'_, Told> {
         self.told.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -3,7 +3,7 @@
 
 mod clients;
 mod machine;
-mod trying;
+mod commands;
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -105,6 +105,6 @@ impl<P: Sendable> OwnNode for AsNode<P> {
     }
 
     fn examples(&self) -> Vec<(u8, String)> {
-        trying::examples::<P>(self.0.replicas())
+        commands::examples::<P>(self.0.replicas())
     }
 }

@@ -12,7 +12,7 @@ use holdfast_family::verdict::Status;
 
 use super::black_box::{BlackBox, Checked};
 use super::sweep::sweep;
-use super::world::{PREFIX, World};
+use super::workload::{PREFIX, Workload};
 
 /// Explores the quick scenarios, extends the scenarios to long random runs, and prints their verdicts.
 ///
@@ -68,14 +68,14 @@ pub fn assert_sweep<P: Checked>(time: Duration) {
 /// The `main` function of a program's package. Its commands accept the names of handwritten scenarios and of those from a sweep.
 #[must_use]
 pub fn main<P: Checked>() -> ExitCode {
-    if let Some(problem) = named_worlds::<P>().find_map(Result::err) {
+    if let Some(problem) = named_workloads::<P>().find_map(Result::err) {
         eprintln!("error: {problem}");
         return ExitCode::from(2);
     }
     holdfast_check::main_of(|| {
         let mut family = Family::of::<BlackBox<P>>();
         let entries: Vec<_> =
-            named_worlds::<P>().flatten().map(|world| world.entry::<P>()).collect();
+            named_workloads::<P>().flatten().map(|world| world.entry::<P>()).collect();
         family
             .sections
             .extend((!entries.is_empty()).then_some(Section { title: "Sweep", entries }));
@@ -84,9 +84,9 @@ pub fn main<P: Checked>() -> ExitCode {
 }
 
 /// The generated scenarios that are named on the command line.
-fn named_worlds<P: Checked>() -> impl Iterator<Item = Result<World, String>> {
+fn named_workloads<P: Checked>() -> impl Iterator<Item = Result<Workload, String>> {
     let words = std::env::args_os().skip(1).filter_map(|word| word.into_string().ok());
     words
         .filter(|word| word.starts_with(PREFIX))
-        .map(|name| World::named::<P>(name.split(SEPARATOR).next().unwrap_or_default()))
+        .map(|name| Workload::named::<P>(name.split(SEPARATOR).next().unwrap_or_default()))
 }

@@ -11,7 +11,7 @@ mod interface;
 mod live;
 mod sweep;
 mod table;
-mod world;
+mod workload;
 
 pub use black_box::{BlackBox, Checked, Packet, Replica};
 pub use checking::{assert_scenarios, assert_sweep, main};

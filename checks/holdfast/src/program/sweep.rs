@@ -1,4 +1,4 @@
-//! A sweep checks a program without handwritten scenarios. It takes long random runs, and then explores generated scenarios (`World`
+//! A sweep checks a program without handwritten scenarios. It takes long random runs, and then explores generated scenarios (`Workload`
 //! in the code) with more and more requests and faults. It counts steps and states and reads no clock, so every machine checks the same.
 
 use std::io::{Write, stderr};
@@ -15,7 +15,7 @@ use holdfast_family::schedule::on_threads;
 use holdfast_family::units::thousands;
 
 use super::black_box::Checked;
-use super::world::World;
+use super::workload::Workload;
 
 /// The work for each second of a sweep: steps of random runs, and states of searches with and without a digest.
 const STEPS_A_SECOND: f64 = 4_000.0;
@@ -50,7 +50,7 @@ pub(super) fn sweep<P: Checked>(time: Duration) -> Result<String, String> {
         left: states / 2,
         each: states / SHARES,
     };
-    let can_prepare = World::can_prepare::<P>();
+    let can_prepare = Workload::can_prepare::<P>();
     let exhausted = searches().by_size::<P>(can_prepare)?;
     searches().failovers::<P>(can_prepare)?;
     let condition = P::USUAL
@@ -64,7 +64,7 @@ pub(super) fn sweep<P: Checked>(time: Duration) -> Result<String, String> {
 
 /// Takes random runs until their total length reaches `steps`.
 fn run<P: Checked>(steps: usize) -> Result<String, String> {
-    let runs = |seed| RandomRuns::extending(World::drawn::<P>(seed).entry::<P>());
+    let runs = |seed| RandomRuns::extending(Workload::drawn::<P>(seed).entry::<P>());
     let (mut count, mut taken, mut answers) = (0, 0, 0);
     while taken + count * SETUP < steps {
         let seeds = Vec::from_iter((count as u64..).take(THREADS));
@@ -107,12 +107,12 @@ struct Searches {
 impl Searches {
     /// Explores the generated scenarios in order of size. Returns a line of summary for each size.
     fn by_size<P: Checked>(mut self, can_prepare: bool) -> Result<String, String> {
-        let (mut too_large, mut told) = (Vec::<World>::new(), String::new());
+        let (mut too_large, mut told) = (Vec::<Workload>::new(), String::new());
         for size in 1..=LARGEST {
             let begin =
-                |world: World| [Some(world.clone()), can_prepare.then(|| world.beginning(true))];
+                |world: Workload| [Some(world.clone()), can_prepare.then(|| world.beginning(true))];
             let worlds: Vec<_> =
-                World::all::<P>(size).into_iter().flat_map(begin).flatten().collect();
+                Workload::all::<P>(size).into_iter().flat_map(begin).flatten().collect();
             let (mut exhausted, mut states, mut first_open) = (0, 0, None);
             for world in &worlds {
                 let is_skipped = self.left == 0 || too_large.iter().any(|it| world.includes(it));
@@ -137,7 +137,7 @@ impl Searches {
     }
 
     fn failovers<P: Checked>(mut self, can_prepare: bool) -> Result<(), String> {
-        let mut worlds = (1..LARGEST - 1).flat_map(World::failovers::<P>);
+        let mut worlds = (1..LARGEST - 1).flat_map(Workload::failovers::<P>);
         while let Some(world) = worlds.next().filter(|_| self.left > 0) {
             self.exhaust::<P>(&world.beginning(can_prepare))?;
         }
@@ -145,7 +145,7 @@ impl Searches {
     }
 
     /// Explores `world`, and returns its number of states if the search completes. On success, the caller must audit the digest.
-    fn exhaust<P: Checked>(&mut self, world: &World) -> Result<Option<usize>, String> {
+    fn exhaust<P: Checked>(&mut self, world: &Workload) -> Result<Option<usize>, String> {
         let (entry, ticket) = (world.entry::<P>(), self.supervisor.watch(Duration::MAX));
         let Some(cluster) = entry.cluster.any().filter(|_| entry.problem.is_none()) else {
             return Ok(None);

@@ -1,11 +1,10 @@
 //! Makes a copy of the workspace in which the protocols contain the mutants, and builds that copy once for all mutants.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use holdfast_check::faults::{Fate as Untried, Fault as Listed, about};
+use holdfast_check::faults::{Fate as Untried, Fault as Listed, about, mirror_with};
 use holdfast_mutants::{Seeding, Sources, Written, first_error};
 use serde_json::Value;
 
@@ -63,29 +62,21 @@ pub(crate) fn build_unit_tests(
     root: &Path,
     protocols: impl Iterator<Item = &'static str>,
 ) -> Result<Vec<(&'static str, PathBuf)>, String> {
-    let package = |protocol| if protocol == SHARED { "contract" } else { protocol };
-    let packages: Vec<_> = protocols.map(|of| (of, format!("holdfast-{}", package(of)))).collect();
-    if packages.is_empty() {
-        return Ok(Vec::new());
-    }
-    let mut command = cargo(&root.join(COPY), "test");
-    command.args(["--lib", "--no-run"]);
-    for (_, package) in &packages {
-        command.args(["--package", package]);
-    }
-    let built = command.output().map_err(|error| format!("cargo: {error}"))?;
-    let program = |package: &str| {
-        let of_package = |message: &Value| message["target"]["name"] == package.replace('-', "_");
-        let mut artifacts = messages(&built).filter(of_package);
-        artifacts.find_map(|message| message["executable"].as_str().map(PathBuf::from))
+    let program = |protocol: &'static str| {
+        let mut command = cargo(&root.join(COPY), "test");
+        let (package, target) = if protocol == SHARED {
+            ("holdfast-contract", "--lib".to_owned())
+        } else {
+            ("holdfast-models", format!("--test={}", protocol.replace('-', "_")))
+        };
+        command.args(["--no-run", "--package", package, &target]);
+        let built = command.output().map_err(|error| format!("cargo: {error}"))?;
+        let program = messages(&built).find_map(|it| it["executable"].as_str().map(PathBuf::from));
+        let failed =
+            || format!("the unit tests of {protocol} do not compile:\n{}", first_error(&built));
+        Ok((protocol, program.ok_or_else(failed)?))
     };
-    let failed = |package: &str| {
-        format!("the unit tests of {package} do not compile:\n{}", first_error(&built))
-    };
-    let programs = packages.iter().map(|(protocol, package)| {
-        program(package).map(|program| (*protocol, program)).ok_or_else(|| failed(package))
-    });
-    programs.collect()
+    protocols.map(program).collect()
 }
 
 /// Writes the copy. Files that stay the same are left alone, so that little is compiled again.
@@ -98,49 +89,14 @@ fn write(root: &Path, copy: &Path, sources: &Sources) -> Result<(), String> {
         let needs = "[dependencies]\nholdfast-switch.workspace = true\n";
         texts.insert(manifest, text.replacen("[dependencies]\n", needs, 1));
     }
-    COPIED.iter().try_for_each(|part| mirror(root, copy, Path::new(part), &texts))
+    let other = |path: &Path| texts.get(path.strip_prefix(root).ok()?).cloned();
+    COPIED.iter().try_for_each(|part| mirror_with(&root.join(part), &copy.join(part), &other))
 }
 
 /// The manifest of the package that has `file`.
 fn package(root: &Path, file: &Path) -> Option<PathBuf> {
     let manifests = file.ancestors().skip(1).map(|folder| folder.join("Cargo.toml"));
     manifests.into_iter().find(|manifest| root.join(manifest).is_file())
-}
-
-/// Copies `part` of `root`, with other `texts` for some files.
-fn mirror(
-    root: &Path,
-    copy: &Path,
-    part: &Path,
-    texts: &BTreeMap<PathBuf, String>,
-) -> Result<(), String> {
-    let (from, to) = (root.join(part), copy.join(part));
-    if !from.is_dir() {
-        let wanted = match texts.get(part) {
-            Some(text) => text.clone().into_bytes(),
-            None => fs::read(&from).map_err(about(&from))?,
-        };
-        if !fs::read(&to).is_ok_and(|present| present == wanted) {
-            fs::write(&to, wanted).map_err(about(&to))?;
-        }
-        return Ok(());
-    }
-    fs::create_dir_all(&to).map_err(about(&to))?;
-    for entry in fs::read_dir(&to).map_err(about(&to))? {
-        let path = entry.map_err(about(&to))?.path();
-        if path.file_name().is_some_and(|name| !from.join(name).exists()) {
-            let removed =
-                if path.is_dir() { fs::remove_dir_all(&path) } else { fs::remove_file(&path) };
-            removed.map_err(about(&path))?;
-        }
-    }
-    for entry in fs::read_dir(&from).map_err(about(&from))? {
-        let entry = entry.map_err(about(&from))?;
-        if entry.file_name() != "target" {
-            mirror(root, copy, &part.join(entry.file_name()), texts)?;
-        }
-    }
-    Ok(())
 }
 
 /// The command that builds this program in the copy.

@@ -37,9 +37,9 @@ use harmless::Harmless;
 use process::WORK;
 use protocols::{Scope, protocol};
 use reached::Reached;
-use report::{Results, Told};
+use report::{Listing, Results};
 use selection::Selection;
-use trial::{Effort, Trials, try_alone};
+use trial::{Effort, Trials, try_unswitched};
 use unit_tests::Findings;
 use vectors::Vectors;
 
@@ -135,7 +135,7 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
             let code = report::list(&faults, &mut io::stdout().lock())
                 .map_err(|error| error.to_string())?;
             let needless =
-                || Harmless::read(&root).map(|it| tell_needless(&it, &scope, &unbuilt, |_| false));
+                || Harmless::read(&root).map(|it| print_needless(&it, &scope, &unbuilt, |_| false));
             return if command_line.list { Ok(code) } else { needless() };
         }
     }
@@ -155,7 +155,7 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
             let missed = Vec::from_iter(vectors.missed()?.into_iter().map(|(_, fault)| fault));
             report::list(&missed, &mut io::stdout().lock()).map_err(|error| error.to_string())?;
         }
-        is_complete &= vectors.tell_unreached_rules(&mut io::stdout().lock())?;
+        is_complete &= vectors.print_unreached_rules(&mut io::stdout().lock())?;
     }
     Ok(u8::from(!is_complete))
 }
@@ -199,7 +199,7 @@ fn try_faults(
             .record(root)
             .map_err(|failure| failure.to_string())?;
         let tried = faults.switched.iter().zip(&fates);
-        let survivors = tried.filter(|(_, fate)| !fate.is_noticed()).map(|(fault, _)| *fault);
+        let survivors = tried.filter(|(_, fate)| !fate.is_detected()).map(|(fault, _)| *fault);
         unit_tests.renew(root, faults.all(), &survivors.collect::<Vec<_>>(), effort)?;
         unit_tests.write(root)?;
     }
@@ -220,7 +220,7 @@ fn try_faults(
             continue;
         }
         let scenarios = selection::scenarios(scope, [fault]);
-        results.tried.push((fault, try_alone(fault, program, &reached, &scenarios, effort)?));
+        results.tried.push((fault, try_unswitched(fault, program, &reached, &scenarios, effort)?));
     }
     if command_line.record && selection.is_all_derived() {
         let recorded = Seeded::record(root, Seeded(results.tallies()));
@@ -228,13 +228,13 @@ fn try_faults(
             .and_then(|()| Detections::record(root, results.detections()))
             .map_err(|failure| failure.to_string())?;
     }
-    let told = if command_line.survivors { Told::Survivors } else { Told::All };
-    let code = results.tell(told, &mut io::stdout().lock()).map_err(|error| error.to_string())?;
-    Ok(code.max(tell_needless(&harmless, scope, sources, |fault| results.is_detected(fault))))
+    let told = if command_line.survivors { Listing::Survivors } else { Listing::All };
+    let code = results.print(told, &mut io::stdout().lock()).map_err(|error| error.to_string())?;
+    Ok(code.max(print_needless(&harmless, scope, sources, |fault| results.is_detected(fault))))
 }
 
 /// Prints the entries of `harmless` that explain no undetected mutant of `sources`. Returns the exit code.
-fn tell_needless(
+fn print_needless(
     harmless: &Harmless,
     scope: &Scope,
     sources: &Sources,

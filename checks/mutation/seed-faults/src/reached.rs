@@ -15,7 +15,7 @@ use holdfast_check::mutation::recorded::RareFunctions;
 use holdfast_mutants::Fault;
 use serde::{Deserialize, Serialize};
 
-use crate::process::{Worker, in_parallel};
+use crate::process::{in_parallel, new_worker};
 use crate::worker::{Answer, Asked, Question, Reach};
 
 /// A function is rare if at most one in this many scenarios of a protocol reaches it.
@@ -46,13 +46,13 @@ impl Reached {
         let mut reached = known.unwrap_or(Self { build, scenarios: BTreeMap::new() });
         let missing: Vec<_> =
             wanted.iter().filter(|name| !reached.scenarios.contains_key(**name)).collect();
-        let worker = || Worker::new(program);
+        let worker = || new_worker(program);
         let found = in_parallel(threads, &missing, worker, |worker, name| {
             let scenario = (**name).to_owned();
             // Incomplete coverage would hide scenarios from the mutants, so this search has no time limit.
             match worker.ask(&Question::Scenario(Asked { scenario, fault: None }), Duration::MAX)? {
                 Some(Answer::Reached(reach)) => Ok(reach),
-                Some(Answer::Noticed(it)) => Err(format!(
+                Some(Answer::Detected(it)) => Err(format!(
                     "{name} fails without any mutant ({}). Run `check` first",
                     it.because
                 )),

@@ -10,12 +10,12 @@ use crate::harmless::Harmless;
 use crate::protocols::protocol;
 use crate::trial::Fate;
 use crate::unit_tests::Findings;
-use crate::worker::By;
+use crate::worker::DetectedBy;
 use holdfast_mutants::Fault;
 
 /// What is printed.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Told {
+pub(crate) enum Listing {
     /// Every mutant.
     All,
     /// The mutants that survived, or showed no harm and failed no check that restates a rule.
@@ -60,7 +60,7 @@ impl Results<'_> {
             let tally = tallies.entry(protocol(&fault.file).to_owned()).or_default();
             tally.tried += 1;
             match fate {
-                Fate::Noticed { .. } => tally.noticed += 1,
+                Fate::Detected { .. } => tally.noticed += 1,
                 _ if self.unit_tests.test(fault).is_some() => tally.unit_tested += 1,
                 _ if self.harmless.why(fault).is_some() => tally.harmless += 1,
                 Fate::Idle => tally.idle += 1,
@@ -75,7 +75,7 @@ impl Results<'_> {
         let mut all: BTreeMap<String, Detections> = BTreeMap::new();
         for (fault, fate) in &self.tried {
             let detections = all.entry(protocol(&fault.file).to_owned()).or_default();
-            detections.harmful += usize::from(fate.by().is_some_and(|by| by <= By::Panic));
+            detections.harmful += usize::from(fate.by().is_some_and(|by| by <= DetectedBy::Panic));
             detections.by_vectors += usize::from(self.by_vectors.contains(&identity(fault)));
         }
         all
@@ -84,22 +84,25 @@ impl Results<'_> {
     /// Whether `fault` was tried, and a scenario, a test vector or a unit test detects it.
     pub(crate) fn is_detected(&self, fault: &Fault) -> bool {
         let mut tried = self.tried.iter().filter(|(other, _)| identity(other) == identity(fault));
-        tried.any(|(_, fate)| fate.is_noticed() || self.unit_tests.test(fault).is_some())
+        tried.any(|(_, fate)| fate.is_detected() || self.unit_tests.test(fault).is_some())
     }
 
     /// Prints the results. Returns the exit code.
     ///
     /// # Errors
     /// If that cannot be written.
-    pub(crate) fn tell(&self, told: Told, out: &mut dyn Write) -> io::Result<u8> {
+    pub(crate) fn print(&self, told: Listing, out: &mut dyn Write) -> io::Result<u8> {
         for (fault, fate) in &self.tried {
             let is_told = match (told, fate) {
-                (Told::All, _) | (Told::Survivors, Fate::Unreached | Fate::Survived { .. }) => true,
-                (Told::Survivors, Fate::Noticed { noticed, .. }) => noticed.by > By::Behaviour,
-                (Told::Survivors, Fate::Idle) => false,
+                (Listing::All, _)
+                | (Listing::Survivors, Fate::Unreached | Fate::Survived { .. }) => true,
+                (Listing::Survivors, Fate::Detected { detected, .. }) => {
+                    detected.by > DetectedBy::Behaviour
+                }
+                (Listing::Survivors, Fate::Idle) => false,
             };
             if is_told {
-                self.tell_one(fault, fate, out)?;
+                self.print_one(fault, fate, out)?;
             }
         }
         for (fault, why) in &self.unusable {
@@ -108,11 +111,11 @@ impl Results<'_> {
         writeln!(out)?;
         let (tallies, detections) = (self.tallies(), self.detections());
         for (name, tally) in &tallies {
-            let Tally { tried, noticed, unit_tested, idle, harmless } = tally;
+            let Tally { tried, noticed: detected, unit_tested, idle, harmless } = tally;
             let Detections { harmful, by_vectors, .. } = detections[name];
             writeln!(
                 out,
-                "{name:15} {tried:5} mutants: {noticed} detected ({harmful} as harmful, {by_vectors} by test vectors), {unit_tested} only \
+                "{name:15} {tried:5} mutants: {detected} detected ({harmful} as harmful, {by_vectors} by test vectors), {unit_tested} only \
                  by unit tests, {idle} never exercised, {harmless} harmless, {} survived",
                 tally.unexplained()
             )?;
@@ -121,19 +124,19 @@ impl Results<'_> {
         Ok(if !self.unusable.is_empty() { 2 } else { u8::from(has_survivors) })
     }
 
-    fn tell_one(&self, fault: &Fault, fate: &Fate, out: &mut dyn Write) -> io::Result<()> {
+    fn print_one(&self, fault: &Fault, fate: &Fate, out: &mut dyn Write) -> io::Result<()> {
         let by_test = self.unit_tests.test(fault).map(|test| ("unit test", test));
         let harmless = || self.harmless.why(fault).map(|why| ("harmless", why));
         let (word, said) = match (fate, by_test.or_else(harmless)) {
-            (Fate::Noticed { scenario, noticed }, _) => {
-                let word = match noticed.by {
-                    By::Verdict | By::Panic => "detected",
-                    By::Behaviour => "behaviour",
-                    By::Vector => "vector",
-                    By::Steps => "steps",
-                    By::Foundation => "search",
+            (Fate::Detected { scenario, detected }, _) => {
+                let word = match detected.by {
+                    DetectedBy::Verdict | DetectedBy::Panic => "detected",
+                    DetectedBy::Behaviour => "behaviour",
+                    DetectedBy::Vector => "vector",
+                    DetectedBy::Steps => "steps",
+                    DetectedBy::Foundation => "search",
                 };
-                (word, format!("{scenario}: {}", noticed.because))
+                (word, format!("{scenario}: {}", detected.because))
             }
             (Fate::Idle, None) => (
                 "idle",

@@ -8,9 +8,9 @@ use std::time::Duration;
 use holdfast_family::alone::ALONE;
 use holdfast_family::generated::{SEED, SEPARATOR};
 
-use crate::process::{Worker, in_parallel, warn_of_lost_trial};
+use crate::process::{Worker, in_parallel, new_worker, warn_of_lost_trial};
 use crate::reached::{Cost, Reached};
-use crate::worker::{Answer, Asked, By, Noticed, Question};
+use crate::worker::{Answer, Asked, Detected, DetectedBy, Question};
 use holdfast_mutants::Fault;
 
 /// The number that no switch has.
@@ -20,7 +20,7 @@ const NO_SWITCH: u32 = 0;
 const MOST_UNFINISHED: usize = 3;
 
 /// The number of generated scenarios for a mutant that does not need all. Most are tiny, so steps are no measure of their cost.
-const SOME_WORLDS: usize = 24;
+const SOME_GENERATED: usize = 24;
 
 /// Once a mutant is known to change behaviour, each stage of the search for harm gets at most this many steps.
 const STEPS_AFTER_A_CHANGE: usize = 100_000;
@@ -29,7 +29,7 @@ const STEPS_AFTER_A_CHANGE: usize = 100_000;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Fate {
     /// A scenario detected the mutant.
-    Noticed { scenario: String, noticed: Noticed },
+    Detected { scenario: String, detected: Detected },
     /// Scenarios reach the mutated code, but never in a state where the mutant makes a difference.
     Idle,
     /// No scenario reaches the mutated code.
@@ -39,8 +39,8 @@ pub(crate) enum Fate {
 }
 
 impl Fate {
-    pub(crate) const fn is_noticed(&self) -> bool {
-        matches!(self, Self::Noticed { .. })
+    pub(crate) const fn is_detected(&self) -> bool {
+        matches!(self, Self::Detected { .. })
     }
 
     /// The result of two trials of one mutant together: the more serious finding, or else the sum of what was tried.
@@ -62,9 +62,9 @@ impl Fate {
     }
 
     /// What has detected the mutant.
-    pub(crate) const fn by(&self) -> Option<By> {
+    pub(crate) const fn by(&self) -> Option<DetectedBy> {
         match self {
-            Self::Noticed { noticed, .. } => Some(noticed.by),
+            Self::Detected { detected, .. } => Some(detected.by),
             Self::Idle | Self::Unreached | Self::Survived { .. } => None,
         }
     }
@@ -119,7 +119,7 @@ impl Trials<'_> {
         in_parallel(
             self.effort.threads,
             faults,
-            || Worker::new(self.program),
+            || new_worker(self.program),
             |worker, (number, fault)| {
                 let reaching = self.reached.by(*number, self.wanted);
                 self.try_fault(worker, (*number, fault), reaching, needs_all(fault))
@@ -137,9 +137,12 @@ impl Trials<'_> {
         needs_all: bool,
     ) -> Result<Fate, String> {
         let mut fate = match self.by_vectors.get(&number) {
-            Some(case) => Fate::Noticed {
+            Some(case) => Fate::Detected {
                 scenario: case.clone(),
-                noticed: Noticed { by: By::Vector, because: "a recorded step changes".to_owned() },
+                detected: Detected {
+                    by: DetectedBy::Vector,
+                    because: "a recorded step changes".to_owned(),
+                },
             },
             None if !reaching.is_empty() => Fate::Survived { tried: 0, unfinished: 0, left: 0 },
             None if self.reached.passes(number, self.wanted) => return Ok(Fate::Idle),
@@ -147,11 +150,13 @@ impl Trials<'_> {
         };
         // Handwritten mutants are realistic bugs, so they should change a verdict and not only the length of a trace.
         let effort = |fate: &Fate| match fate {
-            Fate::Noticed { noticed, .. } if noticed.by <= By::Panic => None,
-            Fate::Noticed { noticed, .. } if fault.is_derived || noticed.by == By::Behaviour => {
+            Fate::Detected { detected, .. } if detected.by <= DetectedBy::Panic => None,
+            Fate::Detected { detected, .. }
+                if fault.is_derived || detected.by == DetectedBy::Behaviour =>
+            {
                 Some(self.effort.steps.min(STEPS_AFTER_A_CHANGE))
             }
-            Fate::Noticed { .. } => Some(usize::MAX),
+            Fate::Detected { .. } => Some(usize::MAX),
             Fate::Idle | Fate::Unreached | Fate::Survived { .. } => {
                 Some(if needs_all { usize::MAX } else { self.effort.steps })
             }
@@ -182,7 +187,7 @@ impl Trials<'_> {
         let some = if effort(&fate) == Some(usize::MAX) { worlds.clone() } else { spread(&worlds) };
         let left = worlds.len() - some.len();
         fate = stage(fate, &some)?.and(Fate::Survived { tried: 0, unfinished: 0, left });
-        if fate.is_noticed() { Ok(fate) } else { stage(fate, &runs) }
+        if fate.is_detected() { Ok(fate) } else { stage(fate, &runs) }
     }
 }
 
@@ -199,16 +204,16 @@ fn split_by_cost<T>(
     scenarios.split_at_mut(count.max(1).min(scenarios.len()))
 }
 
-/// [`SOME_WORLDS`] of `worlds`, evenly spaced.
+/// [`SOME_GENERATED`] of `worlds`, evenly spaced.
 fn spread<T: Copy>(worlds: &[T]) -> Vec<T> {
-    worlds.iter().copied().step_by(worlds.len().div_ceil(SOME_WORLDS).max(1)).collect()
+    worlds.iter().copied().step_by(worlds.len().div_ceil(SOME_GENERATED).max(1)).collect()
 }
 
 /// Tries a mutant that `program` has without a switch, in all of the `wanted` scenarios if need be.
 ///
 /// # Errors
 /// If the program cannot be started.
-pub(crate) fn try_alone(
+pub(crate) fn try_unswitched(
     fault: &Fault,
     program: &Path,
     reached: &Reached,
@@ -219,7 +224,7 @@ pub(crate) fn try_alone(
     scenarios
         .sort_by_key(|(name, cost)| (!name.contains(ALONE), name.contains(SEPARATOR), cost.steps));
     let effort = Effort { steps: usize::MAX, ..effort };
-    try_one(&mut Worker::new(program), (NO_SWITCH, &fault.id), &scenarios, effort)
+    try_one(&mut new_worker(program), (NO_SWITCH, &fault.id), &scenarios, effort)
 }
 
 fn try_one(
@@ -241,13 +246,13 @@ fn try_one(
         }
         unfinished += usize::from(matches!(answer, None | Some(Answer::Truncated)));
         tried += 1;
-        let Some(Answer::Noticed(noticed)) = answer else { continue };
-        let fate = Fate::Noticed { scenario: (*name).to_owned(), noticed: noticed.clone() };
-        if noticed.by <= By::Panic {
+        let Some(Answer::Detected(detected)) = answer else { continue };
+        let fate = Fate::Detected { scenario: (*name).to_owned(), detected: detected.clone() };
+        if detected.by <= DetectedBy::Panic {
             return Ok(fate);
         }
         // Another scenario may show harm. It is sought with less effort, since the mutant is detected now.
-        if changed.is_none() && noticed.by == By::Behaviour {
+        if changed.is_none() && detected.by == DetectedBy::Behaviour {
             effort.steps = effort.steps.min(spent + STEPS_AFTER_A_CHANGE);
         }
         changed = Some(changed.map_or(fate.clone(), |earlier: Fate| earlier.and(fate)));
@@ -272,7 +277,7 @@ mod tests {
             .expect("the script can be written");
         let (scenarios, effort) =
             ([("a", Cost::default()); 2], Effort { threads: 1, time, steps: 1 });
-        try_one(&mut Worker::new(&program), (1, "m1"), &scenarios, effort)
+        try_one(&mut new_worker(&program), (1, "m1"), &scenarios, effort)
             .expect("the script starts")
     }
 

@@ -92,7 +92,7 @@ impl Findings {
                 threads,
                 faults,
                 || (),
-                |(), fault| noticing(&program, &tests, *fault, time),
+                |(), fault| detecting_test(&program, &tests, *fault, time),
             )?;
             // Mutants may share a description. It is recorded only if tests detect all of them.
             let found: Vec<_> = faults.iter().map(|(_, fault)| key(fault)).zip(found).collect();
@@ -136,7 +136,7 @@ fn coverage(program: &Path, threads: usize) -> Result<Vec<Test>, String> {
 }
 
 /// The first of `tests` that fails with `fault`. A test that crashes or takes longer than `time` has detected nothing.
-fn noticing(
+fn detecting_test(
     program: &Path,
     tests: &[Test],
     (number, fault): (u32, &Fault),

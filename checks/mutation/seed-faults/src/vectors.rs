@@ -13,7 +13,7 @@ use holdfast_mutants::Fault;
 use holdfast_vectors::replay::replay;
 use holdfast_vectors::{Case, Specification, case, choose};
 
-use crate::process::{Worker, in_parallel, warn_of_lost_trial};
+use crate::process::{Worker, in_parallel, new_worker, warn_of_lost_trial};
 use crate::protocols::{SHARED, Scope, protocol};
 use crate::replaying::{Done, Task, read};
 use crate::trial::Effort;
@@ -76,7 +76,7 @@ impl<'a> Vectors<'a> {
         in_parallel(
             self.effort.threads,
             faults,
-            || Worker::new(self.program),
+            || new_worker(self.program),
             |worker, &fault| {
                 let done =
                     self.ask(worker, Task::Detect { file: file.to_owned(), fault, at_most })?;
@@ -142,7 +142,7 @@ impl<'a> Vectors<'a> {
             .collect();
         choose::append(&mut cases, classic);
         if let Some(Done::Cases(more)) =
-            self.ask(&mut Worker::new(self.program), Task::Extend(self.scratch(&cases)?))?
+            self.ask(&mut new_worker(self.program), Task::Extend(self.scratch(&cases)?))?
         {
             choose::append(&mut cases, more);
         }
@@ -184,7 +184,7 @@ impl<'a> Vectors<'a> {
         specification: &Specification,
         missed: &[u32],
     ) -> Result<(Vec<Case>, usize), String> {
-        let worker = || Worker::new(self.program);
+        let worker = || new_worker(self.program);
         let sections = Vec::from_iter(0..specification.sections.len());
         let surveys = in_parallel(self.effort.threads, &sections, worker, |worker, &section| {
             let done = self.ask(worker, Task::Survey { section })?;
@@ -230,7 +230,7 @@ impl<'a> Vectors<'a> {
         let rules = self.specified.rules(self.root, specification).map_err(|it| it.to_string())?;
         let switches = Vec::from_iter(rules.iter().map(|rule| self.switches_of(rule)));
         let Some(Done::Passed(passed)) =
-            self.ask(&mut Worker::new(self.program), Task::Trace(self.scratch(cases)?))?
+            self.ask(&mut new_worker(self.program), Task::Trace(self.scratch(cases)?))?
         else {
             return Err("the worker has not traced the cases".to_owned());
         };
@@ -288,7 +288,7 @@ impl<'a> Vectors<'a> {
     }
 
     /// Names the rules that no published case runs. Returns whether every rule is run.
-    pub(crate) fn tell_unreached_rules(&self, out: &mut dyn Write) -> Result<bool, String> {
+    pub(crate) fn print_unreached_rules(&self, out: &mut dyn Write) -> Result<bool, String> {
         let (unreached, file) = (
             self.note_rules(&(self.specified.specification)(), &mut self.published()?)?,
             self.specified.cases_file(),

@@ -1,12 +1,13 @@
 //! The worker process, which explores scenarios with one mutant switched on. It is this same program, built from the mutated copy of
-//! the workspace. It reads one request per line, and writes one answer for each.
+//! the workspace.
 
 use std::collections::BTreeMap;
-use std::io::{self, BufRead, Write};
+use std::io;
 
 use holdfast_check::catalog::{Entry, families, find};
 use holdfast_check::explore::{Cause, End, Supervisor};
 use holdfast_check::mutation::bounded::{self, Work};
+use holdfast_check::mutation::worker::serve;
 use holdfast_check::verdict::{Finding, Judged, Judgement, Kind, Status, words};
 use holdfast_cluster::Verdict;
 use holdfast_cluster::diagnosis::Concern;
@@ -45,7 +46,7 @@ pub(crate) enum Answer {
     /// The search did not finish, and has found nothing unexpected.
     Truncated,
     /// The scenario had an unexpected result.
-    Noticed(Noticed),
+    Detected(Detected),
     /// The result of a task about test vectors.
     Vectors(Result<Done, String>),
 }
@@ -64,14 +65,14 @@ pub(crate) struct Reach {
 
 /// How a mutant was detected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Noticed {
-    pub(crate) by: By,
+pub(crate) struct Detected {
+    pub(crate) by: DetectedBy,
     pub(crate) because: String,
 }
 
 /// The kind of check that detected a mutant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) enum By {
+pub(crate) enum DetectedBy {
     /// A broken guarantee, or a step outside the proof.
     Verdict,
     /// A handler that panics, as it also does in an endless loop or recursion.
@@ -96,9 +97,8 @@ pub(crate) fn work() -> Result<(), String> {
     let supervisor = Supervisor::new(MEMORY / 4 * 3);
     // Generated scenarios are made once.
     let (mut entries, mut replayer) = (BTreeMap::new(), Replayer::default());
-    for line in io::stdin().lock().lines() {
-        let line = line.map_err(|error| error.to_string())?;
-        let answer = match serde_json::from_str(&line).map_err(|error| error.to_string())? {
+    serve(&mut io::stdout(), |question| {
+        Ok(match question {
             Question::Vectors { protocol, task } => {
                 Answer::Vectors(replayer.answer(&protocol, task))
             }
@@ -115,11 +115,8 @@ pub(crate) fn work() -> Result<(), String> {
                 }
                 answer(entries[&asked.scenario], &supervisor, &asked)?
             }
-        };
-        let answer = serde_json::to_string(&answer).map_err(|error| error.to_string())?;
-        writeln!(io::stdout(), "{answer}").map_err(|error| error.to_string())?;
-    }
-    Ok(())
+        })
+    })
 }
 
 #[cfg(unix)]
@@ -143,7 +140,7 @@ fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Result<Answe
         require_resources(&judgement)?;
         let steps = judgement.exploration.generated.unwrap_or_default();
         return Ok(match judged(entry, &judgement) {
-            noticed @ Answer::Noticed(_) => noticed,
+            detected @ Answer::Detected(_) => detected,
             _ => Answer::Reached(Reach { passed, matters, steps, work }),
         });
     };
@@ -153,11 +150,11 @@ fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Result<Answe
     holdfast_switch::act(0);
     require_resources(&judgement)?;
     // As in `check`: a failed postcondition ends the search of a single replica, and may hide a step outside the proof.
-    let may_hide_harm = matches!(&found, Answer::Noticed(it) if it.by == By::Behaviour)
+    let may_hide_harm = matches!(&found, Answer::Detected(it) if it.by == DetectedBy::Behaviour)
         && entry.name.contains(ALONE);
     let relaxed = may_hide_harm.then(|| entry.relaxed()).flatten();
     Ok(match relaxed.map(|it| answer(&it, supervisor, asked)).transpose()? {
-        Some(Answer::Noticed(harm)) if harm.by <= By::Panic => Answer::Noticed(harm),
+        Some(Answer::Detected(harm)) if harm.by <= DetectedBy::Panic => Answer::Detected(harm),
         Some(_) | None => found,
     })
 }
@@ -180,11 +177,11 @@ fn answer_of_run(runs: &RandomRuns, seed: u64, fault: Option<(u32, Work)>) -> An
     match (failure, reached) {
         (Some(failure), _) => {
             let by = match failure.concern() {
-                None => By::Panic,
-                Some(Concern::Guarantee | Concern::Proof) => By::Verdict,
-                Some(Concern::Behaviour) => By::Behaviour,
+                None => DetectedBy::Panic,
+                Some(Concern::Guarantee | Concern::Proof) => DetectedBy::Verdict,
+                Some(Concern::Behaviour) => DetectedBy::Behaviour,
             };
-            Answer::Noticed(Noticed {
+            Answer::Detected(Detected {
                 by,
                 because: failure.property.unwrap_or("a panic").to_owned(),
             })
@@ -213,22 +210,22 @@ fn judged(entry: &Entry, judgement: &Judgement) -> Answer {
                 End::Panicked { message, .. } => format!("a panic: {message}"),
                 End::Exhausted | End::Satisfied | End::Truncated(_) => "a panic".to_owned(),
             };
-            Answer::Noticed(Noticed { by: By::Panic, because })
+            Answer::Detected(Detected { by: DetectedBy::Panic, because })
         }
         Status::Differs => {
             let wrong =
                 judgement.judged.iter().enumerate().filter(|(_, judged)| {
                     judged.finding != Finding::Undecided && !judged.is_fine()
                 });
-            let noticed = wrong
-                .map(|(property, it)| noticed(entry, property, it))
-                .min_by_key(|noticed| noticed.by);
-            noticed.map_or(Answer::Truncated, Answer::Noticed)
+            let detected = wrong
+                .map(|(property, it)| detected(entry, property, it))
+                .min_by_key(|detected| detected.by);
+            detected.map_or(Answer::Truncated, Answer::Detected)
         }
     }
 }
 
-fn noticed(entry: &Entry, property: usize, judged: &Judged) -> Noticed {
+fn detected(entry: &Entry, property: usize, judged: &Judged) -> Detected {
     let claimed = judged.claimed.map(words).unwrap_or_default();
     let because = format!("{}: {}, not {claimed}", judged.statement.name, judged.finding);
     let are_both_violated = matches!(
@@ -236,16 +233,16 @@ fn noticed(entry: &Entry, property: usize, judged: &Judged) -> Noticed {
         (Some(Verdict::Violated { .. }), Finding::Decided(Verdict::Violated { .. }))
     );
     let by = match judged.statement.kind {
-        Kind::Foundation => By::Foundation,
-        _ if are_both_violated => By::Steps,
+        Kind::Foundation => DetectedBy::Foundation,
+        _ if are_both_violated => DetectedBy::Steps,
         Kind::Guarantee | Kind::Invariant | Kind::Witness | Kind::Liveness => {
             match judged.trace.as_ref().map(|it| entry.cluster.concern(property, Some(&it.path))) {
-                Some(Concern::Guarantee | Concern::Proof) => By::Verdict,
-                Some(Concern::Behaviour) | None => By::Behaviour,
+                Some(Concern::Guarantee | Concern::Proof) => DetectedBy::Verdict,
+                Some(Concern::Behaviour) | None => DetectedBy::Behaviour,
             }
         }
     };
-    Noticed { by, because }
+    Detected { by, because }
 }
 
 #[cfg(all(test, feature = "single-leader"))]

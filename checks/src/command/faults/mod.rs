@@ -13,7 +13,7 @@ use crate::catalog;
 use crate::change::Changed;
 use crate::error::Failure;
 use crate::mutation::edits::{delayed_syncs, handlers};
-use crate::mutation::written::{Fate, listed, selected, tell_named};
+use crate::mutation::written::{Fate, listed, print_named, selected};
 use crate::units::duration;
 use crate::verdict::Status;
 
@@ -57,9 +57,9 @@ pub struct Faults {
     /// The time after which a search that hangs is ended. Such a search has detected nothing.
     #[arg(long, value_name = "TIME", default_value = "2m")]
     time: String,
-    /// For a program with a fault: explores one scenario within a limit, and prints the result.
-    #[arg(long, value_name = "JSON", hide = true)]
-    search: Option<String>,
+    /// For a program with a fault: explores the scenarios that its input names, and prints the results.
+    #[arg(long, hide = true)]
+    work: bool,
     /// For a program with a fault: looks for what it violates near the scenarios, and prints a scenario of this name.
     #[arg(long, value_name = "NAME", hide = true)]
     seek: Option<String>,
@@ -74,9 +74,8 @@ impl Faults {
             return self.of_this_project();
         }
         let time = duration(&self.time).map_err(Failure::Usage)?;
-        if let Some(search) = &self.search {
-            searches::exit_after(time);
-            searches::answer(search, out)?;
+        if self.work {
+            searches::work(out).map_err(Failure::Usage)?;
             return Ok(Status::Fine);
         }
         if let Some(name) = &self.seek {
@@ -90,8 +89,7 @@ impl Faults {
         let is_wanted =
             |fault: &Fault| changed.as_ref().is_none_or(|it| it.meets(&fault.file, &fault.lines));
         let (sources, program) = package.switched(seeding).map_err(Failure::Usage)?;
-        let searches =
-            Searches::measure(&Mutant::switched(&program, 0), &package.folder, &self.time);
+        let searches = Searches::measure(&Mutant::switched(&program, 0), &package.folder, time);
         let mut trials = Trials::new(&package.folder, searches.map_err(Failure::Usage)?)?;
         for (switch, fault) in sources.faults.iter().filter(|(_, fault)| is_wanted(fault)) {
             trials.try_one(fault, Ok(Mutant::switched(&program, *switch)), out)?;
@@ -154,7 +152,7 @@ impl<'a> Trials<'a> {
             Ok(mutant) => self.searches.fate(mutant).map_err(Failure::Usage)?,
             Err(unusable) => (unusable.clone(), false),
         };
-        self.codes.push(tell_named((&fault.id, &fault.what), &fate, out)?);
+        self.codes.push(print_named((&fault.id, &fault.what), &fate, out)?);
         // If a scenario does not finish, its larger variations would not finish either.
         if is_complete && let (Fate::Survived(_), Ok(mutant)) = (fate, mutant) {
             let missing =

@@ -32,7 +32,7 @@ const MOST_UNFINISHED: usize = 6;
 const ANSWERED: &str = "every-request-is-answered";
 
 /// A variation: the name of the original scenario, an environment and clients.
-type World = (&'static str, Environment, &'static [Client]);
+type Variation = (&'static str, Environment, &'static [Client]);
 
 type Count = fn(&mut FaultBudget) -> &mut u8;
 
@@ -184,8 +184,8 @@ impl Nearby {
 }
 
 /// The variations of `entries`, those with the fewest requests first. `faults` has the kinds that may be added.
-fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<World> {
-    let mut worlds: Vec<World> = Vec::new();
+fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<Variation> {
+    let mut worlds: Vec<Variation> = Vec::new();
     for entry in entries {
         let there = finite(entry.environment);
         for count in KINDS {
@@ -208,16 +208,16 @@ fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<World> {
 }
 
 /// Pairs each of `worlds` with each safety property that holds in one of `entries`.
-fn ways(entries: &[&Entry], worlds: Vec<World>) -> Vec<Way> {
+fn ways(entries: &[&Entry], worlds: Vec<Variation>) -> Vec<Way> {
     let claims = entries.iter().flat_map(|entry| &entry.claims);
     let kept = claims.filter(|(one, verdict)| one.kind.is_safety() && *verdict == Verdict::Holds);
     let mut kept: Vec<_> = kept.map(|(one, _)| one.name).collect();
     kept.sort_unstable();
     kept.dedup();
-    let of_world = |(scenario, environment, clients)| {
+    let of_generated = |(scenario, environment, clients)| {
         kept.iter().map(move |property| Way { scenario, property, environment, clients })
     };
-    worlds.into_iter().flat_map(of_world).collect()
+    worlds.into_iter().flat_map(of_generated).collect()
 }
 
 /// Liveness variations of `entries`, with one lost message and unlimited retransmissions and retries. Each also has a version in which
@@ -247,7 +247,7 @@ fn finite(environment: Environment) -> Environment {
 
 /// A scenario with two successive leaders that cannot reach each other. The first has two uncommitted updates, and the second has one.
 /// A third replica then has to choose between their logs.
-fn two_leaders(entries: &[&Entry]) -> Option<World> {
+fn two_leaders(entries: &[&Entry]) -> Option<Variation> {
     let steps = entries.iter().flat_map(|entry| entry.clients).flat_map(|client| client.script);
     let mut updates = Vec::new();
     for step in steps {

@@ -10,7 +10,7 @@ use holdfast_mutants::{Seeding, Sources};
 use toml::{Table, Value};
 
 use crate::error::Failure;
-use crate::mutation::written::{Fate, Fault, about, build, mirror};
+use crate::mutation::written::{Fate, Fault, about, build, mirror_with};
 
 /// The package of this program, and where it was built.
 pub(super) struct Package {
@@ -105,19 +105,17 @@ impl Package {
     /// Writes the copy, with other `texts` for some files.
     fn write(&self, texts: &BTreeMap<PathBuf, String>) -> Result<(), String> {
         let copy = self.copy();
+        let other = |path: &Path| texts.get(path.strip_prefix(&self.folder).ok()?).cloned();
         for entry in fs::read_dir(&self.folder).map_err(about(&self.folder))? {
             let entry = entry.map_err(about(&self.folder))?;
             let name = entry.file_name();
             let is_built = entry.path() == self.target || name == "target";
             if !is_built && name != "Cargo.toml" && !name.to_string_lossy().starts_with('.') {
-                mirror(&entry.path(), &copy.join(&name))?;
+                mirror_with(&entry.path(), &copy.join(&name), &other)?;
             }
         }
-        let manifest = (PathBuf::from("Cargo.toml"), self.manifest()?.0);
-        for (file, text) in texts.iter().chain([(&manifest.0, &manifest.1)]) {
-            fs::write(copy.join(file), text).map_err(about(file))?;
-        }
-        Ok(())
+        let manifest = copy.join("Cargo.toml");
+        fs::write(&manifest, self.manifest()?.0).map_err(about(&manifest))
     }
 }
 
@@ -125,7 +123,7 @@ impl Package {
 fn moved(manifest: &str, folder: &Path) -> Result<(String, String), String> {
     let mut manifest: Table = manifest.parse().map_err(|error| format!("Cargo.toml: {error}"))?;
     for (name, value) in &mut manifest {
-        lead_back(value, folder, is_about_others(name));
+        lead_back(value, folder, names_dependencies(name));
     }
     let package = manifest.get_mut("package").and_then(Value::as_table_mut);
     let package = package.ok_or("Cargo.toml has no package")?;
@@ -144,19 +142,19 @@ fn moved(manifest: &str, folder: &Path) -> Result<(String, String), String> {
     Ok((text, program))
 }
 
-fn is_about_others(table: &str) -> bool {
+fn names_dependencies(table: &str) -> bool {
     table.ends_with("dependencies") || table == "patch"
 }
 
 /// Makes the paths of dependencies absolute.
-fn lead_back(value: &mut Value, folder: &Path, is_about_others_here: bool) {
+fn lead_back(value: &mut Value, folder: &Path, is_in_dependencies: bool) {
     let Value::Table(table) = value else { return };
     for (name, value) in table {
         match value {
-            Value::String(path) if is_about_others_here && name == "path" => {
+            Value::String(path) if is_in_dependencies && name == "path" => {
                 *path = folder.join(&*path).display().to_string();
             }
-            _ => lead_back(value, folder, is_about_others_here || is_about_others(name)),
+            _ => lead_back(value, folder, is_in_dependencies || names_dependencies(name)),
         }
     }
 }

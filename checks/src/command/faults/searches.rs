@@ -1,20 +1,20 @@
-//! Explores the quick scenarios with a mutant. Each search runs in a process of its own, because a mutant may crash the process.
+//! Explores the quick scenarios with a mutant. The searches run in other processes, because a mutant may crash the process.
 
 use std::io::Write;
 use std::path::Path;
+use std::sync::Mutex;
 use std::time::Duration;
-use std::{process, thread};
 
 use serde::{Deserialize, Serialize};
 
 use super::package::Mutant;
-use crate::catalog::{families, find, program};
+use crate::catalog::{Entry, families, find, program};
 use crate::command::Limits;
-use crate::error::Failure;
 use crate::explore::{End, Supervisor};
 use crate::mutation::bounded::{self, Work};
-use crate::mutation::written::{Fate, about};
-use crate::schedule::{cores, on_threads};
+use crate::mutation::worker::{Worker, serve};
+use crate::mutation::written::Fate;
+use crate::schedule::{cores, on_threads, on_threads_with};
 use crate::verdict::{Status, words};
 
 /// A scenario with its limit. Without a limit, the search measures the scenario.
@@ -36,26 +36,22 @@ enum Outcome {
     Lost,
 }
 
-/// Ends this process after `time`, in case a mutant hangs in code whose steps are not counted.
-pub(super) fn exit_after(time: Duration) {
-    thread::spawn(move || {
-        thread::sleep(time);
-        process::exit(2);
-    });
+/// Makes this process a worker that runs searches.
+pub(super) fn work(out: &mut dyn Write) -> Result<(), String> {
+    let families = families();
+    let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
+    serve(out, |Search { scenario, limit }| {
+        let entry = find(&families, &scenario).map_err(|failure| failure.to_string())?;
+        Ok(outcome(entry, &supervisor, limit))
+    })
 }
 
-/// Runs the [`Search`] that is given as JSON in this process, and prints its [`Outcome`] as the last line.
-pub(super) fn answer(search: &str, out: &mut dyn Write) -> Result<(), Failure> {
-    let Search { scenario, limit } =
-        serde_json::from_str(search).map_err(|error| Failure::Usage(error.to_string()))?;
-    let (families, supervisor) =
-        (families(), Supervisor::new(Limits::default().of_a_question().memory));
-    let entry = find(&families, &scenario)?;
+fn outcome(entry: &Entry, supervisor: &Supervisor, limit: Option<Work>) -> Outcome {
     let (judgement, work) = match limit {
-        Some(limit) => (bounded::explore(entry, &supervisor, limit), Work::default()),
-        None => bounded::measure(entry, &supervisor),
+        Some(limit) => (bounded::explore(entry, supervisor, limit), Work::default()),
+        None => bounded::measure(entry, supervisor),
     };
-    let outcome = if let End::Panicked { message, .. } = &judgement.exploration.end {
+    if let End::Panicked { message, .. } = &judgement.exploration.end {
         Outcome::Differs(format!("panicked: {message:?}"))
     } else if let Some(wrong) = judgement.judged.iter().find(|it| it.is_wrong()) {
         let claimed = wrong.claimed.map(words).unwrap_or_default();
@@ -64,14 +60,13 @@ pub(super) fn answer(search: &str, out: &mut dyn Write) -> Result<(), Failure> {
         Outcome::AsClaimed(work)
     } else {
         Outcome::Unfinished
-    };
-    Ok(writeln!(out, "\n{}", serde_json::json!(outcome))?)
+    }
 }
 
 /// The quick scenarios with their limits, the smallest first.
 pub(super) struct Searches<'a> {
     folder: &'a Path,
-    time: &'a str,
+    time: Duration,
     all: Vec<Search>,
 }
 
@@ -80,12 +75,12 @@ impl<'a> Searches<'a> {
     pub(super) fn measure(
         correct: &Mutant,
         folder: &'a Path,
-        time: &'a str,
+        time: Duration,
     ) -> Result<Self, String> {
         let mut searches = Self { folder, time, all: Vec::new() };
-        let measured = |scenario: &String| {
+        let measured = |worker: &mut _, scenario: &String| {
             let search = Search { scenario: scenario.clone(), limit: None };
-            let because = match searches.run(correct, &search)? {
+            let because = match searches.run(worker, &search)? {
                 Outcome::AsClaimed(work) => {
                     return Ok(Search { limit: Some(work.limit()), ..search });
                 }
@@ -100,8 +95,9 @@ impl<'a> Searches<'a> {
             ))
         };
         let names = Vec::from_iter(families().iter().flat_map(bounded::quick_scenarios));
-        searches.all =
-            on_threads(&names, cores(), measured).into_iter().collect::<Result<_, _>>()?;
+        searches.all = on_threads_with(&names, cores(), || searches.worker(correct), measured)
+            .into_iter()
+            .collect::<Result<_, _>>()?;
         searches.all.sort_by_key(|search| search.limit.map(|limit| limit.states));
         Ok(searches)
     }
@@ -109,8 +105,12 @@ impl<'a> Searches<'a> {
     /// The result of `mutant`, and whether every search finished. The first scenario that detects the mutant is named.
     pub(super) fn fate(&self, mutant: &Mutant) -> Result<(Fate, bool), String> {
         let mut unfinished = None;
-        for searches in self.all.chunks(cores()) {
-            let outcomes = on_threads(searches, cores(), |search| self.run(mutant, search));
+        let workers = Vec::from_iter((0..cores()).map(|_| Mutex::new(self.worker(mutant))));
+        for searches in self.all.chunks(workers.len()) {
+            let assigned = Vec::from_iter(workers.iter().zip(searches));
+            let outcomes = on_threads(&assigned, workers.len(), |(worker, search)| {
+                self.run(&mut worker.lock().expect("no search panics in this process"), search)
+            });
             for (Search { scenario, .. }, outcome) in searches.iter().zip(outcomes) {
                 let why = match outcome? {
                     Outcome::AsClaimed(_) => continue,
@@ -130,18 +130,13 @@ impl<'a> Searches<'a> {
         Ok((Fate::Survived(said), is_complete))
     }
 
-    fn run(&self, mutant: &Mutant, search: &Search) -> Result<Outcome, String> {
+    fn worker(&self, mutant: &Mutant) -> Worker<Outcome> {
         let mut command = mutant.command();
-        command.args([
-            "faults",
-            "--time",
-            self.time,
-            "--search",
-            &serde_json::json!(search).to_string(),
-        ]);
-        let output = command.current_dir(self.folder).output().map_err(about(&mutant.program))?;
-        let printed = String::from_utf8_lossy(&output.stdout);
-        Ok(serde_json::from_str(printed.lines().last().unwrap_or_default())
-            .unwrap_or(Outcome::Lost))
+        command.args(["faults", "--work"]).current_dir(self.folder);
+        Worker::new(command)
+    }
+
+    fn run(&self, worker: &mut Worker<Outcome>, search: &Search) -> Result<Outcome, String> {
+        Ok(worker.ask(search, self.time)?.unwrap_or(Outcome::Lost))
     }
 }

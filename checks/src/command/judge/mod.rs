@@ -21,7 +21,7 @@ use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files::invalid;
 use crate::verdict::Status;
-use run::Run;
+use run::RunFiles;
 use search::Broken;
 
 /// The arguments of `check judge`.
@@ -52,7 +52,7 @@ impl Judge {
         }
         match (&self.save, self.cluster, self.traces) {
             (Some(name), Some(cluster), Some(traces)) => {
-                let run = Run { cluster, traces, node: self.node };
+                let run = RunFiles { cluster, traces, node: self.node };
                 save(name, &self.histories, &run, out)
             }
             (_, _, _) => status(self.histories.run(out)?),
@@ -74,7 +74,7 @@ fn status(code: u8) -> Result<Status, Failure> {
 fn save(
     name: &str,
     histories: &holdfast_judge::command::Judge,
-    run: &Run,
+    run: &RunFiles,
     out: &mut dyn Write,
 ) -> Result<Status, Failure> {
     let [file] = histories.files() else {

@@ -10,7 +10,7 @@ use crate::error::Failure;
 use crate::files::failed;
 
 /// The files of a run.
-pub(super) struct Run {
+pub(super) struct RunFiles {
     pub(super) cluster: PathBuf,
     pub(super) traces: PathBuf,
     pub(super) node: Option<PathBuf>,
@@ -38,7 +38,7 @@ impl Faults {
     }
 }
 
-impl Run {
+impl RunFiles {
     /// Joins the traces. They have to be a run of the model.
     pub(super) fn faults(&self) -> Result<Faults, Failure> {
         let folder = self.traces.display();

@@ -17,7 +17,11 @@ use crate::verdict::Status;
 const FEW_FACTS: usize = 24;
 
 /// Prints the state before the step, the step, and its changes. With `all`, irrelevant facts are printed too.
-pub(super) fn tell(found: &Counterexample, all: bool, out: &mut dyn Write) -> Result<(), Failure> {
+pub(super) fn print_counterexample(
+    found: &Counterexample,
+    all: bool,
+    out: &mut dyn Write,
+) -> Result<(), Failure> {
     let told = |fact: &&Fact| all || found.facts.len() <= FEW_FACTS || fact.matters;
     writeln!(out, "  Before:")?;
     found.setting.iter().try_for_each(|line| writeln!(out, "    {line}"))?;

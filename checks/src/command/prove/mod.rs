@@ -20,7 +20,7 @@ use crate::report::{Fitted, Tone, styled, width, wrap_whole};
 use crate::suggest::unknown;
 use crate::units::seconds;
 use crate::verdict::Status;
-use counterexample::{draw_it, tell};
+use counterexample::{draw_it, print_counterexample};
 
 /// Options of `check prove`.
 #[derive(Args, Debug)]
@@ -266,7 +266,7 @@ fn broken<'a>(
         writeln!(out, "{}", styled(Tone::Bad, &said))?;
         match answer {
             Answer::Broken(found) => {
-                tell(found, all, out)?;
+                print_counterexample(found, all, out)?;
                 if is_first {
                     writeln!(out, "{}", draw_it(found, statement))?;
                 }

@@ -48,7 +48,7 @@ pub(super) fn restore(
             make((lost, protocol), Some(&durable), started, to)
         }
         (Family::Convergent(policy), None) if policy.can_recover() => {
-            return_in_doubt(policy, (lost, protocol), to)
+            create_recovering_folder(policy, (lost, protocol), to)
         }
         (Family::Convergent(_), None) => Err(Failure(
             "with these policies, an empty replica cannot merge the states of the other replicas, and would reuse the ids of \
@@ -74,9 +74,9 @@ pub(super) fn restore(
             make((lost, protocol), Some(&beginning), latest_start(replica, last), to)
         }
         (Family::SingleLeader(_), None) => Err(Failure(FORGOTTEN.to_owned())),
-        (Family::Certification(policy), None) => return_in_doubt(policy, (lost, protocol), to),
-        (Family::HomeRegion(policy), None) => return_in_doubt(policy, (lost, protocol), to),
-        (Family::Locking(policy), None) => return_in_doubt(policy, (lost, protocol), to),
+        (Family::Certification(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
+        (Family::HomeRegion(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
+        (Family::Locking(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
         (Family::HomeRegion(_) | Family::Locking(_), Some(_)) => Err(Failure(
             "leave out --from: the other replicas send their data to this replica when it starts".to_owned(),
         )),
@@ -84,7 +84,7 @@ pub(super) fn restore(
 }
 
 /// Creates an empty data folder whose replica starts in recovery, and so takes part only after it has caught up from its peers.
-fn return_in_doubt<P: Hosted>(
+fn create_recovering_folder<P: Hosted>(
     policy: &P,
     (lost, protocol): (DiskIdentity, &str),
     to: &Path,

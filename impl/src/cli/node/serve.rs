@@ -44,7 +44,7 @@ pub(super) fn run(
         (None, None)
     };
     let node = open(&options, names)?;
-    let stop = stop_when_told(said.stop_with_input, sender).map_err(Failure::of)?;
+    let stop = stop_on_signal(said.stop_with_input, sender).map_err(Failure::of)?;
     let Status { boot, cluster, .. } = node.submitter().status();
     tracing::info!(cluster, replica = said.replica, boot, "started");
     match node.run(&stop) {
@@ -97,7 +97,7 @@ fn log_to_stderr(as_json: bool) -> Result<(), Failure> {
 
 /// A flag that SIGTERM and SIGINT set. A second signal ends the process at once. With `with_input`, the end of standard
 /// input sets it as well, and `names` receives the lines before that.
-fn stop_when_told(
+fn stop_on_signal(
     with_input: bool,
     names: Option<Sender<String>>,
 ) -> std::io::Result<Arc<AtomicBool>> {

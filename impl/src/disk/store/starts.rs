@@ -35,7 +35,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     }
 
     /// The number of synced records as it is reported to peers. It decreases only if the disk loses synced data.
-    pub(crate) const fn told_synced(&self) -> u64 {
+    pub(crate) const fn reported_synced(&self) -> u64 {
         self.starts.skipped + self.safe
     }
 
@@ -46,7 +46,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// The lineage entry of the current boot, with the given `salt`.
     pub(crate) const fn start(&self, salt: u64) -> Start {
-        Start { count: self.starts.count, salt, synced: self.told_synced() }
+        Start { count: self.starts.count, salt, synced: self.reported_synced() }
     }
 
     /// Adds this boot to the lineage. This has to happen before the number of synced records is reported to any peer.
@@ -73,7 +73,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// Records that a peer has seen this replica report `synced` records.
     pub(crate) fn was_heard_at(&mut self, synced: u64) {
-        let evidence = match synced.saturating_sub(self.told_synced()) {
+        let evidence = match synced.saturating_sub(self.reported_synced()) {
             0 => None,
             // Numbers were skipped since.
             records if records > u64::from(u32::MAX) => Some(Evidence::Copied),

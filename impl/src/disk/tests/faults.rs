@@ -7,7 +7,7 @@ use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::SyncPolicy;
 use holdfast_models::single_leader::Remembered;
 
-use super::run::{Run, compacting, runs};
+use super::run::{States, compacting, runs};
 use crate::disk::{
     CrashDamage, Disk, DiskError, DiskIdentity, FaultyDisk, Injected, Journal, Store, Writing,
 };
@@ -34,7 +34,7 @@ struct Told {
 }
 
 /// Persists a run as a driver does, up to a failure or a number of operations.
-fn keep<J: Journal>(disk: &FaultyDisk, run: &Run<J>, operations: u64) -> Told {
+fn keep<J: Journal>(disk: &FaultyDisk, run: &States<J>, operations: u64) -> Told {
     let mut told = Told { written: 0, safe: 0 };
     let _ = try_keep(disk, run, operations, &mut told);
     told
@@ -42,7 +42,7 @@ fn keep<J: Journal>(disk: &FaultyDisk, run: &Run<J>, operations: u64) -> Told {
 
 fn try_keep<J: Journal>(
     disk: &FaultyDisk,
-    run: &Run<J>,
+    run: &States<J>,
     operations: u64,
     told: &mut Told,
 ) -> Result<(), DiskError> {
@@ -67,7 +67,7 @@ fn try_keep<J: Journal>(
 }
 
 /// A run of a leaderless replica, which syncs every state.
-fn registers() -> Run<Durable> {
+fn registers() -> States<Durable> {
     let policy = Leaderless { versions: Versions::Siblings, ..Leaderless::majority(3) };
     let run = runs(policy, 5, 400).remove(1);
     assert!(run.len() > 40, "only {} states", run.len());
@@ -75,7 +75,7 @@ fn registers() -> Run<Durable> {
 }
 
 /// A run of a region whose keys move to their writers.
-fn regions() -> Run<home_region::Durable> {
+fn regions() -> States<home_region::Durable> {
     let homing = Homing::FollowsWriters;
     let run = runs(HomeRegion { homing, ..HomeRegion::fixed(3) }, 5, 900).remove(1);
     assert!(run.len() > 40, "only {} states", run.len());
@@ -83,21 +83,21 @@ fn regions() -> Run<home_region::Durable> {
 }
 
 /// A run of a replica with distributed locks.
-fn locks() -> Run<locking::Durable> {
+fn locks() -> States<locking::Durable> {
     let run = runs(Locking::wait_die(3), 5, 600).remove(1);
     assert!(run.len() > 40, "only {} states", run.len());
     run.into_iter().take(100).collect()
 }
 
 /// A run of a convergent replica.
-fn cells() -> Run<convergent::Durable> {
+fn cells() -> States<convergent::Durable> {
     let run = runs(Convergent::keeping_all(3), 5, 600).remove(1);
     assert!(run.len() > 40, "only {} states", run.len());
     run.into_iter().take(100).collect()
 }
 
 /// A run of replica 1, in which every third state is persisted without a sync.
-fn recorded() -> Run<Remembered> {
+fn recorded() -> States<Remembered> {
     let mut run = runs(compacting(), 3, 700).remove(1);
     run.truncate(60);
     for (index, (_, sync)) in run.iter_mut().enumerate() {
@@ -108,7 +108,7 @@ fn recorded() -> Run<Remembered> {
     run
 }
 
-fn operations_of<J: Journal>(run: &Run<J>) -> u64 {
+fn operations_of<J: Journal>(run: &States<J>) -> u64 {
     let disk = FaultyDisk::default();
     assert_eq!(keep(&disk, run, u64::MAX).written, run.len());
     assert!(disk.list().expect("it is in memory").iter().any(|name| name.starts_with("snapshot")));
@@ -116,7 +116,7 @@ fn operations_of<J: Journal>(run: &Run<J>) -> u64 {
 }
 
 /// Whether the disk recovers a state that is at least as new as the last synced one.
-fn recovers<J: Journal>(disk: &FaultyDisk, run: &Run<J>, told: Told) -> Result<bool, DiskError> {
+fn recovers<J: Journal>(disk: &FaultyDisk, run: &States<J>, told: Told) -> Result<bool, DiskError> {
     let store = open_as(disk)?;
     let state = |count: usize| count.checked_sub(1).map(|index| &run[index].0);
     Ok((told.safe..=told.written).any(|count| store.durable() == state(count)))
@@ -136,7 +136,7 @@ fn journals_of_the_other_protocols_survive_a_crash_at_any_operation() {
     survives_crashes(&cells());
 }
 
-fn survives_crashes<J: Journal>(run: &Run<J>) {
+fn survives_crashes<J: Journal>(run: &States<J>) {
     let all = operations_of(run);
     for operations in 0..=all {
         let kept = FaultyDisk::default();
@@ -166,7 +166,7 @@ fn journals_of_the_other_protocols_survive_a_failure_of_any_operation() {
     survives_failures(&cells());
 }
 
-fn survives_failures<J: Journal>(run: &Run<J>) {
+fn survives_failures<J: Journal>(run: &States<J>) {
     let all = operations_of(run);
     let (mut recovered, mut refused) = (0, 0);
     for operation in 1..=all {
@@ -205,7 +205,7 @@ fn the_state_recovered_after_a_failed_sync_survives_the_next_crash() {
 
 #[test]
 fn after_any_flipped_bit_synced_states_are_recovered_or_the_start_is_refused() {
-    let run: Run<_> = recorded().into_iter().take(25).collect();
+    let run: States<_> = recorded().into_iter().take(25).collect();
     let kept = FaultyDisk::default();
     let told = keep(&kept, &run, u64::MAX);
     let (mut refused, mut tried) = (0, 0);

@@ -18,7 +18,7 @@ use crate::hosted::Hosted;
 use crate::random::Random;
 
 /// Consecutive durable states, each with its sync policy.
-pub(super) type Run<J> = Vec<(J, SyncPolicy)>;
+pub(super) type States<J> = Vec<(J, SyncPolicy)>;
 
 /// A protocol whose durable states can be recorded.
 pub(super) trait Recorded: Protocol + Copy {
@@ -102,22 +102,22 @@ impl Recorded for Locking {
     }
 }
 
-struct World<P: Recorded> {
+struct Replicas<P: Recorded> {
     policy: P,
     participants: Vec<P::Replica>,
-    kept: Vec<Run<P::Durable>>,
+    kept: Vec<States<P::Durable>>,
     messages: VecDeque<(ReplicaId, ReplicaId, P::Message)>,
     requests: u64,
 }
 
 /// The runs of all replicas of a cluster of three, after `steps` steps.
-pub(super) fn runs<P: Recorded>(policy: P, seed: u64, steps: usize) -> Vec<Run<P::Durable>> {
+pub(super) fn runs<P: Recorded>(policy: P, seed: u64, steps: usize) -> Vec<States<P::Durable>> {
     let mut random = Random::new(seed);
     let ids = || (0..policy.replicas()).map(ReplicaId);
-    let mut world = World {
+    let mut world = Replicas {
         policy,
         participants: Vec::new(),
-        kept: ids().map(|_| Run::new()).collect(),
+        kept: ids().map(|_| States::new()).collect(),
         messages: VecDeque::new(),
         requests: 0,
     };
@@ -133,7 +133,7 @@ pub(super) fn runs<P: Recorded>(policy: P, seed: u64, steps: usize) -> Vec<Run<P
     world.kept
 }
 
-impl<P: Recorded> World<P> {
+impl<P: Recorded> Replicas<P> {
     fn step(&mut self, random: &mut Random) {
         let me = ReplicaId(random.below(u64::from(self.policy.replicas())) as u8);
         let (me, input) = match random.below(20) {

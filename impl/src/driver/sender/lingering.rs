@@ -4,19 +4,19 @@ use std::time::Duration;
 
 use holdfast_models::vocabulary::ReplicaId;
 
-use crate::driver::outbox::Said;
+use crate::driver::outbox::Output;
 use crate::driver::views::Batched;
 use crate::moment::Moment;
 
 pub(super) struct Lingering<P: Batched> {
-    said: Said<P>,
+    said: Output<P>,
     /// When the delayed messages are due, or `None` if there are none.
     until: Option<Moment>,
 }
 
 impl<P: Batched> Default for Lingering<P> {
     fn default() -> Self {
-        Self { said: Said::default(), until: None }
+        Self { said: Output::default(), until: None }
     }
 }
 

@@ -25,11 +25,11 @@ const AT_ONCE: Duration = Duration::from_millis(5);
 
 /// Entries in flight to each other replica.
 #[derive(Default)]
-pub(super) struct Repeats(BTreeMap<ReplicaId, Told>);
+pub(super) struct Repeats(BTreeMap<ReplicaId, SentRange>);
 
 /// Consecutive log entries that were sent.
 #[derive(Default)]
-struct Told {
+struct SentRange {
     epoch: Epoch,
     first: LogPosition,
     parts: VecDeque<Part>,
@@ -49,7 +49,7 @@ struct Part {
     ticket: Option<Ticket>,
 }
 
-impl Told {
+impl SentRange {
     fn follow_wire(&mut self, in_transit: Option<&RangeInclusive<Ticket>>, now: Moment) {
         let is_held =
             |part: &Part| in_transit.zip(part.ticket).is_some_and(|(all, it)| all.contains(&it));
@@ -129,7 +129,7 @@ impl Repeats {
             && told.parts.back().is_some_and(|part| part.last.next() == carried.first);
         if !follows {
             let (epoch, first, busy_at) = (carried.epoch, carried.first, told.busy_at);
-            *told = Told { epoch, first, parts: VecDeque::new(), busy_at };
+            *told = SentRange { epoch, first, parts: VecDeque::new(), busy_at };
         }
         told.follow_wire(in_transit.as_ref(), now);
         let ticket = in_transit.map(|all| *all.end());

@@ -164,7 +164,7 @@ impl Program {
         limits: Limits,
         call: Call<'_>,
     ) -> Result<Response, Stop> {
-        let run = Rc::new(Run::new(limits, seed));
+        let run = Rc::new(Execution::new(limits, seed));
         let sandbox = IDLE.take().map_or_else(Sandbox::new, Ok).map_err(|_| Stop::Memory)?;
         let result = self.run_in(&sandbox, &run, (keys, arguments), call);
         match (run.stop.take(), result) {
@@ -181,7 +181,7 @@ impl Program {
     fn run_in(
         &self,
         Sandbox { start, lua }: &Sandbox,
-        run: &Rc<Run>,
+        run: &Rc<Execution>,
         (keys, arguments): (&[Vec<u8>], &[Vec<u8>]),
         call: Call<'_>,
     ) -> mlua::Result<Response> {
@@ -245,7 +245,7 @@ fn no_memory() -> mlua::Error {
 }
 
 /// The state of a run outside Lua.
-struct Run {
+struct Execution {
     limits: Limits,
     timer: Timer,
     stop: Cell<Option<Stop>>,
@@ -255,7 +255,7 @@ struct Run {
     random: Cell<u64>,
 }
 
-impl Run {
+impl Execution {
     fn new(limits: Limits, seed: u64) -> Self {
         let ((stop, line), random) = (Default::default(), Cell::new(seed));
         Self { limits, timer: Timer::new(limits.time), stop, line, random }

@@ -22,7 +22,7 @@ fn round(zero: &mut Wire, one: &mut Wire, second: u64) -> Vec<Delivery> {
 /// Replica 1 after it has heard that the first boot of replica 0 has synced 17 records.
 fn knowing() -> Wire {
     let (mut zero, mut one) = (wire(0), wire(1));
-    zero.tell_synced(17);
+    zero.report_synced(17);
     versions_spoken(&mut zero, &mut one, 2);
     one
 }
@@ -72,7 +72,7 @@ fn replicas_exchange_messages_only_once_nothing_is_lacking() {
     for (synced, is_whole) in [(17, true), (16, false)] {
         let (mut again, mut one) = (restarted(2, 8), knowing());
         again.inquire(&first.with(Start { count: 2, salt: 8, synced }));
-        again.tell_synced(900);
+        again.report_synced(900);
         // The first inquiries are lost.
         (0..60).for_each(|second| drop(flush(&mut again, second * 1_000_000_000)));
         assert_eq!(round(&mut again, &mut one, 60), []);

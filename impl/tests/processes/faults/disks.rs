@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
-use super::Run;
+use super::FaultyCluster;
 use crate::processes::cluster::node;
 use crate::support::used;
 
@@ -43,7 +43,7 @@ fn files_in_use(folder: &Path) -> Vec<PathBuf> {
     logs.cloned().chain(latest).map(|name| folder.join(name)).collect()
 }
 
-impl Run {
+impl FaultyCluster {
     /// Corrupts a byte on a stopped replica's disk, checks that the node refuses to start and names the file, and restores the byte.
     pub(super) fn refuse_damage(&mut self, replica: usize) {
         let files = files_in_use(&self.processes.data(replica));

@@ -45,7 +45,7 @@ impl Fault {
 }
 
 /// A cluster with its faults, and how often each has happened.
-struct Run {
+struct FaultyCluster {
     processes: Processes,
     random: Random,
     faults: BTreeMap<Fault, u64>,
@@ -57,7 +57,7 @@ struct Run {
     first_copies: BTreeMap<usize, PathBuf>,
 }
 
-impl Run {
+impl FaultyCluster {
     fn new(name: &str, seed: u64) -> Self {
         let mut processes = Processes::new(name, REPLICAS, POLICIES);
         processes.is_traced = false;
@@ -151,7 +151,7 @@ impl Run {
     }
 }
 
-impl Drop for Run {
+impl Drop for FaultyCluster {
     /// Shows the nodes' logs if the test has failed.
     fn drop(&mut self) {
         if std::thread::panicking() {
@@ -166,7 +166,7 @@ impl Drop for Run {
 fn faults(name: &str, rounds: u64, seed: u64) {
     println!("SEED={seed}");
     let started = Instant::now();
-    let mut run = Run::new(name, seed);
+    let mut run = FaultyCluster::new(name, seed);
     let load = Load::start(&run.processes, run.random.next());
     for round in 0..rounds {
         load.enter(round);

@@ -83,7 +83,7 @@ impl Write {
     }
 }
 
-struct Run {
+struct ProtocolUnderFaults {
     processes: Processes,
     random: Random,
     members: [usize; 3],
@@ -93,7 +93,7 @@ struct Run {
     faults: BTreeMap<Fault, u64>,
 }
 
-impl Run {
+impl ProtocolUnderFaults {
     fn new(protocol: &str, seed: u64) -> Self {
         let (listed, members) =
             if protocol == "single-leader" { (LISTED, "members = [0, 1, 2]") } else { (3, "") };
@@ -243,7 +243,7 @@ fn many_rounds_in_each_protocol() {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse().ok());
     let (rounds, seed) = (number("ROUNDS").unwrap_or(7), number("SEED").unwrap_or(1));
     for protocol in Family::NAMES {
-        let mut run = Run::new(protocol, seed);
+        let mut run = ProtocolUnderFaults::new(protocol, seed);
         run.under_load(|_| ());
         let mut faults = Fault::ALL.into_iter().cycle();
         while run.faults.values().sum::<u64>() < rounds {

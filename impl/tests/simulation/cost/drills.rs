@@ -9,6 +9,7 @@ use holdfast_node::native::Procedure;
 use holdfast_node::redis::resp::Response;
 
 use crate::simulation::budgets::{self, Meter, Outcome, demand};
+use crate::simulation::cluster::Simulation;
 use crate::simulation::commands::{Words, words};
 use crate::simulation::fault::Fault;
 use crate::simulation::link::Capacity;
@@ -16,7 +17,6 @@ use crate::simulation::operator::Desk;
 use crate::simulation::phases::{BOUND, insist};
 use crate::simulation::site::{UNREAD, differing};
 use crate::simulation::subject::Subject;
-use crate::simulation::world::World;
 
 /// The replica behind the narrow link, and the one that waits to join. Clients ask replica 0.
 pub(super) const FAR: usize = 2;
@@ -72,8 +72,8 @@ impl Drill {
 }
 
 /// A cluster, and the conditions of its drill.
-pub(super) struct Run<P: Subject> {
-    pub(super) world: World<P>,
+pub(super) struct DrilledCluster<P: Subject> {
+    pub(super) world: Simulation<P>,
     pub(super) link: Capacity,
     /// The length of the values that cross the narrow link.
     pub(super) length: usize,
@@ -82,7 +82,7 @@ pub(super) struct Run<P: Subject> {
     pub(super) members: ReplicaSet,
 }
 
-impl<P: Subject> Run<P> {
+impl<P: Subject> DrilledCluster<P> {
     pub(super) fn execute(&mut self, drill: Drill) -> Outcome {
         self.write(0, "first", 1, 1)?;
         match drill {
@@ -274,7 +274,7 @@ impl<P: Subject> Run<P> {
 }
 
 /// The steps of drills.
-impl<P: Subject> Run<P> {
+impl<P: Subject> DrilledCluster<P> {
     /// Sets the keys `prefix-0`, `prefix-1` and so on, some at a time.
     pub(super) fn write(
         &mut self,

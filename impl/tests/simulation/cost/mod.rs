@@ -21,15 +21,15 @@ use holdfast_node::random::Random;
 use holdfast_node::redis::commands::COMMANDS;
 
 use super::chance::any;
+use super::cluster::Simulation;
 use super::commands::Habits;
 use super::fault::Fault;
 use super::link::Capacity;
 use super::plan::Plan;
 use super::policies::{Guarantees, Lines, drawn};
 use super::subject::{Subject, deployed};
-use super::world::World;
 use super::{assert_each, number};
-use drills::{Drill, FAR, LONG, NEW, Run};
+use drills::{Drill, DrilledCluster, FAR, LONG, NEW};
 
 /// The number of seeds in which each protocol has each drill once.
 const ROUND: u64 = 6 * Drill::ALL.len() as u64;
@@ -83,8 +83,8 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     let mut plan = calm(seed, policy, Duration::from_millis(distance));
     plan.sessions
         .extend(matches!(drill, Drill::Replace | Drill::Expiry).then(|| steady_writer(link)));
-    let (world, members) = (World::new(&plan), policy.members());
-    let mut run = Run { world, link, length, outlives_one, members };
+    let (world, members) = (Simulation::new(&plan), policy.members());
+    let mut run = DrilledCluster { world, link, length, outlives_one, members };
     if let Err(reason) = run.execute(drill) {
         run.world.violate(reason);
     }
@@ -158,8 +158,8 @@ fn large_states_reach_a_replica_that_has_been_silent() {
     let mut plan = calm(0, policy, Duration::ZERO);
     plan.timers.compare = Duration::from_secs(10);
     let link = Capacity { bytes_a_second: u64::MAX, queue: Duration::ZERO };
-    let (world, members) = (World::new(&plan), policy.members());
-    let mut run = Run { world, link, length: LONG, outlives_one: true, members };
+    let (world, members) = (Simulation::new(&plan), policy.members());
+    let mut run = DrilledCluster { world, link, length: LONG, outlives_one: true, members };
     assert_eq!(run.write(0, "large", 60, LONG).and_then(|()| run.expect(&["large"], 1)), Ok(()));
     run.world.settle(Duration::from_secs(30));
     assert_eq!(run.write(1, "late", 1, 1).and_then(|()| run.expect(&["late"], 1)), Ok(()));
@@ -179,8 +179,8 @@ fn a_distant_leaderless_replica_recovers_while_a_client_writes() {
         pause: Duration::from_millis(5),
         ..steady_writer(link)
     });
-    let (world, members) = (World::new(&plan), policy.members());
-    let mut run = Run { world, link, length: LONG, outlives_one: true, members };
+    let (world, members) = (Simulation::new(&plan), policy.members());
+    let mut run = DrilledCluster { world, link, length: LONG, outlives_one: true, members };
     assert_eq!(run.write(0, "page", 3, LONG), Ok(()));
     let moved = Fault::PutBack { replica: ReplicaId(FAR as u8), after: Duration::ZERO };
     assert_eq!(run.repair(moved), Ok(()));

@@ -10,11 +10,11 @@ use holdfast_node::redis::resp::Response;
 use super::calm;
 use crate::simulation::assert_each;
 use crate::simulation::budgets::{Outcome, demand};
+use crate::simulation::cluster::Simulation;
+use crate::simulation::cluster::crowd::{Caller, Habit};
 use crate::simulation::commands::words;
 use crate::simulation::link::Capacity;
 use crate::simulation::subject::{Subject, deployed};
-use crate::simulation::world::World;
-use crate::simulation::world::crowd::{Caller, Habit};
 
 const LINK: Capacity = Capacity { bytes_a_second: 500_000, queue: Duration::from_millis(100) };
 
@@ -88,7 +88,7 @@ const LOADS: [Load; 8] = [
 ];
 
 /// A cluster whose leader is replica 0, with uneven commit times.
-fn cluster<P: Subject>() -> World<P> {
+fn cluster<P: Subject>() -> Simulation<P> {
     let mut plan = calm(
         0,
         deployed::<P>(3, &[("compact-after", "1024"), ("compact-keeping", "512")]),
@@ -97,7 +97,7 @@ fn cluster<P: Subject>() -> World<P> {
     // The log is compacted within a period, but not so early that certification has to assume conflicts on absent keys.
     (plan.slow_syncs, plan.limits.log) =
         (50, if P::PROTOCOL == Certification::PROTOCOL { 16 << 20 } else { 2 << 20 });
-    let mut world = World::new(&plan);
+    let mut world = Simulation::new(&plan);
     world.settle(Duration::from_secs(3));
     world
 }
@@ -138,10 +138,17 @@ fn run<P: Subject>(load: &Load, site: usize, clients: usize) -> Result<usize, St
     let allowed = first.bytes_max as usize * 3 / 4
         + (1 << 20)
         + 16 * prepared.iter().map(String::len).sum::<usize>();
-    demand(second.bytes_current <= allowed as i64, || {
+    // Few clients may need more periods to fill the log up to its first compaction.
+    let mut last = second;
+    for _ in 0..if clients == FEW { 3 } else { 0 } {
+        if last.bytes_current > allowed as i64 {
+            last = allocation_counter::measure(|| world.keep_calling(&mut callers, PERIOD));
+        }
+    }
+    demand(last.bytes_current <= allowed as i64, || {
         format!(
             "growing memory: by {} bytes, and then by {}",
-            first.bytes_current, second.bytes_current
+            first.bytes_current, last.bytes_current
         )
     })?;
     demand(world.stop_calling(&mut callers, PERIOD), || {
@@ -152,7 +159,7 @@ fn run<P: Subject>(load: &Load, site: usize, clients: usize) -> Result<usize, St
 }
 
 /// Checks that nodes forward nothing a second after the clients have stopped, and that another request is then served promptly.
-fn backlog_is_gone<P: Subject>(world: &mut World<P>, site: usize, habit: Habit) -> Outcome {
+fn backlog_is_gone<P: Subject>(world: &mut Simulation<P>, site: usize, habit: Habit) -> Outcome {
     world.settle(Duration::from_secs(1));
     let before = world.forwarded;
     world.settle(Duration::from_millis(200));

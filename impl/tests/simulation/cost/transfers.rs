@@ -13,11 +13,11 @@ use crate::simulation::commands::{Words, words};
 const STORE: usize = 1_500_000;
 
 /// A cluster with default policies and unlimited links, in which one replica is a `distance` away.
-fn cluster<P: Subject>(distance: Duration, length: usize) -> Run<P> {
+fn cluster<P: Subject>(distance: Duration, length: usize) -> DrilledCluster<P> {
     let policy: P = deployed(3, &[]);
     let link = Capacity { bytes_a_second: u64::MAX, queue: Duration::ZERO };
-    let (world, members) = (World::new(&calm(0, policy, distance)), policy.members());
-    Run { world, link, length, outlives_one: true, members }
+    let (world, members) = (Simulation::new(&calm(0, policy, distance)), policy.members());
+    DrilledCluster { world, link, length, outlives_one: true, members }
 }
 
 /// Writes of random values, in which a patch finds nothing to reuse.
@@ -30,7 +30,7 @@ fn sets(keys: impl Iterator<Item = usize>, length: usize, random: &mut Random) -
 /// Restores a replica of this wire `version` from a backup, since which one key in a hundred has changed.
 fn restore<P: Subject>(length: usize, version: u8) -> Outcome {
     let (mut run, random) = (cluster::<P>(Duration::ZERO, length), &mut Random::new(1));
-    let write = |run: &mut Run<P>, sets: &[Words]| {
+    let write = |run: &mut DrilledCluster<P>, sets: &[Words]| {
         sets.chunks(50).try_for_each(|sets| run.insist(0, sets).map(drop))?;
         run.world.settle(Duration::from_secs(3));
         run.converge()

@@ -3,7 +3,7 @@
 use std::any::Any;
 use std::fmt;
 
-use super::faces::{Places, typed_input};
+use super::typed_views::{Places, typed_input};
 use super::{AnyMessage, AnyTimer, AnyValue, Erased, Stepped};
 use crate::model::shared::digest;
 use crate::{
@@ -142,7 +142,9 @@ impl<P: Narrate> Machine for Typed<P> {
             Judge::Invariant(is_true)
             | Judge::Witness(is_true)
             | Judge::Eventually(is_true)
-            | Judge::Recoverable(is_true) => is_true(&view.face(&self.protocol, &Places::new())),
+            | Judge::Recoverable(is_true) => {
+                is_true(&view.typed_view(&self.protocol, &Places::new()))
+            }
             Judge::Guarantee(_) | Judge::Transition(_) => {
                 unreachable!("other code checks these kinds of property")
             }
@@ -154,7 +156,10 @@ impl<P: Narrate> Machine for Typed<P> {
             unreachable!("only a transition invariant checks steps")
         };
         let protocol = &self.protocol;
-        keeps(&before.face(protocol, &Places::new()), &after.face(protocol, &Places::new()))
+        keeps(
+            &before.typed_view(protocol, &Places::new()),
+            &after.typed_view(protocol, &Places::new()),
+        )
     }
 
     fn is_restatement(&self, property: &str) -> bool {
@@ -224,12 +229,12 @@ impl<P: Narrate> Machine for Typed<P> {
     fn violation_after(&self, property: &str, past: &Past<'_, Erased>) -> Option<Violation> {
         let places: Vec<_> = past.views.iter().map(|_| Places::new()).collect();
         let views = past.views.iter().zip(&places);
-        let views = views.map(|(view, places)| view.face(&self.protocol, places)).collect();
+        let views = views.map(|(view, places)| view.typed_view(&self.protocol, places)).collect();
         P::violation_after(property, &Past { views, first: past.first })
     }
 
     fn staleness(&self, view: &View<'_, Erased>, replica: ReplicaId) -> String {
-        P::staleness(&view.face(&self.protocol, &Places::new()), replica)
+        P::staleness(&view.typed_view(&self.protocol, &Places::new()), replica)
     }
 }
 

@@ -20,7 +20,7 @@ pub fn possible<P: Protocol>(cluster: &Cluster<P>, state: &State<P>) -> Vec<Acti
 impl<P: Protocol> Cluster<P> {
     /// Every action that may be possible in `state`, in a fixed order. Some change nothing.
     pub fn actions(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
-        if state.panicked.is_some() || !self.actions_alone(state, actions) {
+        if state.panicked.is_some() || !self.single_replica_actions(state, actions) {
             return;
         }
         self.client_actions(state, actions);

@@ -18,7 +18,7 @@ const MOST_DELIVERIES: usize = 10_000;
 
 /// A cluster in an orderly run. Its steps are those of the cluster.
 #[derive(Clone)]
-pub(crate) struct Orderly<P: Protocol> {
+pub(crate) struct FixedOrderRun<P: Protocol> {
     cluster: Cluster<P>,
     /// The state, without clients.
     pub(crate) state: State<P>,
@@ -35,7 +35,7 @@ pub(crate) struct Orderly<P: Protocol> {
     awaited: Option<(ClientId, RequestId, Option<Outcome>)>,
 }
 
-impl<P: Protocol> Orderly<P> {
+impl<P: Protocol> FixedOrderRun<P> {
     /// The run from `state`. All links work, and the messages in flight are lost.
     pub(crate) fn new(cluster: &Cluster<P>, state: State<P>) -> Self {
         let environment = Environment {

@@ -7,7 +7,7 @@ use holdfast_contract::vocabulary::{ClientId, Operation, ReplicaId, Request, Req
 
 /// The other replicas and the clients, as what they may say.
 ///
-/// They share a *past*: a small state of the protocol's theorem, such as the logs of some leaders. They send any message whose
+/// They assume one cluster history: a small state of the protocol's theorem, such as the logs of some leaders. They send any message whose
 /// claims are true in it, and answer whatever the replica may have sent. They remember nothing else.
 pub trait Peers<P: Protocol>: Send + Sync {
     /// The messages and requests that may reach the replica in this state. Timers fire by themselves.

@@ -2,7 +2,7 @@
 //! count toward the scenario's limits on faults.
 
 use crate::model::client_step::without_hints;
-use crate::model::fixed_order::{Orderly, is_success};
+use crate::model::fixed_order::{FixedOrderRun, is_success};
 use crate::{Ask, Cluster, Crash, Network, Shared, Stage, State, preparation};
 use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::protocol::{Protocol, Purpose};
@@ -18,7 +18,7 @@ const TICKS: usize = 2;
 /// A preparation under way.
 #[derive(Clone)]
 struct Preparing<P: Protocol> {
-    run: Orderly<P>,
+    run: FixedOrderRun<P>,
     /// The request that is neither answered nor given up.
     open: Option<OperationId>,
 }
@@ -35,7 +35,7 @@ impl<P: Protocol> Cluster<P> {
         if stages.is_empty() {
             return true;
         }
-        let mut preparing = Preparing { run: Orderly::new(self, state.clone()), open: None };
+        let mut preparing = Preparing { run: FixedOrderRun::new(self, state.clone()), open: None };
         // What replicas send when they start.
         preparing.run.state.network = state.network.clone();
         preparing.run.drain();
@@ -58,7 +58,7 @@ impl<P: Protocol> Cluster<P> {
     /// stay down, after a failover if that takes one.
     #[must_use]
     pub fn can_serve(&self) -> bool {
-        let mut run = Orderly::new(self, self.initial_state());
+        let mut run = FixedOrderRun::new(self, self.initial_state());
         run.cut(|from, to| self.environment.cut.contain(from, to));
         run.state.history = Shared::new(History::new(1));
         let start = Preparing { run, open: None };

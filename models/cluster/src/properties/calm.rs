@@ -1,7 +1,7 @@
 //! Checks that a cluster makes progress and recovers in a *calm period*, which is a run without further faults.
 //!
 //! A calm period starts from every state that is at rest, which means that only a fault could change the state. It follows one fixed
-//! order of steps (see `orderly.rs`): crashed replicas restart, messages arrive, and clocks tick. A replica times out only if it is
+//! order of steps (see `model/fixed_order.rs`): crashed replicas restart, messages arrive, and clocks tick. A replica times out only if it is
 //! right to suspect a failure, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
 //!
 //! This fault-free run is repeated once for each replica, with that replica timing out first. The check therefore shows progress
@@ -13,7 +13,7 @@ use std::cmp::Reverse;
 
 use crate::erased::Erased;
 use crate::inspection::notes;
-use crate::model::fixed_order::{Orderly, is_success};
+use crate::model::fixed_order::{FixedOrderRun, is_success};
 use crate::properties;
 use crate::properties::view::{Goal, Rules};
 use crate::{
@@ -97,7 +97,7 @@ pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Vi
     Some(Violation { what, why: None })
 }
 
-/// Runs the calm period after `view`: in the erased cluster, if that is a face of one.
+/// Runs the calm period after `view`: in the erased cluster, if that is a typed view of one.
 pub(crate) fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(), String> {
     let (key, ticks_per_round) = (P::KEY, P::ticks_per_round(view));
     let Some(erased) = view.erased() else {
@@ -138,7 +138,7 @@ impl<P: Protocol> Cluster<P> {
         )
     }
 
-    /// Runs the calm period after `view`, which is no face.
+    /// Runs the calm period after `view`, which is not a typed view.
     pub(crate) fn calm_period(
         view: &View<'_, P>,
         goal: Goal,
@@ -242,7 +242,7 @@ fn named(replicas: ReplicaSet) -> String {
 #[derive(Clone)]
 struct Calm<'a, P: Protocol> {
     rules: &'a Rules<P>,
-    run: Orderly<P>,
+    run: FixedOrderRun<P>,
     /// The replicas that have to serve.
     side: ReplicaSet,
     /// The replica whose turn it is to time out.
@@ -259,7 +259,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
     fn after(view: &View<'_, P>, rules: &'a Rules<P>) -> Self {
         let own = view.own();
         let places = view.ids().map(|id| view.place(id).clone()).collect();
-        let mut run = Orderly::new(own.cluster, State { places, ..own.state.clone() });
+        let mut run = FixedOrderRun::new(own.cluster, State { places, ..own.state.clone() });
         run.restart(own.cluster.environment.down);
         let client = ClientId(view.clients().len() as u64);
         Self {

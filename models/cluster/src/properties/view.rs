@@ -36,7 +36,7 @@ macro_rules! untyped {
     ($view:expr, |$own:ident| $value:expr) => {
         match &$view.scene {
             Scene::Own($own) => $value,
-            Scene::Face { erased: $own, .. } => $value,
+            Scene::Typed { erased: $own, .. } => $value,
         }
     };
 }
@@ -132,15 +132,17 @@ impl<'a, P: Protocol> View<'a, P> {
         })
     }
 
-    /// The erased view that this is a face of, if it is one.
+    /// The erased view that this is a typed view of, if it is one.
     pub(crate) const fn erased(&self) -> Option<View<'a, Erased>> {
-        let Scene::Face { erased, .. } = self.scene else { return None };
+        let Scene::Typed { erased, .. } = self.scene else { return None };
         Some(View { scene: Scene::Own(*erased), reads: self.reads })
     }
 
-    /// The state of a view that is no face.
+    /// The state of a view that is not a typed view.
     pub(crate) fn own(&self) -> &Own<'a, P> {
-        let Scene::Own(own) = &self.scene else { unreachable!("steps are taken behind a face") };
+        let Scene::Own(own) = &self.scene else {
+            unreachable!("steps are taken behind a typed view")
+        };
         own
     }
 
@@ -181,7 +183,7 @@ impl<'a, P: Protocol> View<'a, P> {
     ) -> Option<bool> {
         match self.scene {
             Scene::Own(own) => own.trial.map(|trial| trial.note(allows(&trial.step))),
-            Scene::Face { protocol, erased, .. } => {
+            Scene::Typed { protocol, erased, .. } => {
                 erased.trial.map(|trial| trial.note(trial.step.typed(protocol, allows)))
             }
         }
@@ -198,7 +200,7 @@ impl<'a, P: Protocol> View<'a, P> {
     pub const fn protocol(&self) -> &'a P {
         match self.scene {
             Scene::Own(own) => &own.cluster.protocol,
-            Scene::Face { protocol, .. } => protocol,
+            Scene::Typed { protocol, .. } => protocol,
         }
     }
 
@@ -221,7 +223,7 @@ impl<'a, P: Protocol> View<'a, P> {
         self.reads.look_at(replica);
         Some(match &self.scene {
             Scene::Own(own) => &own.place(replica).process.as_ref()?.replica,
-            Scene::Face { erased, .. } => erased.place(replica).process.as_ref()?.replica.typed(),
+            Scene::Typed { erased, .. } => erased.place(replica).process.as_ref()?.replica.typed(),
         })
     }
 
@@ -261,7 +263,7 @@ impl<'a, P: Protocol> View<'a, P> {
         self.reads.look_at(replica);
         match self.scene {
             Scene::Own(own) => own.place(replica),
-            Scene::Face { erased, places, .. } => places.of(erased.places, erased.state, replica),
+            Scene::Typed { erased, places, .. } => places.of(erased.places, erased.state, replica),
         }
     }
 
@@ -347,17 +349,17 @@ impl<'a, P: Protocol> View<'a, P> {
 impl View<'_, Erased> {
     /// The same view with the types of `protocol`, which the cluster has erased.
     #[inline]
-    pub(crate) fn face<'a, P: Protocol>(
+    pub(crate) fn typed_view<'a, P: Protocol>(
         &'a self,
         protocol: &'a P,
         places: &'a Places<P>,
     ) -> View<'a, P> {
-        View { scene: Scene::Face { protocol, erased: self.own(), places }, reads: self.reads }
+        View { scene: Scene::Typed { protocol, erased: self.own(), places }, reads: self.reads }
     }
 
     /// The result of `look` for the same view with the types of `P`, which the cluster has erased.
     pub fn typed<P: Protocol, T>(&self, look: impl FnOnce(&View<'_, P>) -> T) -> T {
-        look(&self.face(self.protocol().typed(), &Places::new()))
+        look(&self.typed_view(self.protocol().typed(), &Places::new()))
     }
 }
 

@@ -117,7 +117,7 @@ impl<P: Protocol> Cluster<P> {
         if (renamer.configuration)(&self.protocol, renaming) != self.protocol {
             return complain("their configuration treats them differently");
         }
-        if let Some(what) = told_apart_by(&self.environment, renaming) {
+        if let Some(what) = changed_by_renaming(&self.environment, renaming) {
             return complain(&format!("{what} treats them differently"));
         }
         let first = self.initial_state();
@@ -140,7 +140,7 @@ fn complaint(replicas: &[ReplicaId], why: &str) -> String {
 }
 
 /// The part of `environment` that a renaming changes.
-fn told_apart_by(environment: &Environment, renaming: &Renaming) -> Option<&'static str> {
+fn changed_by_renaming(environment: &Environment, renaming: &Renaming) -> Option<&'static str> {
     let Environment {
         network: _,
         faults: _,

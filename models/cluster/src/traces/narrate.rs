@@ -242,13 +242,13 @@ fn changed_fields(before: Option<&str>, after: &str) -> Vec<String> {
     match (before, innermost(&after)) {
         (Some(before), _) => {
             let changed = after.changes_from(&Printed::read(before));
-            changes.extend(changed.iter().map(|(field, value)| told(field, value)));
+            changes.extend(changed.iter().map(|(field, value)| describe(field, value)));
         }
         (None, inner) if inner.has_fields() => {
             let fields = inner.parts.iter();
-            changes.extend(fields.map(|(key, part)| told(key.unwrap_or_default(), part)));
+            changes.extend(fields.map(|(key, part)| describe(key.unwrap_or_default(), part)));
         }
-        (None, inner) => changes.push(told("", inner)),
+        (None, inner) => changes.push(describe("", inner)),
     }
     changes
 }
@@ -258,7 +258,7 @@ fn innermost<'a, 'b>(value: &'b Printed<'a>) -> &'b Printed<'a> {
     value.wrapped().map_or(value, innermost)
 }
 
-fn told(field: &str, value: &Printed<'_>) -> String {
+fn describe(field: &str, value: &Printed<'_>) -> String {
     match field {
         "" => format!("has {}", value.text),
         field => format!("has {field}: {}", value.text),

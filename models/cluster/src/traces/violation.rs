@@ -62,7 +62,7 @@ pub fn violation<P: Narrate>(
     });
     let by_rule = || {
         let facts = if matches!(property.judge, Judge::Guarantee(_)) {
-            told_clients(state)
+            describe_clients(state)
         } else {
             last_change(cluster, path)
         };
@@ -145,7 +145,7 @@ fn stuck<P: Narrate>(
     let open = Some(open.collect::<Vec<_>>().join(", and ")).filter(|told| !told.is_empty());
     let when = if is_cycle && open.is_none() { "Again and again" } else { "For ever" };
     let rows = rows(cluster, state);
-    let stays = open.unwrap_or_else(|| told_replicas(&rows, &differing(&rows)));
+    let stays = open.unwrap_or_else(|| describe_replicas(&rows, &differing(&rows)));
     let after = cause.as_ref().map_or_else(String::new, |cause| format!(", because {cause}"));
     Violation { what: format!("{when}: {stays}{after}"), why: cause }
 }
@@ -164,9 +164,9 @@ fn last_change<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> String {
         both.any(|(was, is)| !is.is_down && was.description.get(name) != is.description.get(name))
     });
     if changed.is_empty() {
-        format!("{}; {}", told_clients(state), told_replicas(&after, &differing(&after)))
+        format!("{}; {}", describe_clients(state), describe_replicas(&after, &differing(&after)))
     } else {
-        told_replicas(&after, &changed)
+        describe_replicas(&after, &changed)
     }
 }
 
@@ -180,7 +180,7 @@ pub(crate) fn differing(rows: &[Row]) -> Vec<&str> {
 }
 
 /// The last of these fields at every replica: a description ends with its data.
-fn told_replicas(rows: &[Row], names: &[&str]) -> String {
+fn describe_replicas(rows: &[Row], names: &[&str]) -> String {
     let names = &names[names.len().saturating_sub(MOST_FIELDS)..];
     let mut alike: Vec<(Vec<String>, String)> = Vec::new();
     for row in rows {
@@ -200,7 +200,7 @@ fn told_replicas(rows: &[Row], names: &[&str]) -> String {
     told.collect::<Vec<_>>().join("; ")
 }
 
-fn told_clients<P: Narrate>(state: &State<P>) -> String {
+fn describe_clients<P: Narrate>(state: &State<P>) -> String {
     let all = heard(&state.history, state.clients.len()).into_iter().enumerate();
     let told = all.filter(|(_, heard)| !heard.is_empty());
     let told: Vec<_> =
@@ -236,7 +236,7 @@ struct Read<'a> {
 }
 
 impl Read<'_> {
-    fn told(&self) -> String {
+    fn describe(&self) -> String {
         match self.found {
             Some(value) => format!("{} = {value}", self.key),
             None => format!("nothing at {}", self.key),
@@ -258,7 +258,8 @@ fn observed(history: &History) -> Option<String> {
         if let Some((id, update)) =
             updates.find(|(_, update)| update.precedes(late.record) && missed(update))
         {
-            let (client, what, found) = (late.id.session, named(&update.operation), late.told());
+            let (client, what, found) =
+                (late.id.session, named(&update.operation), late.describe());
             let is_a_write = matches!(update.operation, Operation::Write { .. });
             return Some(if id.session == client && is_a_write {
                 format!("Stale: client {client} wrote {what}, and then read {found}")
@@ -270,7 +271,7 @@ fn observed(history: &History) -> Option<String> {
             let source = history.operations().find(|(_, update)| gives(update, &early));
             if early.key == late.key && source.is_some_and(|(_, update)| missed(update)) {
                 let (first, second) = (early.id.session, late.id.session);
-                let (before, after) = (early.told(), late.told());
+                let (before, after) = (early.describe(), late.describe());
                 return Some(format!(
                     "Stale: client {first} read {before}, and then client {second} read {after}"
                 ));
@@ -322,7 +323,7 @@ mod tests {
     }
 
     /// A history of writes and reads, one after the other: the client, what it writes, and what it finds.
-    fn told(operations: &[(usize, Option<&str>, Option<&str>)]) -> Option<String> {
+    fn describe(operations: &[(usize, Option<&str>, Option<&str>)]) -> Option<String> {
         let mut history = History::new(3);
         for (client, written, found) in operations {
             let (operation, outcome) = match written {
@@ -341,14 +342,14 @@ mod tests {
     fn stale_reads_are_told_with_the_write_that_they_miss() {
         let write = |client, value| (client, Some(value), None);
         let read = |client, found| (client, None, found);
-        assert_eq!(told(&[write(0, "1"), read(1, Some("1"))]), None);
-        assert_eq!(told(&[write(0, "1"), write(0, "2"), read(1, Some("2"))]), None);
+        assert_eq!(describe(&[write(0, "1"), read(1, Some("1"))]), None);
+        assert_eq!(describe(&[write(0, "1"), write(0, "2"), read(1, Some("2"))]), None);
         assert_eq!(
-            told(&[write(0, "1"), read(0, None)]).as_deref(),
+            describe(&[write(0, "1"), read(0, None)]).as_deref(),
             Some("Stale: client 0 wrote x = 1, and then read nothing at x")
         );
         assert_eq!(
-            told(&[write(0, "1"), write(0, "2"), read(1, Some("1"))]).as_deref(),
+            describe(&[write(0, "1"), write(0, "2"), read(1, Some("1"))]).as_deref(),
             Some("Stale: x = 2 was acknowledged, and then client 1 read x = 1")
         );
     }

@@ -86,7 +86,7 @@ pub(super) fn facts_of(history: &History) -> Option<Vec<Fact<'_>>> {
             if record.is_refused() || !record.operation.concerns_data() {
                 continue;
             }
-            let told = told(history, record)?;
+            let told = observations(history, record)?;
             let returned = record.returned.as_ref().map(|returned| returned.at);
             let went_on = records.get(index + 1).map(|next| next.invoked);
             let answered_in_time =
@@ -117,7 +117,7 @@ type Told<'h> = (&'h Key, Found<'h>, Effect<'h>);
 
 /// What an operation tells of each register that it concerns. Of one that concerns all, these are those that the
 /// history names.
-fn told<'h>(history: &'h History, record: &'h Record) -> Option<Vec<Told<'h>>> {
+fn observations<'h>(history: &'h History, record: &'h Record) -> Option<Vec<Told<'h>>> {
     if let Operation::Transact { reads, writes, .. } = &record.operation {
         return transacted(reads, writes, record.outcome());
     }

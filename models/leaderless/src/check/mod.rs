@@ -6,3 +6,4 @@ pub mod witnesses;
 pub(crate) mod predicates;
 pub(crate) mod narrate;
 mod restatements;
+mod bench;

@@ -145,7 +145,7 @@ impl Turn<'_> {
             self.prepare_above(later, author, operation);
             return;
         }
-        let change = match self.done_before(author, &operation, &found) {
+        let change = match self.earlier_outcome(author, &operation, &found) {
             Some(outcome) => Change::Keep(outcome),
             None => self.change(&operation, &found),
         };

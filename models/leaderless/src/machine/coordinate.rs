@@ -49,7 +49,7 @@ impl Turn<'_> {
         let Some(key) = request.operation.register().cloned() else {
             return self.on_request_without_key(author, &request);
         };
-        self.take_on(author, &request);
+        self.add_pending(author, &request);
         if self.needs_agreement(&request.operation) {
             self.prepare(author, request.operation, &key);
         } else if let Some(value) = self.written_without_query(&request.operation) {
@@ -124,7 +124,7 @@ impl Turn<'_> {
     }
 
     /// Records the request as in progress (`pending`), with any quorum sizes and causal context that the client has set for it.
-    pub(crate) fn take_on(&mut self, author: Author, request: &Request) {
+    pub(crate) fn add_pending(&mut self, author: Author, request: &Request) {
         let (operation, terms) = (request.operation.clone(), request.terms.clone());
         let since = self.policy.patience.map(|_| self.now.monotonic);
         let stage = Stage::Asking { answers: BTreeMap::new() };
@@ -219,7 +219,7 @@ impl Turn<'_> {
             let (key, stage) = (operation.key().cloned(), stage.clone());
             match key {
                 Some(key) => self.ask_again(author, key, &stage),
-                None => self.change_again(author, &stage),
+                None => self.resend_transfer(author, &stage),
             }
         }
         self.reap_again();
@@ -252,7 +252,7 @@ impl Turn<'_> {
                 let register = register.clone();
                 (homes.difference(*accepted), Message::Propose { tag, key, register })
             }
-            // These stages belong to membership changes. The function `change_again` resends their messages.
+            // These stages belong to membership changes. The function `resend_transfer` resends their messages.
             Stage::Gathering { .. } | Stage::Settling { .. } => return,
         };
         for home in silent.iter() {

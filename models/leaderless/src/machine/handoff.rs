@@ -61,7 +61,7 @@ impl Turn<'_> {
                 | Stage::Settling { .. } => {}
             }
         }
-        self.hint_what_is_owed();
+        self.send_owed_hints();
         if !self.replica.pending.is_empty() || !self.replica.owed.is_empty() {
             self.effects.arm.push(Timer::Fallback);
         }
@@ -99,7 +99,7 @@ impl Turn<'_> {
 
     /// Sends hints for the acknowledged updates that some replicas have not confirmed in time (`owed`). Each hint is sent only
     /// once, so that the entries do not pile up. If the message is lost, read repair or anti-entropy has to deliver the update.
-    fn hint_what_is_owed(&mut self) {
+    fn send_owed_hints(&mut self) {
         let given = self.policy.patience.map_or(0, |patience| patience.fallback);
         for (author, owed) in std::mem::take(&mut self.replica.owed) {
             if self.is_due(owed.since, given) {

@@ -104,7 +104,7 @@ impl Turn<'_> {
             self.finish(author, Outcome::Done);
             return;
         }
-        self.take_on(author, request);
+        self.add_pending(author, request);
         self.gather(author, request.operation.clone(), None);
     }
 

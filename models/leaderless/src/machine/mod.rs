@@ -17,5 +17,5 @@ pub(crate) mod anti_entropy;
 pub(crate) mod agreement;
 pub(crate) mod membership;
 pub(crate) mod settle;
-pub(crate) mod doubt;
+pub(crate) mod lost_disk;
 pub(crate) mod obsolete;

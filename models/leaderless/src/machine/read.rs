@@ -114,7 +114,7 @@ impl Turn<'_> {
     /// Continues an update after its query phase, in which `found` was the newest value and version.
     fn update(&mut self, author: Author, operation: Operation, key: &Key, found: &Register) {
         let wanted = Wanted::Homes(self.write_quorum(author));
-        if let Some(outcome) = self.done_before(author, &operation, found) {
+        if let Some(outcome) = self.earlier_outcome(author, &operation, found) {
             self.store(author, operation, found.clone(), wanted, outcome);
             return;
         }
@@ -129,7 +129,7 @@ impl Turn<'_> {
 
     /// The outcome of a repeated update, if `found` shows that an earlier attempt has already applied it. Once another update has
     /// overwritten the key, the earlier attempt can no longer be detected, and the result is `None`.
-    pub(crate) fn done_before(
+    pub(crate) fn earlier_outcome(
         &self,
         author: Author,
         operation: &Operation,

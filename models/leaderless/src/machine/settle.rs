@@ -55,7 +55,7 @@ impl Turn<'_> {
 
     /// Whether a data transfer message may be handled. The configuration must allow membership changes, and the sender's
     /// membership, which `tag` carries, must not be outdated.
-    fn is_about_changes(&mut self, from: ReplicaId, tag: Tag) -> bool {
+    fn accepts_transfer(&mut self, from: ReplicaId, tag: Tag) -> bool {
         match self.policy.membership {
             // ignored: the membership is fixed here, so the sender must have a different configuration.
             Membership::Configured => false,
@@ -68,7 +68,7 @@ impl Turn<'_> {
     /// # Rule 7.2: On message `Gather`, unless the replica is recovering
     /// 1. Answer `Gathered` with the batch that follows `m.after`, built as in rule 3.4.
     pub(crate) fn on_gather(&mut self, from: ReplicaId, tag: Tag, after: Option<Key>) {
-        if self.is_about_changes(from, tag) {
+        if self.accepts_transfer(from, tag) {
             let piece = self.piece(after.as_ref());
             self.send(from, Message::Gathered { tag, after, piece });
         }
@@ -136,7 +136,7 @@ impl Turn<'_> {
             self.send(home, Message::Settle { tag, piece: piece.clone() });
         }
         self.wait(author, operation, Stage::Settling { piece, holders });
-        self.go_on_if_spread(author);
+        self.next_range_if_stored(author);
     }
 
     /// Merges the batches of keys that several replicas have sent. The batches may end at different keys, so the result ends where
@@ -163,7 +163,7 @@ impl Turn<'_> {
     /// # Rule 7.4: On message `Settle`
     /// 1. *Hold* each register in `m.piece`. Answer `Settled` with the batch's `last`.
     pub(crate) fn on_settle(&mut self, from: ReplicaId, tag: Tag, piece: Piece) {
-        if self.is_about_changes(from, tag) {
+        if self.accepts_transfer(from, tag) {
             self.hold_all(&piece);
             self.send(from, Message::Settled { tag, last: piece.last });
         }
@@ -180,7 +180,7 @@ impl Turn<'_> {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Settling { piece, holders }) if piece.last == *until => {
                 *holders = holders.with(from);
-                self.go_on_if_spread(tag.author);
+                self.next_range_if_stored(tag.author);
             }
             // ignored: this acknowledgement is late, because the membership change no longer waits for its key range.
             Some(
@@ -197,7 +197,7 @@ impl Turn<'_> {
 
     /// Moves the data transfer to the next key range once a majority of the new members has stored the current one. After the last
     /// range, completes the membership change.
-    fn go_on_if_spread(&mut self, author: Author) {
+    fn next_range_if_stored(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Settling { piece, holders }, .. }) =
             self.replica.pending.get(&author)
         else {
@@ -223,7 +223,7 @@ impl Turn<'_> {
     }
 
     /// Resends the `Gather` or `Settle` of a membership change to the members that have not answered it.
-    pub(crate) fn change_again(&mut self, author: Author, stage: &Stage) {
+    pub(crate) fn resend_transfer(&mut self, author: Author, stage: &Stage) {
         let durable = &self.replica.durable;
         let members = durable.homes.members;
         let (silent, message) = match stage {

@@ -34,7 +34,7 @@
 //! first asks the leader for a log position that covers every write acknowledged to a client. The read then waits until this
 //! replica has applied the log up to there.
 //!
-//! # Rooms
+//! # Folders
 //!
 //! | Folder | Holds |
 //! |---|---|
@@ -42,8 +42,9 @@
 //! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties that the model checker checks, the events that it must reach, and the wording of its traces |
 //! | `promises.rs` | the settings and faults under which each property is guaranteed |
-//! | `proof/` | the theorem, and the refinement mapping from the handlers' steps to the theorem's actions |
-//! | `alone/` | the single-replica check: the messages that peers may send to one replica, and how that replica must react |
+//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
+//! | `proof/` | the refinement mapping from the handlers' steps to a theorem's actions |
+//! | `single_replica/` | the single-replica check: the messages that peers may send to one replica, and how that replica must react |
 //! | `scenarios/` | the scenarios that the model checker explores, with their expected verdicts |
 
 mod config;
@@ -51,7 +52,7 @@ mod machine;
 
 #[cfg(feature = "model-checking")]
 #[doc(hidden)]
-pub mod alone;
+pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
 #[cfg(feature = "model-checking")]
@@ -63,9 +64,6 @@ pub mod scenarios;
 
 #[cfg(feature = "command-line")]
 pub mod family;
-
-#[cfg(test)]
-mod tests;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};

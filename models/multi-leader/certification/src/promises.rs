@@ -1,9 +1,9 @@
 //! States the settings and faults under which each property is guaranteed, and defines when a cluster counts as recovered after
 //! the faults have stopped.
 
-use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::Moment;
 use crate::check::properties::*;
+use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{Certificate, Certification, Safeguards, SnapshotRule, Timer};
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;

@@ -22,14 +22,14 @@
 //!
 //! A failed replica does not block the others, because no replica waits for another. Lost messages are repaired by gossip
 //! (`gossip.rs`): each replica periodically reports which updates it has, and its peers send the missing ones in `on_have`. A
-//! replica whose disk has lost synced data merges the states of all other replicas before it serves clients again (`doubt.rs`).
+//! replica whose disk has lost synced data merges the states of all other replicas before it serves clients again (`lost_disk.rs`).
 //!
 //! # A read
 //!
 //! `on_read` (`update.rs`) answers from the replica's own state. The reply can include a causal context. If the client sends that
 //! context with its next write, the write replaces only the versions that the client has read.
 //!
-//! # Rooms
+//! # Folders
 //!
 //! | Folder | Contents |
 //! |---|---|
@@ -37,8 +37,9 @@
 //! | `machine/` | the state machine: state, messages and handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties that the model checker checks, and the wording of its traces |
 //! | `promises.rs` | the settings and faults under which each property is guaranteed |
-//! | `proof/` | the theorem, the configurations that it covers, and the refinement mapping |
-//! | `alone/` | the single-replica check: the inputs that peers may send to one replica, and what that replica must do |
+//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
+//! | `proof/` | the configurations that the theorems cover, and the refinement mapping from the handlers' steps to a theorem's actions |
+//! | `single_replica/` | the single-replica check: the inputs that peers may send to one replica, and what that replica must do |
 //! | `scenarios/` | the model-checking scenarios, with their expected verdicts |
 
 mod config;
@@ -46,7 +47,7 @@ mod machine;
 
 #[cfg(feature = "model-checking")]
 #[doc(hidden)]
-pub mod alone;
+pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
 #[cfg(feature = "model-checking")]
@@ -58,9 +59,6 @@ pub mod scenarios;
 
 #[cfg(feature = "command-line")]
 pub mod family;
-
-#[cfg(test)]
-mod tests;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};
@@ -81,3 +79,12 @@ pub use machine::saved::{Baseline, Fork, Repetitions, SavedWrite};
 pub use machine::set::Set;
 pub use machine::state::{Answered, Durable, Recovery, Replica, Timer};
 pub use machine::text::{Element, Text};
+
+/// Private items that the tests in `models/tests` need.
+#[doc(hidden)]
+pub mod internals {
+    #[cfg(feature = "model-checking")]
+    pub use crate::check::elements::{runs_backwards, runs_forwards};
+    pub use crate::machine::collection::note_removal;
+    pub use crate::machine::set::Memory;
+}

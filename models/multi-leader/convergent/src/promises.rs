@@ -1,9 +1,9 @@
 //! The guarantees of this protocol: the settings and faults under which each property must hold, and what the replicas must
 //! achieve once the faults have ended.
 
-use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::Moment;
 use crate::check::properties::*;
+use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{
     Clock, Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule,
     Safeguards, SetRule, TextRule, Ties, Timer, Topology,

@@ -27,7 +27,7 @@
 //! Optionally, a region can take keys over from a silent home. `on_silence` (`relocation.rs`) marks the home as suspected, and
 //! the next update of one of its keys calls `take_over`. Updates that only the old home had are then lost.
 //!
-//! A region whose disk has lost synced data merges the states of all other regions before it serves clients again (`doubt.rs`).
+//! A region whose disk has lost synced data merges the states of all other regions before it serves clients again (`lost_disk.rs`).
 //!
 //! # A read
 //!
@@ -35,7 +35,7 @@
 //! local copy. `read_at_home` forwards the read to the key's home. `read_snapshot` answers from a consistent snapshot of the
 //! recent past.
 //!
-//! # Rooms
+//! # Folders
 //!
 //! | Folder | Contents |
 //! |---|---|
@@ -43,8 +43,9 @@
 //! | `machine/` | the state machine: state, messages and handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties that the model checker checks, and the wording of its traces |
 //! | `promises.rs` | the settings and faults under which each property is guaranteed |
-//! | `proof/` | the theorem, and the refinement mapping that connects the state machine to it |
-//! | `alone/` | the single-replica check: the inputs that peers may send to one region, and what that region must do |
+//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
+//! | `proof/` | the refinement mapping from the handlers' steps to a theorem's actions |
+//! | `single_replica/` | the single-replica check: the inputs that peers may send to one region, and what that region must do |
 //! | `scenarios/` | the model-checking scenarios, with their expected verdicts |
 
 mod config;
@@ -52,7 +53,7 @@ mod machine;
 
 #[cfg(feature = "model-checking")]
 #[doc(hidden)]
-pub mod alone;
+pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
 #[cfg(feature = "model-checking")]
@@ -64,9 +65,6 @@ pub mod scenarios;
 
 #[cfg(feature = "command-line")]
 pub mod family;
-
-#[cfg(test)]
-mod tests;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};

@@ -1,9 +1,9 @@
 //! The guarantees of this protocol: the settings and faults under which each property must hold, and what the regions must
 //! achieve once the faults have ended.
 
-use crate::alone::STEPS_ARE_RIGHT;
 use crate::check::predicates::Moment;
 use crate::check::properties::*;
+use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{Disaster, HomeRegion, ReadRule, Safeguards, Timer};
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;

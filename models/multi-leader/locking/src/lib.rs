@@ -23,14 +23,14 @@
 //!
 //! In `recovery.rs`, `on_repeat` resends unanswered messages. It also makes a prepared replica ask the coordinator for the
 //! decision, which `on_inquire` answers. While the coordinator is down, the prepared key stays blocked. A replica whose disk has
-//! lost synced data fetches the state of all other replicas before it takes part again (`doubt.rs`).
+//! lost synced data fetches the state of all other replicas before it takes part again (`lost_disk.rs`).
 //!
 //! # A read
 //!
 //! `on_read` in `step.rs` answers with the local value. It refuses the read while a transaction is prepared for the key, because
 //! another replica may already have applied that transaction and returned the new value.
 //!
-//! # Rooms
+//! # Folders
 //!
 //! | Folder | Holds |
 //! |---|---|
@@ -38,8 +38,9 @@
 //! | `machine/` | the state, the messages and the handlers; `step.rs` passes each input to its handler |
 //! | `check/` | the properties that the model checker checks, the events that it must reach, and the wording of its traces |
 //! | `promises.rs` | the settings and faults under which each property is guaranteed |
-//! | `proof/` | the theorems, and the refinement mapping from the handlers' steps to a theorem's actions |
-//! | `alone/` | the single-replica check: the messages that peers may send to one replica, and how that replica must react |
+//! | `../theorems/` | the theorems, in a package that cannot see the code that they are about |
+//! | `proof/` | the refinement mapping from the handlers' steps to a theorem's actions |
+//! | `single_replica/` | the single-replica check: the messages that peers may send to one replica, and how that replica must react |
 //! | `scenarios/` | the scenarios that the model checker explores, with their expected verdicts |
 
 mod config;
@@ -47,7 +48,7 @@ mod machine;
 
 #[cfg(feature = "model-checking")]
 #[doc(hidden)]
-pub mod alone;
+pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
 #[cfg(feature = "model-checking")]
@@ -59,9 +60,6 @@ pub mod scenarios;
 
 #[cfg(feature = "command-line")]
 pub mod family;
-
-#[cfg(test)]
-mod tests;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, witnesses};

@@ -4,3 +4,4 @@
 pub mod properties;
 pub mod witnesses;
 pub(crate) mod narrate;
+mod bench;

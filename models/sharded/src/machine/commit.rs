@@ -62,12 +62,12 @@ impl Turn<'_> {
             let stamp = self.replica.durable.latest.next(self.now);
             self.replica.durable.prepared.insert(transaction, Prepared { stamp, part });
         }
-        self.tell_prepared(transaction);
+        self.send_prepared(transaction);
     }
 
     /// On a shard: sends the coordinator the proposed timestamp, and the values that the transaction reads on this shard. The
     /// locks keep these values unchanged until the decision, so the message can safely be repeated.
-    pub(crate) fn tell_prepared(&mut self, transaction: Transaction) {
+    pub(crate) fn send_prepared(&mut self, transaction: Transaction) {
         let durable = &self.replica.durable;
         let Some(Prepared { stamp, part }) = durable.prepared.get(&transaction) else { return };
         let found = durable.snapshot(&part.reads, Stamp::LAST);

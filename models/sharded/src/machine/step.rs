@@ -117,7 +117,7 @@ impl Turn<'_> {
             }
         }
         for (transaction, _) in self.replica.durable.prepared.clone().iter() {
-            self.tell_prepared(*transaction);
+            self.send_prepared(*transaction);
         }
         for author in self.replica.reading.keys().copied().collect::<Vec<_>>() {
             self.ask_to_read(author);

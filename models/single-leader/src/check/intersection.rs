@@ -1,4 +1,5 @@
-//! Defines `quorums-intersect` for a replicated log: no replicas that all lack an acknowledged write can elect a leader among themselves.
+//! Defines `quorums-intersect` for a replicated log: every set of replicas that can elect a leader includes one that has each
+//! acknowledged write.
 //!
 //! Unlike `leaders-are-complete`, this does not wait for the election. It fails as soon as a write is acknowledged too early.
 
@@ -22,7 +23,7 @@ struct Voter<'a> {
     leader: Option<ReplicaId>,
 }
 
-/// The same for any protocol that is built on this `log`. `participant` selects the log's part of a replica.
+/// Checks `quorums-intersect` for any protocol that is built on this `log`. `participant` selects the log's part of a replica.
 #[doc(hidden)]
 pub fn quorums_intersect<P: Protocol<Durable = Remembered>>(
     log: &SingleLeader,

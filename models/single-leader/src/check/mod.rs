@@ -17,3 +17,4 @@ mod narrate;
 mod refusals;
 mod violations;
 mod restatements;
+mod bench;

@@ -2,7 +2,7 @@
 
 use super::predicates::{
     agree_up_to, appointed, authorities, both, epoch_of, has_converged, holds, is_anywhere,
-    is_complete, is_kept, is_on_disk, is_told_by_differences, is_written, leaders, leads,
+    is_complete, is_kept, is_on_disk, is_rebuilt_from_difference, is_written, leaders, leads,
     logs_match, promised_disks, registry, replica, replica_of, replicas, requests_are_unique,
     shows_a_prefix, written,
 };
@@ -304,7 +304,7 @@ properties! { for SingleLeader;
         |before, after| {
             before.ids().all(|id| {
                 let (was, is) = (written(before, id), written(after, id));
-                was.zip(is).is_none_or(|(was, is)| is_told_by_differences(was, is))
+                was.zip(is).is_none_or(|(was, is)| is_rebuilt_from_difference(was, is))
             })
         }
     );

@@ -33,7 +33,7 @@ impl Turn<'_> {
             // ignored: the sender has been deposed, and will hear from the new leader.
             return;
         }
-        if self.keeps_back(Safeguard::NoConfirmationInDoubt) {
+        if self.withholds_during_recovery(Safeguard::NoConfirmationInDoubt) {
             // ignored: a recovering replica does not confirm the leader, because it may have voted for a later one before it lost data.
             return;
         }

@@ -10,7 +10,7 @@ impl SingleLeader {
     pub fn can_serve(&self, replica: &Replica, heard: ReplicaSet) -> bool {
         let Role::Leader(leader) = &replica.role else { return true };
         self.can_acknowledge(replica, leader, heard)
-            && (!self.leads_by_consent() || self.can_decide(replica, heard))
+            && (!self.needs_confirmation() || self.can_decide(replica, heard))
     }
 
     fn can_acknowledge(&self, replica: &Replica, leader: &Leader, heard: ReplicaSet) -> bool {
@@ -33,7 +33,7 @@ impl SingleLeader {
     }
 
     /// Whether a leader needs a majority's confirmation before it answers reads or accepts updates.
-    const fn leads_by_consent(&self) -> bool {
+    const fn needs_confirmation(&self) -> bool {
         matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. })
             || matches!(self.accepting, Accepting::WhileLeased)
     }

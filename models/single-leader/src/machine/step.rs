@@ -1,6 +1,6 @@
 //! The entry points of the state machine. They start a participant, and pass each input to its handler.
 
-use super::recovery::doubt::REMINDER;
+use super::recovery::lost_disk::REMINDER;
 use super::state::{Controller, Durable, Replica, Role};
 use super::turn::Turn;
 use crate::{Message, Monitor, Participant, Registry, Rejoin, Remembered, SingleLeader, Timer};

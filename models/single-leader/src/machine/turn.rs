@@ -264,7 +264,7 @@ impl<L> Turn<'_, L> {
     }
 
     /// Applies the log to the key-value state (`exposed`) up to `target`, so that reads see those entries.
-    pub(crate) fn expose_to(&mut self, target: LogPosition) {
+    pub(crate) fn apply_up_to(&mut self, target: LogPosition) {
         let replica = &mut *self.replica;
         if let Some(store) = replica.replayed.between(replica.exposed.applied.position, target) {
             replica.exposed = store.clone();

@@ -10,14 +10,14 @@ use crate::check::properties::{
     ONE_LEADER_PER_EPOCH, REQUESTS_ARE_APPENDED_ONCE,
 };
 use crate::proof::REPLICATED_LOG;
-use crate::proof::in_sync::IN_SYNC_SET;
-use crate::proof::joint::JOINT_CONSENSUS;
-use crate::proof::raft::RAFT;
-use crate::proof::recovery::RAFT_RECOVERY;
 use crate::{
     AckMeans, AckRule, Changing, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
     SingleLeader, Visibility,
 };
+use holdfast_single_leader_theorems::in_sync::IN_SYNC_SET;
+use holdfast_single_leader_theorems::joint::JOINT_CONSENSUS;
+use holdfast_single_leader_theorems::raft::RAFT;
+use holdfast_single_leader_theorems::recovery::RAFT_RECOVERY;
 
 /// The properties that the theorems' statements about logs amount to.
 const ABOUT_LOGS: &[&str] = &[

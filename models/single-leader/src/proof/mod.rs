@@ -1,38 +1,13 @@
-//! Proves in five theorems that a replicated log is safe for any number of replicas, epochs (Raft's terms) and entries. It also
-//! links the theorems to the real code.
+//! Links the state machine to its theorems, which are in the package `holdfast-single-leader-theorems`.
 //!
-//! The theorems share the state in `log/`, and most of its actions and statements. They differ in which replicas a leader depends on:
-//!
-//! | Theorem | A leader is chosen by | An entry is committed by |
-//! |---|---|---|
-//! | `replicated_log.rs` | any electing quorum | any acknowledging quorum |
-//! | `raft.rs` | a majority of the members, which change one at a time | such a majority |
-//! | `recovery/` | a majority, while disks may lose synced data | such a majority |
-//! | [`joint`] | majorities of both the old and the new members | such majorities |
-//! | [`in_sync`] | a registry | all in-sync replicas |
-//!
-//! In the theorems, the entries of all logs form a tree, and a log is a path from the root of that tree. This works because only one
-//! leader appends entries in an epoch, so an entry's epoch and position identify all the entries before it.
-//!
-//! `refinement/` maps each step of the real state machine to actions of a theorem. `progress` proves that a leader is elected and
-//! commits an entry if replicas take the actions that the theorem `raft` requires. `outline` defines the terms that the statements
-//! use.
+//! `refinement` maps each step of a replica to the actions of a theorem.
 
 pub mod abstraction;
 mod coverage;
-pub mod in_sync;
-pub mod joint;
-mod log;
-mod outline;
-pub(crate) mod progress;
-pub(crate) mod raft;
-pub(crate) mod recovery;
 mod refinement;
-mod replicated_log;
-mod released;
-mod vocabulary;
 
 #[allow(deprecated)]
-pub use released::{AckQuorum, Replicas, VoteQuorum};
-pub use replicated_log::REPLICATED_LOG;
-pub use vocabulary::{Entry, Epoch, Read, Replica, Request};
+pub use holdfast_single_leader_theorems::{AckQuorum, Replicas, VoteQuorum};
+pub use holdfast_single_leader_theorems::{
+    Entry, Epoch, REPLICATED_LOG, Read, Replica, Request, in_sync, joint,
+};

@@ -15,7 +15,7 @@ pub(super) fn applies(history: &History) -> bool {
 
 pub(super) fn judge(case: &mut Case<'_>) {
     let history = case.history;
-    let tells = tells_changes(history);
+    let tells = reports_changes(history);
     let shows = |one: &Operation| {
         one.answer().is_some() && (tells || matches!(&*one.function, "read" | "get" | "contains"))
     };
@@ -67,7 +67,7 @@ pub(super) fn told(answer: &Value) -> Option<bool> {
 }
 
 /// Whether the replies to additions and removals say if the set changed. Replies that are always `true` do not.
-fn tells_changes(history: &History) -> bool {
+fn reports_changes(history: &History) -> bool {
     let changes =
         history.operations.iter().filter(|one| matches!(&*one.function, "add" | "remove"));
     let mut answers = changes.filter(|one| one.answer() != Some(&one.input)).map(Operation::answer);

@@ -46,7 +46,7 @@ pub(crate) fn judge(
 ) -> Option<Outcome> {
     let components = Components::find(&graph, || ticket.is_stopped())?;
     let bytes = graph.bytes() + components.bytes();
-    let mut judge = Jury { graph, components, observer, fair: HashMap::new(), ticket };
+    let mut judge = CycleCheck { graph, components, observer, fair: HashMap::new(), ticket };
     let mut failures = Vec::new();
     for (property, what) in properties.iter().enumerate() {
         let failure = match what.kind {
@@ -60,7 +60,7 @@ pub(crate) fn judge(
     (!ticket.is_stopped()).then_some(Outcome { failures, bytes })
 }
 
-struct Jury<'a> {
+struct CycleCheck<'a> {
     graph: Graph,
     components: Components,
     observer: Observer<'a>,
@@ -70,7 +70,7 @@ struct Jury<'a> {
     ticket: &'a Ticket,
 }
 
-impl Jury<'_> {
+impl CycleCheck<'_> {
     /// Finds the first fair component with a state that violates `property`. Components are ordered by their first states.
     fn for_ever_bad(&mut self, property: usize) -> Option<Failure> {
         let mut is_open = vec![false; self.components.len()];

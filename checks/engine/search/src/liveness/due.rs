@@ -29,7 +29,7 @@ pub(crate) struct Observer<'a> {
 }
 
 /// A property that panicked, its state and its message.
-pub(crate) type Misjudged = (usize, usize, String);
+pub(crate) type PanickedProperty = (usize, usize, String);
 
 impl<'a> Observer<'a> {
     pub(crate) fn new(
@@ -46,7 +46,7 @@ impl<'a> Observer<'a> {
         &mut self,
         state: u32,
         mut found: impl FnMut(DueStep),
-    ) -> Result<u32, Misjudged> {
+    ) -> Result<u32, PanickedProperty> {
         let Self { judges, visited, successors, asked } = self;
         let mut row = vec![0; visited.columns()];
         visited.read(state as usize, &mut row);
@@ -93,7 +93,7 @@ impl Graph {
         observer: impl Fn() -> Observer<'a>,
         states: usize,
         ticket: &Ticket,
-    ) -> Result<Option<Self>, Misjudged> {
+    ) -> Result<Option<Self>, PanickedProperty> {
         let mut observers: Vec<_> = (0..threads.count()).map(|_| observer()).collect();
         let (ends, bad) = (Vec::with_capacity(states), Vec::with_capacity(states));
         let mut graph = Self { ends, targets: Vec::new(), bad };
@@ -108,7 +108,7 @@ impl Graph {
         Ok(Some(graph))
     }
 
-    fn part(observer: &mut Observer<'_>, states: Range<usize>) -> Result<Self, Misjudged> {
+    fn part(observer: &mut Observer<'_>, states: Range<usize>) -> Result<Self, PanickedProperty> {
         let mut part = Self { ends: Vec::new(), targets: Vec::new(), bad: Vec::new() };
         for state in states {
             let bad = observer.look(state as u32, |step| part.targets.push(step.to))?;

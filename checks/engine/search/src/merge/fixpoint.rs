@@ -18,7 +18,7 @@ use crate::step::expand::{Expander, KINDS};
 use crate::store::batch::{Batch, Expanded};
 use crate::store::cache::Cache;
 use crate::supervisor::Ticket;
-use crate::symmetry::audit::Doubt;
+use crate::symmetry::audit::ThreadAudit;
 use crate::threads::Threads;
 
 /// The number of cores that are expanded together. It is the same for any number of threads, and so are all counts.
@@ -82,7 +82,7 @@ struct Chunk {
 struct Worker<'a> {
     expander: Expander<'a>,
     stripper: Stripper<'a>,
-    doubt: Option<Doubt<'a>>,
+    doubt: Option<ThreadAudit<'a>>,
     judged: Cache<u32>,
 }
 
@@ -93,7 +93,7 @@ impl<'a> Fixpoint<'a> {
         let worker = |_| Worker {
             expander: Expander::merging(parts, judges),
             stripper: Stripper::new(model),
-            doubt: symmetry.map(|symmetry| Doubt::new(parts, judges, symmetry)),
+            doubt: symmetry.map(|symmetry| ThreadAudit::new(parts, judges, symmetry)),
             judged: Cache::new(1 << 14),
         };
         let mut fixpoint = Self {

@@ -20,14 +20,14 @@ use super::letter::Letter;
 const WAIT: Duration = Duration::from_millis(20);
 
 /// A peer's end of the dataflow. The dataflow's timestamps are the levels of the search.
-pub(super) struct Post {
+pub(super) struct Endpoint {
     worker: Worker,
     outbox: InputHandleVec<u64, Letter>,
     inbox: Rc<RefCell<Vec<Letter>>>,
     delivered: ProbeHandle<u64>,
 }
 
-impl Post {
+impl Endpoint {
     pub(super) fn new(allocator: Allocator) -> Self {
         let mut worker = Worker::new(WorkerConfig::default(), allocator, Some(Instant::now()));
         let mut outbox = InputHandleVec::new();

@@ -33,7 +33,7 @@ use crate::step::lessons::Successors;
 use crate::step::parts::Parts;
 use crate::supervisor::Ticket;
 use crate::team::{Group, Seat, Share, Watch};
-use dataflow::Post;
+use dataflow::Endpoint;
 use letter::{Content, Letter};
 use peer::Peer;
 use tally::{Tally, Way};
@@ -116,7 +116,7 @@ fn explore_levels(
 ) {
     let parts = Parts::of(space);
     let judges = Judges::new(parts);
-    let mut post = Post::new(seat.take());
+    let mut post = Endpoint::new(seat.take());
     let mut peer = Peer::new(parts, &judges, post.me(), post.peers());
     for level in 0.. {
         let Some(all) = explore_level(level, &mut peer, &mut post, watch, ticket) else { return };
@@ -142,7 +142,7 @@ fn explore_levels(
 fn explore_level(
     level: u64,
     peer: &mut Peer<'_>,
-    post: &mut Post,
+    post: &mut Endpoint,
     watch: &Watch,
     ticket: &Ticket,
 ) -> Option<Tally> {

@@ -3,7 +3,7 @@
 //! contains the number. A peer sends the origin and its successors (a lesson) to another peer, which recomputes the successors to learn
 //! what the number refers to.
 
-use crate::step::lessons::{Lesson, Successors, Teller};
+use crate::step::lessons::{Lesson, LessonSender, Successors};
 use crate::store::cache::entry;
 
 /// For each number, a state with a successor that has this number. The numbers of that state were known before.
@@ -48,7 +48,7 @@ impl Origins {
     pub(super) fn explain(
         &self,
         row: &[u32],
-        teller: &mut Teller,
+        teller: &mut LessonSender,
         successors: &mut Successors<'_>,
         mut told: impl FnMut(Lesson),
     ) {

@@ -10,7 +10,7 @@ use super::partition::Partition;
 use super::tally::{Decided, Tally};
 use crate::search::worker::Recent;
 use crate::step::judge::{Findings, Judges};
-use crate::step::lessons::{Learner, NotTheSame, Successors, Teller};
+use crate::step::lessons::{Learner, LessonSender, ModelMismatch, Successors};
 use crate::step::parts::Parts;
 use crate::store::batch::{Batch, Expanded};
 use crate::store::bits::ones;
@@ -61,7 +61,7 @@ pub(super) struct Peer<'a> {
 
 /// The state shared with another peer.
 struct Other {
-    teller: Teller,
+    teller: LessonSender,
     learner: Learner,
     writer: Writer,
 }
@@ -73,7 +73,7 @@ impl<'a> Peer<'a> {
         let mut partition = Partition::new(peers, initial.len());
         let owns_initial = partition.owner(parts, &initial) == me;
         let other = |_| Other {
-            teller: Teller::new(&initial),
+            teller: LessonSender::new(&initial),
             learner: Learner::new(&initial, &initial).expect("a row is the same as itself"),
             writer: Writer::new(initial.len()),
         };
@@ -166,7 +166,7 @@ impl<'a> Peer<'a> {
     }
 
     /// Reads the states of the next level from another peer's letter.
-    pub(super) fn read(&mut self, from: usize, states: &States) -> Result<(), NotTheSame> {
+    pub(super) fn read(&mut self, from: usize, states: &States) -> Result<(), ModelMismatch> {
         for lesson in &states.lessons {
             let Self { others, origins, lessons, .. } = self;
             let note = |row: &[u32], next: &[u32]| origins.note(row, next);
@@ -175,11 +175,11 @@ impl<'a> Peer<'a> {
         self.lessons_learned += states.lessons.len();
         let mut reader = Reader::new(states, self.parts.columns());
         let mut row = vec![0; self.parts.columns()];
-        while reader.read().ok_or(NotTheSame::Torn)? {
+        while reader.read().ok_or(ModelMismatch::Torn)? {
             row.copy_from_slice(&reader.row);
             self.others[from].learner.translate(&mut row)?;
             if reader.path.len() != self.next.steps() {
-                return Err(NotTheSame::Torn);
+                return Err(ModelMismatch::Torn);
             }
             self.arrive(&row, &reader.path);
         }

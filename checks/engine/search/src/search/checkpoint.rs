@@ -15,7 +15,7 @@ use std::time::Instant;
 
 use serde::{Deserialize, Serialize};
 
-use crate::step::lessons::{Successors, Teller};
+use crate::step::lessons::{LessonSender, Successors};
 use crate::storage::Checkpointing;
 use crate::store::block::{BLOCK, Block};
 use crate::store::disk::encoded;
@@ -92,7 +92,7 @@ pub(crate) struct Checkpoints<'a> {
     _lock: File,
     generation: u64,
     files: [Writer; 3],
-    teller: Teller,
+    teller: LessonSender,
     successors: Successors<'a>,
     /// The number of states and of parent bits in the files.
     states: usize,
@@ -117,7 +117,7 @@ impl<'a> Checkpoints<'a> {
             _lock: lock,
             generation,
             files: [create(0)?, create(1)?, create(2)?],
-            teller: Teller::new(initial),
+            teller: LessonSender::new(initial),
             successors,
             states: 0,
             bits: 0,

@@ -42,7 +42,7 @@ use round::{ROUND, Round};
 use worker::{Findings, NO_PROPERTY, Worker};
 
 /// The paths to violations and witnesses, and to a panic.
-type Told = (Vec<Option<Route>>, Option<Panic>);
+type Discoveries = (Vec<Option<Route>>, Option<Panic>);
 
 /// Searches `space` breadth first. Each returned path is a shortest one, and does not depend on the number of threads.
 pub fn search(space: &dyn Space, sought: &Sought, threads: usize, ticket: &Ticket) -> Found {
@@ -240,7 +240,7 @@ impl Search<'_> {
     }
 
     fn found(mut self, exhausted: bool, ticket: &Ticket) -> Found {
-        let (told, states) = (ticket.or_stop(self.told()), ticket.or_stop(self.states()));
+        let (told, states) = (ticket.or_stop(self.discoveries()), ticket.or_stop(self.states()));
         let exhausted = exhausted && told.is_some() && states.is_some();
         // Findings without a path are not reported.
         let (routes, panic) = told.unwrap_or_else(|| (vec![None; self.properties.len()], None));
@@ -268,7 +268,7 @@ impl Search<'_> {
     }
 
     /// The paths to all findings.
-    fn told(&mut self) -> Result<Told, Cause> {
+    fn discoveries(&mut self) -> Result<Discoveries, Cause> {
         let Progress { shown, misjudged, panicked, .. } = self.progress.clone();
         let is_misled = self.is_misled();
         let mut routes = vec![None; shown.len()];

@@ -10,7 +10,7 @@ use crate::store::bits::ones;
 use crate::store::cache::Cache;
 use crate::store::rows::{are_same, digest, width, with_width};
 use crate::store::visited::Visited;
-use crate::symmetry::audit::Doubt;
+use crate::symmetry::audit::ThreadAudit;
 use crate::symmetry::orbit::Representatives;
 use crate::symmetry::renamed::Symmetry;
 
@@ -26,7 +26,7 @@ pub(crate) struct Worker<'a> {
     /// Property results of states: by places, history or front, and other dependencies.
     judged: Cache<u32>,
     /// With symmetry reduction, the helpers that choose representatives and audit the symmetry.
-    symmetry: Option<(Representatives<'a>, Doubt<'a>)>,
+    symmetry: Option<(Representatives<'a>, ThreadAudit<'a>)>,
     /// Batches for reuse, since the system clears new memory first.
     pub(crate) spare: Vec<Batch>,
 }
@@ -55,8 +55,9 @@ impl<'a> Worker<'a> {
         judges: &'a Judges<'a>,
         symmetry: Option<&'a Symmetry<'a>>,
     ) -> Self {
-        let symmetry = symmetry
-            .map(|symmetry| (Representatives::new(symmetry), Doubt::new(parts, judges, symmetry)));
+        let symmetry = symmetry.map(|symmetry| {
+            (Representatives::new(symmetry), ThreadAudit::new(parts, judges, symmetry))
+        });
         Self {
             parts,
             judges,

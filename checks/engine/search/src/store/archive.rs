@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use super::bits::Bits;
 use super::block::{BLOCK, Block};
 use super::disk::BlockFile;
-use super::runs::{Run, RunWriter};
+use super::runs::{RunWriter, SortedRun};
 use super::states::States;
 use crate::supervisor::Cause;
 
@@ -21,7 +21,7 @@ pub(crate) struct Archive {
     /// Blocks of the log that are in memory, too, with their numbers.
     open: Vec<(usize, Block)>,
     /// The rows of `log` again, each in exactly one sorted run. Later runs are shorter.
-    runs: Vec<Run>,
+    runs: Vec<SortedRun>,
     /// The bits that encode parents: for each expanded state, a 1 for each state that it reaches first, and then a 0.
     pub(crate) family: Bits,
 }
@@ -111,14 +111,14 @@ impl Archive {
     }
 
     pub(crate) fn bytes_on_disk(&self) -> u64 {
-        let runs = self.runs.iter().map(Run::bytes_on_disk);
+        let runs = self.runs.iter().map(SortedRun::bytes_on_disk);
         self.log.bytes_on_disk() + runs.sum::<u64>()
     }
 
     /// The size in memory, in bytes.
     pub(crate) fn bytes(&self) -> usize {
         let open = self.open.iter().map(|(_, block)| block.bytes());
-        let runs = self.runs.iter().map(Run::bytes);
+        let runs = self.runs.iter().map(SortedRun::bytes);
         let files = self.log.bytes() + runs.sum::<usize>();
         open.sum::<usize>() + self.last.bytes() + files + self.family.bytes()
     }

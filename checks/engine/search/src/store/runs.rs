@@ -8,14 +8,14 @@ use super::rows::digest;
 use crate::supervisor::Cause;
 
 /// Distinct rows, sorted by digest.
-pub(crate) struct Run {
+pub(crate) struct SortedRun {
     file: BlockFile,
     /// For each block, its least and its greatest digest.
     ranges: Vec<(u64, u64)>,
     rows: usize,
 }
 
-impl Run {
+impl SortedRun {
     /// The number of rows.
     pub(crate) const fn len(&self) -> usize {
         self.rows
@@ -80,14 +80,14 @@ impl Run {
 
 /// The writer of a run. Rows come in the order of digests.
 pub(crate) struct RunWriter {
-    run: Run,
+    run: SortedRun,
     block: Block,
     range: (u64, u64),
 }
 
 impl RunWriter {
     pub(crate) fn new(folder: &Path, columns: usize) -> Result<Self, Cause> {
-        let run = Run { file: BlockFile::new(folder)?, ranges: Vec::new(), rows: 0 };
+        let run = SortedRun { file: BlockFile::new(folder)?, ranges: Vec::new(), rows: 0 };
         Ok(Self { run, block: Block::new(&vec![0; columns], 0), range: (0, 0) })
     }
 
@@ -104,7 +104,7 @@ impl RunWriter {
         Ok(())
     }
 
-    pub(crate) fn finish(mut self) -> Result<Run, Cause> {
+    pub(crate) fn finish(mut self) -> Result<SortedRun, Cause> {
         if self.block.len() > 0 {
             self.write_block()?;
         }
@@ -121,7 +121,7 @@ impl RunWriter {
 
 /// A position in a run.
 struct Cursor<'a> {
-    run: &'a Run,
+    run: &'a SortedRun,
     /// The present block.
     block: Block,
     /// The number of the present row.
@@ -132,7 +132,7 @@ struct Cursor<'a> {
 
 impl<'a> Cursor<'a> {
     /// A cursor at the first row.
-    fn new(run: &'a Run, columns: usize) -> Result<Self, Cause> {
+    fn new(run: &'a SortedRun, columns: usize) -> Result<Self, Cause> {
         let (block, row) = (Block::new(&[], 0), vec![0; columns]);
         let mut cursor = Self { run, block, at: 0, row, digest: 0 };
         cursor.go_to(0)?;
@@ -174,7 +174,7 @@ mod tests {
         sorted
     }
 
-    fn written(rows: &BTreeSet<Row>) -> Run {
+    fn written(rows: &BTreeSet<Row>) -> SortedRun {
         let mut writer = RunWriter::new(&temp_dir(), 2).expect("there is such a folder");
         for (digest, row) in sorted(rows) {
             writer.push(&row, digest).expect("there is room");
@@ -183,7 +183,7 @@ mod tests {
     }
 
     /// The rows of `wanted` that are in `run`.
-    fn found(run: &Run, wanted: &BTreeSet<Row>) -> BTreeSet<Row> {
+    fn found(run: &SortedRun, wanted: &BTreeSet<Row>) -> BTreeSet<Row> {
         let wanted = sorted(wanted);
         let numbered: Vec<_> =
             (0..).zip(&wanted).map(|(index, (digest, _))| (*digest, index)).collect();

@@ -30,7 +30,7 @@ const SAMPLE: usize = 1 << 7;
 const MOST: usize = 24;
 
 /// One thread's audit of the symmetry.
-pub(crate) struct Doubt<'a> {
+pub(crate) struct ThreadAudit<'a> {
     parts: Parts<'a>,
     judges: &'a Judges<'a>,
     symmetry: &'a Symmetry<'a>,
@@ -48,7 +48,7 @@ struct Answers {
     found: u32,
 }
 
-impl<'a> Doubt<'a> {
+impl<'a> ThreadAudit<'a> {
     pub(crate) fn new(
         parts: Parts<'a>,
         judges: &'a Judges<'a>,

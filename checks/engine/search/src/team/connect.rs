@@ -17,7 +17,7 @@ use crate::supervisor::{Cause, Ticket};
 
 /// Why a process cannot take part.
 #[derive(Debug)]
-pub(crate) enum Trouble {
+pub(crate) enum JoinError {
     /// An error in this process.
     Failure(Failure),
     /// The search was stopped before all were connected: the ticket has the cause. If another process did not connect,
@@ -25,7 +25,7 @@ pub(crate) enum Trouble {
     Stopped(Option<String>),
 }
 
-impl From<Failure> for Trouble {
+impl From<Failure> for JoinError {
     fn from(failure: Failure) -> Self {
         Self::Failure(failure)
     }
@@ -47,32 +47,32 @@ pub(super) fn connect(
     hosts: &Hosts,
     within: Duration,
     ticket: &Ticket,
-) -> Result<Links, Trouble> {
+) -> Result<Links, JoinError> {
     let own = hosts.address(hello.process);
     let doing = format!("listening at {own}, the address of process {}", hello.process);
     let listener = TcpListener::bind(own).map_err(Failure::while_doing(&doing))?;
     listener.set_nonblocking(true).map_err(Failure::while_doing(doing))?;
     let links = std::array::from_fn(|_| (0..hosts.count()).map(|_| None).collect());
     let mut party =
-        Party { hello, hosts, known: vec![None; hosts.count()], links, last_error: None };
+        ConnectedPeers { hello, hosts, known: vec![None; hosts.count()], links, last_error: None };
     let begun = Instant::now();
     loop {
         party.answer(&listener)?;
         party.call()?;
         let Some(missing) = party.missing() else { return Ok(party.links) };
         if ticket.is_stopped() {
-            return Err(Trouble::Stopped(None));
+            return Err(JoinError::Stopped(None));
         }
         if begun.elapsed() >= within {
             ticket.stop(Cause::Absent(missing as u16));
-            return Err(Trouble::Stopped(Some(party.absence(missing, within))));
+            return Err(JoinError::Stopped(Some(party.absence(missing, within))));
         }
         thread::sleep(PAUSE);
     }
 }
 
 /// The processes that are connected so far.
-struct Party<'a> {
+struct ConnectedPeers<'a> {
     hello: &'a Hello,
     hosts: &'a Hosts,
     /// The instance number of each connected process.
@@ -82,7 +82,7 @@ struct Party<'a> {
     last_error: Option<io::Error>,
 }
 
-impl Party<'_> {
+impl ConnectedPeers<'_> {
     fn missing(&self) -> Option<usize> {
         let mut others = (0..self.hosts.count()).filter(|process| *process != self.hello.process);
         others.find(|process| self.links.iter().any(|links| links[*process].is_none()))

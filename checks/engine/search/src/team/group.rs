@@ -13,7 +13,7 @@ use timely::communication::allocator::zero_copy::initialize::{
 };
 use timely::communication::allocator::{Allocator, ProcessBuilder};
 
-use super::connect::{Links, Metered, Trouble, connect};
+use super::connect::{JoinError, Links, Metered, connect};
 use super::hello::Hello;
 use super::{Part, Team, Watch};
 use crate::error::Failure;
@@ -47,7 +47,7 @@ impl Seat {
 
 impl Group {
     /// Waits for all processes.
-    pub(crate) fn gather(team: &Team<'_>, ticket: &Arc<Ticket>) -> Result<Self, Trouble> {
+    pub(crate) fn gather(team: &Team<'_>, ticket: &Arc<Ticket>) -> Result<Self, JoinError> {
         match team {
             Team::Threads(threads) => {
                 let watch = Watch::begin(0, ticket, Vec::new(), Vec::new(), Duration::ZERO)

@@ -16,7 +16,7 @@ mod watch;
 use std::time::Duration;
 
 #[cfg(feature = "scale-out")]
-pub(crate) use connect::Trouble;
+pub(crate) use connect::JoinError;
 #[cfg(feature = "scale-out")]
 pub(crate) use group::{Group, Seat};
 pub use hosts::Hosts;

@@ -28,7 +28,7 @@ const LONGEST: u64 = 1 << 12;
 /// A message between processes about their state.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-enum Word {
+enum StatusMessage {
     /// A heartbeat.
     There,
     /// The process stops.
@@ -111,7 +111,7 @@ impl Watch {
     /// Reports that the result is known: all processes may leave.
     pub(super) fn finish(&self) {
         self.done.store(true, Ordering::Relaxed);
-        self.tell(&Word::Done);
+        self.send_status(&StatusMessage::Done);
     }
 
     /// How a process was lost, if one was.
@@ -119,7 +119,7 @@ impl Watch {
         self.lost.get().map(|(_, how)| how.clone())
     }
 
-    fn tell(&self, word: &Word) {
+    fn send_status(&self, word: &StatusMessage) {
         let Ok(mut line) = serde_json::to_vec(word) else { return };
         line.push(b'\n');
         for link in &self.links {
@@ -136,11 +136,11 @@ impl Watch {
                 && !told
             {
                 told = true;
-                self.tell(&Word::Stop(cause));
+                self.send_status(&StatusMessage::Stop(cause));
             }
             if last.is_none_or(|last| last.elapsed() >= HEARTBEAT) {
                 last = Some(Instant::now());
-                self.tell(&Word::There);
+                self.send_status(&StatusMessage::There);
             }
             thread::sleep(LOOK);
         }
@@ -155,9 +155,9 @@ impl Watch {
                 limited.and_then(|()| reader.by_ref().take(LONGEST).read_until(b'\n', &mut line));
             patience = SILENCE;
             match read.map(|_| serde_json::from_slice(&line)) {
-                Ok(Ok(Word::There)) => {}
-                Ok(Ok(Word::Stop(cause))) => self.ticket.stop(cause),
-                Ok(Ok(Word::Lost(other))) => {
+                Ok(Ok(StatusMessage::There)) => {}
+                Ok(Ok(StatusMessage::Stop(cause))) => self.ticket.stop(cause),
+                Ok(Ok(StatusMessage::Lost(other))) => {
                     let how = if other == process {
                         format!("process {process} failed")
                     } else {
@@ -165,7 +165,7 @@ impl Watch {
                     };
                     return self.lose(other, how);
                 }
-                Ok(Ok(Word::Done)) => return,
+                Ok(Ok(StatusMessage::Done)) => return,
                 Ok(Err(_)) => {
                     let how = format!("process {process} was lost: its connection ended");
                     return self.lose(process, how);
@@ -190,7 +190,7 @@ impl Watch {
 
     /// Ends the exchange of data after process `lost` was lost.
     fn part(&self, lost: u16) {
-        self.tell(&Word::Lost(lost));
+        self.send_status(&StatusMessage::Lost(lost));
         for stream in &self.data {
             // Ignored: the connection may be closed already.
             let _ = stream.shutdown(Shutdown::Both);

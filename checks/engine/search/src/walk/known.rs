@@ -6,7 +6,7 @@ use std::sync::Arc;
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
-use super::terrain::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
+use super::walkable::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
 use crate::space::{PropertyKind, Seen};
 use crate::tables::{Conditions, Front, Tables};
 

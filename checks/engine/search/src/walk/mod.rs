@@ -11,12 +11,12 @@
 mod guided;
 mod known;
 mod random;
-mod terrain;
+mod walkable;
 
 #[doc(hidden)]
 pub use guided::{Guide, Strategy};
 pub use random::Random;
-pub use terrain::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
+pub use walkable::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
 
 use std::sync::Arc;
 
@@ -69,7 +69,7 @@ enum By {
 }
 
 impl<'a> Walker<'a> {
-    /// Creates a walker for `terrain`, with empty caches.
+    /// Creates a walker for `walkable`, with empty caches.
     #[must_use]
     pub fn new(terrain: Arc<dyn Terrain + 'a>) -> Self {
         Self {

@@ -15,7 +15,7 @@ use super::{Failure, is_violated};
 use crate::action::{envelope, next_state, possible, price_of};
 use crate::model::{Action, Cluster, Envelope, Property, State};
 use crate::shrunk::used;
-use crate::trace::{Path, Trace, told};
+use crate::trace::{Path, Trace, describe_path};
 
 /// The cost of one check of the property, in steps of the budget.
 const CHECK: usize = 20;
@@ -137,7 +137,7 @@ fn trace(cluster: &Cluster, moves: &[Move], property: Option<usize>) -> Option<T
     shrinker.fails(&replay, replay.moves.len()).then_some(())?;
     let actions = replay.moves.into_iter().map(|it| Some(it.0)).chain([None]);
     let path: Path = replay.states.into_iter().zip(actions).collect();
-    let mut trace = told(cluster, &path, Then::Found, property)?;
+    let mut trace = describe_path(cluster, &path, Then::Found, property)?;
     if let Some(first) = cluster.first_wrong(&path) {
         trace.story.moments[first.number - 1].headline += " (the first wrong step)";
     }

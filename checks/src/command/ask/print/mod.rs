@@ -4,7 +4,7 @@ mod answer;
 mod answers;
 mod json;
 mod nearest;
-mod worlds;
+mod scenarios;
 
 use std::io::{IsTerminal, Write, stdout};
 use std::time::{Duration, Instant};
@@ -205,7 +205,7 @@ impl Report<'_> {
         self.ways(out)?;
         writeln!(out)?;
         for (workload, judgement) in self.decision.found() {
-            worlds::describe(workload, judgement, out)?;
+            scenarios::describe(workload, judgement, out)?;
         }
         Ok(())
     }

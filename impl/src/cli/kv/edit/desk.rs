@@ -131,7 +131,7 @@ impl Desk {
         loop {
             let mut shared = self.lock();
             if let Some(problem) = shared.failed.take() {
-                tell_pending(&shared.document);
+                print_pending(&shared.document);
                 return Err(problem);
             }
             if is_met(&shared) {
@@ -149,7 +149,7 @@ impl Desk {
     pub(super) fn finish(&self, patience: Duration) -> Result<(), Problem> {
         match self.synchronise(patience)? {
             Some(pending) if pending > 0 => {
-                tell_pending(&self.lock().document);
+                print_pending(&self.lock().document);
                 let problem = format!(
                     "no node has acknowledged the last {pending} edits, which are printed above. The first of them may still \
                      take effect"
@@ -162,7 +162,7 @@ impl Desk {
 }
 
 /// Prints unacknowledged edits, so that the user can repeat them.
-fn tell_pending(document: &Document) {
+fn print_pending(document: &Document) {
     for edit in document.pending() {
         match edit {
             Edit::Insert { place, element } => eprintln!("insert {} {element}", place.0),

@@ -14,7 +14,7 @@ use holdfast_models::vocabulary::{
 };
 
 use super::clock::{Clock, Reading};
-use super::run::Run;
+use super::run::RunResult;
 use super::turn::Turns;
 use super::{Ended, Job, Manner, Room, Snapshot, Ticket, Watched};
 use crate::native::{Failure, fits_answer};
@@ -54,7 +54,7 @@ pub(crate) enum Next {
 pub(crate) struct Ran {
     pub(super) job: Job,
     pub(super) snapshot: Snapshot,
-    pub(super) run: Run,
+    pub(super) run: RunResult,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -338,7 +338,7 @@ impl Lane {
         let (batch, mut deferred, timer) = (self.requeue(), Vec::new(), Timer::new(BATCH_TIME));
         while let Some(mut job) = self.waiting.pop_front_if(|job| batch.contains(&job.ticket)) {
             let is_over = snapshot.is_full() || timer.is_over();
-            let run = if is_over { Run::Again } else { job.run_inline(&mut snapshot) };
+            let run = if is_over { RunResult::Again } else { job.run_inline(&mut snapshot) };
             deferred.extend(self.on_run(job, run));
         }
         deferred.into_iter().rev().for_each(|job| self.waiting.push_front(job));
@@ -346,22 +346,22 @@ impl Lane {
     }
 
     /// Handles the result of one job. Returns the job if it belongs into the next batch.
-    fn on_run(&mut self, job: Job, run: Run) -> Option<Job> {
+    fn on_run(&mut self, job: Job, run: RunResult) -> Option<Job> {
         match run {
-            Run::Done(response) => {
+            RunResult::Done(response) => {
                 self.responses.push(response);
                 self.batch.push(job);
             }
-            Run::Incomplete => self.batch.push(job),
-            Run::Again => {
+            RunResult::Incomplete => self.batch.push(job),
+            RunResult::Again => {
                 self.give_back_later(job.ticket, Manner::Pipelined);
                 return Some(job);
             }
-            Run::Slow => {
+            RunResult::Slow => {
                 self.give_back_later(job.ticket, Manner::Pipelined);
                 self.give_back(job, Manner::Slow);
             }
-            Run::Long(length) => {
+            RunResult::Long(length) => {
                 // The later responses are probably long too, and each attempt would read all their values in vain.
                 self.give_back_later(job.ticket, Manner::Batched);
                 self.ended.push((job.ticket, Ended::Postponed(job.transaction, length)));

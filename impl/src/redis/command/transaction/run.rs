@@ -29,7 +29,7 @@ const TIME: Duration = Duration::from_secs(2);
 const MEMORY: usize = 64 << 20;
 
 /// The result of a run. Only a completed run can have changed the snapshot.
-pub(super) enum Run {
+pub(super) enum RunResult {
     Done(Response),
     /// The transaction needs another snapshot.
     Again,
@@ -43,10 +43,10 @@ pub(super) enum Run {
 
 impl Job {
     /// Runs the job after the transactions that `snapshot` has already seen.
-    pub(super) fn run_inline(&mut self, snapshot: &mut Snapshot) -> Run {
+    pub(super) fn run_inline(&mut self, snapshot: &mut Snapshot) -> RunResult {
         self.run(snapshot, INLINE).unwrap_or_else(|stop| match stop {
-            Stop::Time | Stop::Memory => Run::Slow,
-            Stop::Refused(response) => Run::Done(response),
+            Stop::Time | Stop::Memory => RunResult::Slow,
+            Stop::Refused(response) => RunResult::Done(response),
         })
     }
 
@@ -54,15 +54,16 @@ impl Job {
     pub(crate) fn run_slowly(mut self, mut snapshot: Snapshot, left: Duration) -> Ran {
         let limits =
             Limits { time: Time::ProcessorUntil(TIME, Instant::now() + left), memory: MEMORY };
-        let run = self.run(&mut snapshot, limits).unwrap_or_else(|stop| Run::Done(exceeded(stop)));
+        let run =
+            self.run(&mut snapshot, limits).unwrap_or_else(|stop| RunResult::Done(exceeded(stop)));
         Ran { job: self, snapshot, run }
     }
 
-    fn run(&mut self, snapshot: &mut Snapshot, limits: Limits) -> Result<Run, Stop> {
+    fn run(&mut self, snapshot: &mut Snapshot, limits: Limits) -> Result<RunResult, Stop> {
         let (Room::Next(room) | Room::Behind(room)) = self.room;
         let foreseen = self.transaction.weight(snapshot);
         if foreseen > room {
-            return Ok(Run::Long(foreseen));
+            return Ok(RunResult::Long(foreseen));
         }
         let mut changed = snapshot.clone();
         let response = self.transaction.responses(&mut changed, limits);
@@ -71,11 +72,11 @@ impl Job {
             let reads = &mut self.transaction.reads;
             reads.append(&mut changed.missing);
             return Ok(if reads.len() > MOST_KEYS {
-                Run::Done(too_many_keys())
+                RunResult::Done(too_many_keys())
             } else if self.transaction.needs_time && snapshot.advance_to(&changed) {
-                Run::Incomplete
+                RunResult::Incomplete
             } else {
-                Run::Again
+                RunResult::Again
             });
         }
         let response = response?;
@@ -83,10 +84,10 @@ impl Job {
         let is_limited =
             matches!(self.room, Room::Behind(_)) || self.transaction.commands.iter().any(is_typed);
         if is_limited && response.size() > room {
-            return Ok(Run::Long(response.size()));
+            return Ok(RunResult::Long(response.size()));
         }
         *snapshot = changed;
-        Ok(Run::Done(response))
+        Ok(RunResult::Done(response))
     }
 }
 

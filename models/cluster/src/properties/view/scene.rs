@@ -11,7 +11,7 @@ use holdfast_reference::Reference;
 
 pub(crate) enum Scene<'a, P: Protocol> {
     Own(Own<'a, P>),
-    Face { protocol: &'a P, erased: &'a Own<'a, Erased>, places: &'a Places<P> },
+    Typed { protocol: &'a P, erased: &'a Own<'a, Erased>, places: &'a Places<P> },
 }
 
 /// A state of a cluster.

@@ -2,14 +2,14 @@
 //! proved correct. The step is valid if the abstract protocol allows these actions.
 //!
 //! The abstract protocol has only one key, so a step gets a separate translation (an `Account`) for each key that it touches.
-//! `machine` extracts the facts of a step, and `things` maps its versions, requests and quorums to abstract objects. `shown`
-//! translates states and messages into abstract relations. `obliged` lists the required actions, which a step must not omit, and
+//! `machine` extracts the facts of a step, and `things` maps its versions, requests and quorums to abstract objects. `relations`
+//! translates states and messages into abstract relations. `required` lists the required actions, which a step must not omit, and
 //! `results` checks the values that requests write and return.
 
 mod machine;
-mod obliged;
+mod required;
 pub(crate) mod results;
-mod shown;
+mod relations;
 mod things;
 
 use std::collections::BTreeMap;
@@ -21,9 +21,9 @@ use holdfast_contract::vocabulary::{
 };
 use holdfast_prove::refinement::{Refinement, Side};
 
-use super::state::OWN;
 use super::{QUORUM_READS, QUORUM_REGISTER};
 use crate::{Leaderless, Message, Register, Stage};
+use holdfast_leaderless_theorems::state::OWN;
 use machine::{Attempt, Step, newest};
 use things::Things;
 

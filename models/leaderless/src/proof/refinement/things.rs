@@ -8,8 +8,8 @@ use holdfast_contract::vocabulary::{self, Key, Outcome, ReplicaId, ReplicaSet};
 use holdfast_prove::refinement::{Account, Side, Thing};
 
 use super::machine::{Attempt, Step};
-use crate::proof::state::Value;
 use crate::proof::{ReadQuorum, Replica, Request, Version, WriteQuorum};
+use holdfast_leaderless_theorems::state::Value;
 
 /// The account of a step at one key, with the things that it has named.
 pub(super) struct Things<'a> {

@@ -134,7 +134,7 @@ impl Turn<'_> {
         let Some(copy) = self.replica.copy() else { return };
         let asked = self.replica.asked.iter();
         let ready = asked.filter(|(author, asked)| {
-            self.sees_all(copy, asked) && !self.is_recognised(copy, **author)
+            self.has_applied_enough(copy, asked) && !self.is_recognised(copy, **author)
         });
         let ready: Vec<Author> = ready.map(|(author, _)| *author).collect();
         for author in ready {
@@ -157,7 +157,7 @@ impl Turn<'_> {
 
     /// Whether this replica has applied the log far enough to execute a request: up to the position that the client has seen (its
     /// session token), and up to the position of the read barrier if one is configured.
-    fn sees_all(&self, copy: &single_leader::Replica, asked: &Asked) -> bool {
+    fn has_applied_enough(&self, copy: &single_leader::Replica, asked: &Asked) -> bool {
         let applied = copy.exposed.applied.position;
         let end = match self.policy.snapshot {
             SnapshotRule::Local => Some(LogPosition::ZERO),

@@ -5,9 +5,7 @@ use std::collections::VecDeque;
 
 use super::state::Replica;
 use crate::{Certification, Message, Timer};
-use holdfast_contract::protocol::{
-    Effects, Input, Persist, Protocol, Purpose, Readings, SyncPolicy,
-};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings};
 use holdfast_contract::vocabulary::{Author, Outcome, ReplicaId, Reply, Timestamp, Token};
 use holdfast_single_leader::{Remembered, SingleLeader};
 
@@ -174,7 +172,7 @@ impl<'a> Turn<'a> {
     fn pass_on(&mut self, effects: Effects<SingleLeader>) {
         let Effects { persist, send, reply, arm } = effects;
         if let Some(persist) = persist {
-            self.persist(persist);
+            self.effects.save(persist);
         }
         let send = send.into_iter().map(|(to, message)| (to, Message::Log(message)));
         self.effects.send.extend(send);
@@ -182,16 +180,6 @@ impl<'a> Turn<'a> {
         for (client, reply) in reply {
             self.on_reply(client, reply);
         }
-    }
-
-    /// Records the state that the log wants to persist. One input can call the log's state machine several times. The latest state
-    /// is saved, and it is synced if any of those calls asked for a sync.
-    fn persist(&mut self, persist: Persist<Remembered>) {
-        let sync = match &self.effects.persist {
-            Some(Persist { sync: SyncPolicy::BeforeRelease, .. }) => SyncPolicy::BeforeRelease,
-            Some(Persist { sync: SyncPolicy::Lazy, .. }) | None => persist.sync,
-        };
-        self.effects.persist = Some(Persist { sync, ..persist });
     }
 
     pub(crate) fn send(&mut self, to: ReplicaId, message: Message) {
@@ -205,21 +193,5 @@ impl<'a> Turn<'a> {
     pub(crate) fn reply(&mut self, author: Author, outcome: Outcome, token: Token) {
         let reply = Reply { request: author.request, outcome, token, context: None };
         self.effects.reply.push((author.client, reply));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_step_syncs_if_any_step_of_its_log_does() {
-        let (policy, me, now) = (Certification::write_sets(1), ReplicaId(0), Timestamp(0));
-        let mut effects = Effects::none();
-        let mut replica = policy.start(me, None, now, &mut effects);
-        let first = effects.persist.clone().expect("a new disk is synced");
-        let mut turn = Turn::new(&policy, me, Readings::new(now, 0), &mut replica, &mut effects);
-        turn.persist(Persist { sync: SyncPolicy::Lazy, ..first });
-        assert_eq!(effects.persist.map(|it| it.sync), Some(SyncPolicy::BeforeRelease));
     }
 }

@@ -26,7 +26,7 @@ fn shown_in(cell: &Cell) -> impl Iterator<Item = Dot> {
 pub(crate) fn removes_knowingly(view: &Moment<'_>, before: &Replica, after: &Replica) -> bool {
     let (was_shown, is_shown) = (additions(before), additions(after));
     was_shown.difference(&is_shown).all(|gone| {
-        if !tells_events(view) {
+        if !exchanges_events(view) {
             // States do not name their updates. The replica has taken the removal itself, or learns of it from one that had the addition.
             return after.durable.taken > before.durable.taken || is_removed_somewhere(view, *gone);
         }
@@ -56,7 +56,7 @@ fn additions(replica: &Replica) -> BTreeSet<Dot> {
 }
 
 /// Whether replicas exchange updates, so that it is known which ones they have applied.
-fn tells_events(view: &Moment<'_>) -> bool {
+fn exchanges_events(view: &Moment<'_>) -> bool {
     view.protocol().propagation == Propagation::Events && view.protocol().replicas > 1
 }
 
@@ -219,7 +219,7 @@ fn names(replica: &Replica, key: &Key) -> Vec<Stamp> {
 
 /// Forward non-interleaving (Weidner & Kleppmann 2023): every element with insertions after it has one of
 /// them right after it.
-pub(crate) fn runs_forwards(text: &Text) -> bool {
+pub fn runs_forwards(text: &Text) -> bool {
     let elements: Vec<_> = text.elements().collect();
     elements.iter().enumerate().all(|(index, element)| {
         let after = |other: &&&Element| other.between.left == Some(element.name);
@@ -229,7 +229,7 @@ pub(crate) fn runs_forwards(text: &Text) -> bool {
 
 /// Backward non-interleaving (Weidner & Kleppmann 2023): every element with insertions before it has one of
 /// them right before it, unless forward non-interleaving requires another element there.
-pub(crate) fn runs_backwards(text: &Text) -> bool {
+pub fn runs_backwards(text: &Text) -> bool {
     let elements: Vec<_> = text.elements().collect();
     let places: BTreeMap<_, _> =
         elements.iter().enumerate().map(|(place, element)| (element.name, place)).collect();

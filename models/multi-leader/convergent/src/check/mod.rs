@@ -8,3 +8,4 @@ pub(crate) mod elements;
 pub(crate) mod narrate;
 mod restatements;
 mod old_copy;
+mod bench;

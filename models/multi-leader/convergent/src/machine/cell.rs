@@ -128,7 +128,8 @@ impl Cell {
     }
 
     /// Merges another replica's cell for the same key into this cell.
-    pub(crate) fn merge(
+    #[doc(hidden)]
+    pub fn merge(
         &mut self,
         policy: &Convergent,
         mine: Memory<'_>,

@@ -8,7 +8,7 @@ use holdfast_contract::vocabulary::{Dot, Map, ReplicaId};
 impl Convergent {
     /// Whether the tombstone of a set element is dropped once all replicas have applied the removal. If so, each replica must track
     /// which updates the others have applied.
-    pub(crate) fn collects_knowingly(&self) -> bool {
+    pub(crate) fn collects_tombstones(&self) -> bool {
         self.set == SetRule::Tombstones && self.collection == Collection::WhenAllHaveThem
     }
 
@@ -91,7 +91,7 @@ impl Turn<'_> {
 
 /// Records a tombstone: the update `removal` has removed the update `addition`. If several updates removed the same addition, the
 /// one with the lowest dot (update id) is recorded, so that the result does not depend on the order of arrival.
-pub(crate) fn note_removal(removed: &mut Map<Dot, Dot>, addition: Dot, removal: Dot) {
+pub fn note_removal(removed: &mut Map<Dot, Dot>, addition: Dot, removal: Dot) {
     if removed.get(&addition).is_none_or(|known| removal < *known) {
         removed.insert(addition, removal);
     }

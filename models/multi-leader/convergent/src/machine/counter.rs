@@ -105,7 +105,8 @@ impl Counter {
     }
 
     /// Adds `amount` to the sum of `replica`. This is not idempotent, so the caller must filter out duplicates.
-    pub(crate) fn add(&mut self, replica: ReplicaId, amount: i64) {
+    #[doc(hidden)]
+    pub fn add(&mut self, replica: ReplicaId, amount: i64) {
         self.sums.insert(replica, self.of(replica).with(amount));
     }
 
@@ -118,7 +119,8 @@ impl Counter {
     }
 
     /// Merges another replica's copy of this counter into this one.
-    pub(crate) fn merge(&mut self, rule: CounterRule, other: &Self) {
+    #[doc(hidden)]
+    pub fn merge(&mut self, rule: CounterRule, other: &Self) {
         for ((from, to), rights) in &other.given {
             self.give(*from, *to, *rights);
         }

@@ -64,7 +64,7 @@ impl Turn<'_> {
         }
         for event in applied {
             let to = self.policy.passes_on(self.me, from, event.dot.replica);
-            self.tell_to(to, vec![event]);
+            self.send_events(to, vec![event]);
         }
     }
 
@@ -141,13 +141,13 @@ impl Turn<'_> {
     ///    state to the replicas that it forwards to under the setting `topology`.
     pub(crate) fn on_state(&mut self, from: ReplicaId, told: &Told) {
         let has_changed = self.merge(told);
-        if self.policy.collects_knowingly() {
+        if self.policy.collects_tombstones() {
             self.replica.known.entry(from).or_default().merge(&told.delivered);
         }
         if has_changed {
             self.persist();
             let to = self.policy.passes_on(self.me, from, from);
-            self.tell_state(to);
+            self.send_state(to);
         }
     }
 
@@ -172,7 +172,8 @@ impl Turn<'_> {
         durable.time = durable.time.max(told.time);
         let theirs = Memory { delivered: &told.delivered, removed: &told.removed };
         // If merging is idempotent, keys whose data is equal in both states can be skipped.
-        let settled = if self.policy.merges_once() { before.cells.clone() } else { Map::default() };
+        let settled =
+            if self.policy.merge_is_idempotent() { before.cells.clone() } else { Map::default() };
         for (key, other) in settled.differing(&told.cells) {
             let known = before.cells.get(key);
             let mut cell = known.cloned().unwrap_or_default();
@@ -204,18 +205,18 @@ impl Turn<'_> {
     pub(crate) fn tell(&mut self, event: Event) {
         let to = self.policy.neighbours(self.me);
         match self.policy.propagation {
-            Propagation::Events => self.tell_to(to, vec![event]),
-            Propagation::States => self.tell_state(to),
+            Propagation::Events => self.send_events(to, vec![event]),
+            Propagation::States => self.send_state(to),
         }
     }
 
-    fn tell_to(&mut self, to: ReplicaSet, events: Vec<Event>) {
+    fn send_events(&mut self, to: ReplicaSet, events: Vec<Event>) {
         for neighbour in to.iter() {
             self.send(neighbour, Message::Events(events.clone()));
         }
     }
 
-    pub(crate) fn tell_state(&mut self, to: ReplicaSet) {
+    pub(crate) fn send_state(&mut self, to: ReplicaSet) {
         let state = Message::State(self.replica.durable.told());
         for neighbour in to.iter() {
             self.send(neighbour, state.clone());
@@ -231,7 +232,8 @@ impl Durable {
     }
 
     /// A snapshot of this state for other replicas to merge.
-    pub(crate) fn told(&self) -> Told {
+    #[doc(hidden)]
+    pub fn told(&self) -> Told {
         Told {
             delivered: self.delivered.clone(),
             time: self.time,
@@ -264,7 +266,7 @@ impl Convergent {
     }
 
     /// Whether merging is idempotent under these settings: merging a state whose updates were already applied changes nothing.
-    pub(crate) const fn merges_once(&self) -> bool {
+    pub(crate) const fn merge_is_idempotent(&self) -> bool {
         let registers = match self.register {
             RegisterRule::LastWriter { ties: Ties::HigherReplica, .. }
             | RegisterRule::HighestReplica

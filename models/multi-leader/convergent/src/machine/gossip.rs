@@ -28,7 +28,7 @@ impl Turn<'_> {
             }
             Propagation::States => {
                 let neighbours = self.policy.neighbours(self.me);
-                self.tell_state(neighbours);
+                self.send_state(neighbours);
             }
         }
         self.effects.arm.push(Timer::Gossip);

@@ -14,7 +14,7 @@ pub(crate) mod escrow;
 pub(crate) mod delivery;
 pub(crate) mod gossip;
 pub(crate) mod collection;
-pub(crate) mod doubt;
+pub(crate) mod lost_disk;
 pub(crate) mod saved;
 pub(crate) mod topology;
 pub(crate) mod cell;

@@ -18,7 +18,7 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
             let are_known = answers.all(|(client, last)| {
                 receiver.durable.answered.get(client).is_some_and(|own| own.request >= last.request)
             });
-            policy.merges_once() && told.delivered.is_subset(delivered) && are_known
+            policy.merge_is_idempotent() && told.delivered.is_subset(delivered) && are_known
         }
         (Message::Recovered { nonce, .. }, _) => receiver.durable.doubt != Some(*nonce),
         (Message::State(_), Propagation::Events)

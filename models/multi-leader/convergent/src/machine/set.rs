@@ -14,12 +14,12 @@ pub struct Set(pub(crate) Map<Value, BTreeSet<Dot>>);
 /// What a replica knows about the updates that added elements to sets. If a set lacks an element, this shows whether the element
 /// was removed, or its addition has not arrived yet.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Memory<'a> {
+pub struct Memory<'a> {
     /// The ids of the updates that the replica has applied.
-    pub(crate) delivered: &'a Context,
+    pub delivered: &'a Context,
     /// The tombstones. Each maps the id of the update that added an element to the lowest id of any update that removed that
     /// addition.
-    pub(crate) removed: &'a Map<Dot, Dot>,
+    pub removed: &'a Map<Dot, Dot>,
 }
 
 impl Set {

@@ -92,7 +92,7 @@ impl Turn<'_> {
         match input {
             Input::Request { from, request } if self.replica.durable.doubt.is_some() => {
                 let refused = Outcome::Refused(Refusal::Behind);
-                self.reply_knowing(from, request.id, refused, request.terms.context);
+                self.reply_with_context(from, request.id, refused, request.terms.context);
             }
             Input::Request { from, request } if request.operation.is_update() => {
                 self.on_update(from, request);
@@ -138,11 +138,11 @@ impl Turn<'_> {
     }
 
     pub(crate) fn reply(&mut self, to: ClientId, request: RequestId, outcome: Outcome) {
-        self.reply_knowing(to, request, outcome, None);
+        self.reply_with_context(to, request, outcome, None);
     }
 
     /// Replies to a client. `context` is the client's new causal context, or `None` if the client does not track one.
-    pub(crate) fn reply_knowing(
+    pub(crate) fn reply_with_context(
         &mut self,
         to: ClientId,
         request: RequestId,

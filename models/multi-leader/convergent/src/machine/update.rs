@@ -42,7 +42,7 @@ impl Turn<'_> {
             return self.reply(client, request.id, cell.shown());
         }
         let (outcome, known) = cell.shown_whole(self.policy, &self.replica.durable.delivered);
-        self.reply_knowing(client, request.id, outcome, Some(known));
+        self.reply_with_context(client, request.id, outcome, Some(known));
     }
 
     /// Handles a client's update: applies it, persists it, sends it to the other replicas, and answers the client.
@@ -76,7 +76,7 @@ impl Turn<'_> {
             Ok((key, change, outcome)) => {
                 let dot = self.make(author, key, change, outcome.clone());
                 let known = self.known_after(&request, Some(dot));
-                self.reply_knowing(client, request.id, outcome, known);
+                self.reply_with_context(client, request.id, outcome, known);
             }
             Err(outcome) => {
                 if let Operation::Add { key, amount } = &request.operation
@@ -98,7 +98,7 @@ impl Turn<'_> {
             if last.request == request.id {
                 let (outcome, dot) = (last.outcome.clone(), last.dot);
                 let known = self.known_after(request, dot);
-                self.reply_knowing(client, request.id, outcome, known);
+                self.reply_with_context(client, request.id, outcome, known);
             }
             return true;
         }
@@ -133,7 +133,7 @@ impl Turn<'_> {
             note(&mut self.replica.durable.answered, client, &answered);
             self.persist();
         }
-        self.reply_knowing(client, id, outcome, terms.context);
+        self.reply_with_context(client, id, outcome, terms.context);
     }
 
     /// The causal context to return to the client after `request`. `dot` is the update that the request created, if any.

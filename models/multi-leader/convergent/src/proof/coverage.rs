@@ -16,7 +16,8 @@ use crate::{
 
 impl Convergent {
     /// The theorem from which `property` follows with this configuration in `environment`, for any number of replicas.
-    pub(crate) fn proved(
+    #[doc(hidden)]
+    pub fn proved(
         &self,
         property: &str,
         environment: &Environment,

@@ -42,7 +42,7 @@ pub(crate) fn has_the_latest(view: &Moment<'_>, key: &Key, home: &Record) -> boo
 
 /// Whether a region that may take over has armed a silence timeout for every other region that it does not
 /// suspect.
-pub(crate) fn notices_silence(view: &Moment<'_>, id: ReplicaId, replica: &Replica) -> bool {
+pub(crate) fn detects_silence(view: &Moment<'_>, id: ReplicaId, replica: &Replica) -> bool {
     let (policy, timers) = (view.protocol(), view.timers(id));
     policy.disaster == Disaster::Wait
         || policy.others(id).all(|other| {

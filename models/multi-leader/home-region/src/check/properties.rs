@@ -1,7 +1,7 @@
 //! The properties that the model checker checks for this protocol: invariants of states, invariants of transitions, and liveness.
 
 use super::predicates::{
-    has_the_latest, hold_the_same, homes, latest_home, notices_silence, record,
+    detects_silence, has_the_latest, hold_the_same, homes, latest_home, record,
 };
 use crate::HomeRegion;
 use holdfast_cluster::judging::{
@@ -149,7 +149,7 @@ properties! { for HomeRegion;
             });
             expect_that(entries_fit, "each kept entry is applied, is stored under its own number, and is not later than the region's time")
                 && expect_that(records_fit, "no version is later than the region's time or its key's epoch")
-                && expect_that(notices_silence(view, id, replica), "a region has armed the timers that detect silence")
+                && expect_that(detects_silence(view, id, replica), "a region has armed the timers that detect silence")
         })
     });
 

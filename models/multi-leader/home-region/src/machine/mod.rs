@@ -11,6 +11,6 @@ pub(crate) mod read;
 pub(crate) mod relay;
 pub(crate) mod relocation;
 pub(crate) mod replication;
-pub(crate) mod doubt;
+pub(crate) mod lost_disk;
 pub(crate) mod record;
 pub(crate) mod obsolete;

@@ -84,7 +84,7 @@ impl Turn<'_> {
             let mut record = self.replica.durable.record(self.policy, &entry.key);
             record.move_to(entry.epoch, *to);
             self.replica.durable.records.insert(entry.key.clone(), record);
-            self.replica.durable.note_all(answered);
+            self.replica.durable.merge_client_table(answered);
             self.persist();
         }
         // ignored otherwise: an entry that arrives early is dropped. The sender will send it again, together with the missing

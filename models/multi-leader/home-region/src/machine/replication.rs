@@ -56,7 +56,7 @@ impl Turn<'_> {
             Change::Move { to, latest, answered } => {
                 record.versions.extend(latest.clone());
                 record.move_to(*epoch, *to);
-                durable.note_all(answered);
+                durable.merge_client_table(answered);
             }
         }
         let kept_from = self.kept_from();
@@ -115,7 +115,7 @@ impl Turn<'_> {
             // After a full batch, ask for more at once. With only one batch per timeout, a region that was down might never catch
             // up while the sender keeps accepting writes.
             if may_be_more {
-                self.say_how_far(from);
+                self.send_progress(from);
             }
         }
     }
@@ -126,12 +126,12 @@ impl Turn<'_> {
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         for other in self.policy.others(self.me) {
-            self.say_how_far(other);
+            self.send_progress(other);
         }
         self.effects.arm.push(Timer::Gossip);
     }
 
-    fn say_how_far(&mut self, to: ReplicaId) {
+    fn send_progress(&mut self, to: ReplicaId) {
         let durable = &self.replica.durable;
         let (made, time) = (durable.applied(self.me), durable.time);
         self.send(to, Message::Have { applied: durable.applied(to), made, time });

@@ -153,7 +153,7 @@ impl Durable {
     }
 
     /// Merges another region's client table into this one, keeping the later request of each client.
-    pub(crate) fn note_all(&mut self, answered: &Map<ClientId, Answered>) {
+    pub(crate) fn merge_client_table(&mut self, answered: &Map<ClientId, Answered>) {
         for (client, answered) in answered.iter() {
             self.note_answered(*client, answered.clone());
         }

@@ -2,7 +2,7 @@
 //! `theorem.rs`. The theorem then determines whether those actions are allowed.
 //!
 //! The proof relies on this mapping to state correctly how the timestamps of versions and a key's ownership epochs are ordered.
-//! Values and replies are not checked here, but by the postconditions in `alone/duties`.
+//! Values and replies are not checked here, but by the postconditions in `single_replica/postconditions`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -12,8 +12,8 @@ use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Epoch, Key, Operation, ReplicaId};
 use holdfast_prove::refinement::{Account, Refinement, Side, Thing};
 
-use super::theorem::{self as sort, ONE_HOME, OWN};
 use crate::{Change, Durable, Entry, HomeRegion, Message, Record, Stamp};
+use holdfast_home_region_theorems::theorem::{self as sort, ONE_HOME, OWN};
 
 /// What an entry or a state says of a key: the home of an epoch, and a version with which it may begin.
 #[derive(Clone, Copy)]

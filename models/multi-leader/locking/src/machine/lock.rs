@@ -124,7 +124,7 @@ impl Turn<'_> {
 
     /// Removes `transaction` from the queue for `key`. If the transaction holds the lock, unlocks the key and grants it to the
     /// next waiting transaction.
-    pub(crate) fn let_go(&mut self, transaction: Transaction, key: &Key) {
+    pub(crate) fn release_lock(&mut self, transaction: Transaction, key: &Key) {
         self.stop_waiting(transaction, key);
         if self.replica.locks.get(key).is_some_and(|lock| lock.holder == transaction) {
             self.replica.locks.remove(key);

@@ -9,5 +9,5 @@ pub(crate) mod coordinate;
 pub(crate) mod lock;
 pub(crate) mod participate;
 pub(crate) mod recovery;
-pub(crate) mod doubt;
+pub(crate) mod lost_disk;
 pub(crate) mod obsolete;

@@ -64,7 +64,7 @@ impl Turn<'_> {
                 self.persist();
                 self.pass_on(key);
             }
-            None => self.let_go(transaction, key),
+            None => self.release_lock(transaction, key),
         }
         if commit {
             self.send(transaction.coordinator, Message::Applied(transaction));

@@ -1,5 +1,5 @@
 //! Handles lost messages and crashed replicas. A replica resends unanswered messages, asks coordinators for their decisions, and
-//! releases the locks of a coordinator that seems to be down. Recovery from a disk that has lost data is in `doubt.rs`.
+//! releases the locks of a coordinator that seems to be down. Recovery from a disk that has lost data is in `lost_disk.rs`.
 
 use super::state::{Replica, Transaction};
 use super::step::Turn;
@@ -110,7 +110,7 @@ impl Turn<'_> {
                 continue;
             }
             if !self.replica.durable.is_prepared(transaction, &key) {
-                self.let_go(transaction, &key);
+                self.release_lock(transaction, &key);
             } else if !self.policy.has(Safeguard::PreparedWait) {
                 self.replica.durable.prepared.remove(&key);
                 self.persist();

@@ -160,7 +160,8 @@ impl Durable {
 
     /// Records an applied update as its client's last one, unless a later update of that client is already recorded. That can
     /// happen because the decisions about two different keys may arrive in either order.
-    pub(crate) fn note(&mut self, author: Author, outcome: Outcome) {
+    #[doc(hidden)]
+    pub fn note(&mut self, author: Author, outcome: Outcome) {
         let Author { client, request } = author;
         if self.answered.get(&client).is_none_or(|last| last.request < request) {
             self.answered.insert(client, Answered { request, outcome });

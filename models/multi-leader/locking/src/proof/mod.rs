@@ -1,18 +1,10 @@
-//! The proof that two-phase locking with two-phase commit is safe for any number of replicas, keys and transactions.
+//! Links the state machine to its theorems, which are in the package `holdfast-locking-theorems`.
 //!
-//! A transaction first locks its key at every replica, and then asks every replica to prepare (Gray, *Notes on data base
-//! operating systems*, 1978). A replica grants a key to a transaction at most once, so a delayed or duplicated message cannot
-//! lock the key again.
-//!
-//! The theorem describes the protocol as abstract actions, whose first argument is the replica that takes the action.
-//! `refinement.rs` maps each step of the real state machine to those actions.
+//! `refinement` maps each step of a replica to the actions of a theorem.
 
 pub mod abstraction;
-pub(crate) mod recovery;
 mod refinement;
-mod released;
-mod theorem;
 
 #[allow(deprecated)]
-pub use released::Locks;
-pub use theorem::{Key, Replica, TWO_PHASE_LOCKING, Transaction};
+pub use holdfast_locking_theorems::Locks;
+pub use holdfast_locking_theorems::{Key, Replica, TWO_PHASE_LOCKING, Transaction};

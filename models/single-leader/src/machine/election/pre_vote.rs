@@ -45,10 +45,10 @@ impl Turn<'_> {
     /// 1. Answer `PreVoted` if this replica is not a leader, `contact ≠ Heard`, and the sender's log is up to date. Otherwise
     ///    send nothing.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
-        self.tell_epoch(from, epoch);
+        self.send_current_epoch(from, epoch);
         if !self.policy.elects_by_majority()
             || self.has_promised()
-            || self.keeps_back(Safeguard::NoVoteInDoubt)
+            || self.withholds_during_recovery(Safeguard::NoVoteInDoubt)
             || !self.observe_epoch(epoch)
         {
             // ignored: the pre-vote request gets no answer if this replica may not vote at present, or if the sender's epoch is over.

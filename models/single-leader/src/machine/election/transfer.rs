@@ -59,7 +59,8 @@ impl Turn<'_> {
         }
         let may_lead = !self.is_outsider() && !self.keeps_no_data();
         let follows = matches!(self.replica.role, Role::Follower) && may_lead;
-        let may_vote = !self.has_promised() && !self.keeps_back(Safeguard::NoVoteInDoubt);
+        let may_vote =
+            !self.has_promised() && !self.withholds_during_recovery(Safeguard::NoVoteInDoubt);
         if follows && may_vote && self.replica.durable.log.last_mark() >= last {
             self.ask_for_votes(self.voters());
         }

@@ -45,9 +45,9 @@ impl Turn<'_> {
             return;
         }
         if self.keeps_no_data() {
-            return self.miss_leader();
+            return self.lose_leader_contact();
         }
-        if self.has_promised() || self.keeps_back(Safeguard::NoVoteInDoubt) {
+        if self.has_promised() || self.withholds_during_recovery(Safeguard::NoVoteInDoubt) {
             // A replica that may not vote at present must not vote for itself either.
             self.announce_epoch();
             return self.effects.arm.push(Timer::Suspect);
@@ -149,11 +149,11 @@ impl Turn<'_> {
             // ignored: the vote request comes from a removed replica, which could otherwise depose the leader again and again.
             return false;
         }
-        self.tell_epoch(from, epoch);
+        self.send_current_epoch(from, epoch);
         // The leader's lease may forbid voting. A replica that is recovering from data loss may have voted already.
         epoch >= self.replica.durable.epoch
             && !self.has_promised()
-            && !self.keeps_back(Safeguard::NoVoteInDoubt)
+            && !self.withholds_during_recovery(Safeguard::NoVoteInDoubt)
     }
 
     /// Whether `candidate` appears to have been removed from the members without learning of it (Ongaro, *Consensus*, 2014, §4.2.3). A
@@ -180,10 +180,10 @@ impl Turn<'_> {
     /// 2. A `PreVote` or `RequestVote` from an earlier epoch gets an answer in two cases: this replica is an outsider, or the
     ///    sender is not in `members`. Answer `Vote` with `granted = false`, because the sender might otherwise never learn the
     ///    current epoch. Skip this step if every configured replica is an initial member.
-    pub(crate) fn tell_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
+    pub(crate) fn send_current_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
         let epoch = self.replica.durable.epoch;
         if stale < epoch
-            && self.policy.tells_epochs()
+            && self.policy.sends_current_epoch()
             && (self.is_outsider() || !self.others().contains(candidate))
         {
             self.send(candidate, Message::Vote { epoch, granted: false });

@@ -19,7 +19,7 @@ impl SingleLeader {
 
     /// Whether replicas answer some vote requests of earlier epochs, to pass on the current epoch (rule 2.9). That is needed only if
     /// replicas can be added, because a voter may then be unaware that it or the candidate has become a member.
-    pub(crate) fn tells_epochs(&self) -> bool {
+    pub(crate) fn sends_current_epoch(&self) -> bool {
         self.elects_by_majority() && self.members.len() < usize::from(self.replicas)
     }
 
@@ -80,13 +80,13 @@ impl Leading<'_> {
         if waits {
             return Some(Refusal::ChangeUnderWay);
         }
-        (!terms.is_forced() && !self.could_go_on(operation)).then_some(Refusal::Unavailable)
+        (!terms.is_forced() && !self.keeps_a_quorum(operation)).then_some(Refusal::Unavailable)
     }
 
     /// Whether enough of the members that result from `change` are answering the leader. Otherwise the change would never be
     /// committed, and no later change could undo it (etcd's `strict-reconfig-check`). A recovering follower does not count, because
     /// it answers but acknowledges nothing.
-    fn could_go_on(&self, change: &Operation) -> bool {
+    fn keeps_a_quorum(&self, change: &Operation) -> bool {
         let mut members = self.replica.members;
         if let Operation::AddReplica(added) = *change {
             members = members.with(added);
@@ -168,7 +168,7 @@ impl Leading<'_> {
     /// Whether the replica that `change` adds must first catch up. If so, this makes it a learner and starts sending it the log
     /// (Ongaro, *Consensus*, 2014, §4.2.1). While clients write, a distant learner is always a round trip behind. So, as in etcd,
     /// it has caught up once it has nine tenths of the committed entries.
-    pub(crate) fn has_to_learn(&mut self, change: &Operation) -> bool {
+    pub(crate) fn joiner_must_catch_up(&mut self, change: &Operation) -> bool {
         let Operation::AddReplica(added) = *change else { return false };
         let is_member = self.replica.members.with(self.me).contains(added);
         let copies_log =

@@ -99,7 +99,7 @@ impl Turn<'_> {
 
     /// Handles the election timeout at a member that stores no data. Such a member starts no election. It only records that it has lost
     /// contact with the leader, so that it grants pre-votes to other replicas.
-    pub(crate) fn miss_leader(&mut self) {
+    pub(crate) fn lose_leader_contact(&mut self) {
         self.replica.contact = Contact::None;
     }
 }

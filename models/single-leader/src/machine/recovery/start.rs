@@ -55,7 +55,7 @@ impl Turn<'_> {
         }
         if self.policy.ack_means == AckMeans::Applied {
             // This replica has acknowledged its entries as applied, so reads must see them again after the restart.
-            self.expose_to(self.replica.durable.log.last_position());
+            self.apply_up_to(self.replica.durable.log.last_position());
         }
         match self.policy.election {
             Election::Never | Election::Anyone | Election::BestReachable if self.has_led() => {
@@ -66,7 +66,7 @@ impl Turn<'_> {
                 self.as_leader(|turn| turn.advance_commit_index());
                 if self.policy.ack_timeout == AckTimeout::Expose {
                     // As in PostgreSQL, a restart makes the writes visible that were still waiting for acknowledgements.
-                    self.expose_to(epoch_start);
+                    self.apply_up_to(epoch_start);
                 }
             }
             Election::Appointed { .. } => self.register(),

@@ -88,7 +88,7 @@ impl Turn<'_> {
     /// which does not count as an acknowledgement.
     pub(crate) fn confirm_appended(&mut self, to: ReplicaId, epoch: Epoch, position: LogPosition) {
         // The message being answered may have committed the entry that ends the recovery.
-        self.end_doubt();
+        self.end_recovery();
         let incarnation = self.replica.durable.incarnation;
         let message = match self.replica.doubt.filter(|_| self.policy.has(Safeguard::NoAckInDoubt))
         {
@@ -203,7 +203,7 @@ impl Turn<'_> {
             (Visibility::Appended, _) | (_, AckMeans::Applied) => last,
             (Visibility::Acknowledged | Visibility::Committed, _) => self.replica.commit_position,
         };
-        self.expose_to(target.min(last));
+        self.apply_up_to(target.min(last));
         self.compact(SyncPolicy::BeforeRelease);
     }
 

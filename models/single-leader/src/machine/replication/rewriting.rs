@@ -14,7 +14,7 @@ const KEPT_FOR_FOLLOWERS: u64 = 1 << 20;
 
 /// How many entries one message to a lagging follower carries. The batch is large because the follower syncs its disk once for each
 /// message.
-const TOLD_AT_ONCE: u16 = 1_024;
+const REWRITE_BATCH: u16 = 1_024;
 
 impl Message {
     /// An `Append` without entries that can be sent in place of this `Append` or `Snapshot`. For a snapshot, the heartbeat
@@ -59,7 +59,7 @@ impl SingleLeader {
     /// Returns this configuration with large batches of entries, for a follower that lags.
     #[must_use]
     pub fn with_long_batches(self) -> Self {
-        Self { batch: self.batch.max(TOLD_AT_ONCE), ..self }
+        Self { batch: self.batch.max(REWRITE_BATCH), ..self }
     }
 
     /// Returns this configuration with large batches of entries and delayed compaction, for the time while a follower catches up.

@@ -85,7 +85,8 @@ impl Leading<'_> {
 
     /// # Rule 5.10: Log the result instead of the operation
     /// 1. The result has to be logged if the execution has deleted a key or a TTL register or has written a TTL, if an update has
-    ///    read `ClusterTime`, or if the request is `Timed`. So has a read of a key that has expired in `exposed` but not in `tip`.
+    ///    read `ClusterTime`, or if the request is `Timed`. A read of a key that has expired in `exposed` but not in `tip` is
+    ///    also logged, with no writes.
     /// 2. Handle the result as the update `Certify` (rule 3.1), even if the request was a read. It has the position of `tip` as its
     ///    `snapshot`, no conditions, and the outcome of the execution.
     /// 3. The `Certify` writes the keys and TTL registers that changed, in ascending order of keys, with each key before its TTL

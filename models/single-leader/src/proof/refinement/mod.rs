@@ -1,16 +1,16 @@
 //! Implements the refinement mapping, which translates each step of the real state machine into actions of a theorem. The theorem's
 //! preconditions (guards) then decide whether these actions are allowed.
 //!
-//! `things` names the entries and replicas of a step. `shown` translates states and messages into the theorem's relations. `registry`
-//! maps the steps and states of in-sync sets, and `doubt` maps the steps in which a recovery begins or ends. `obliged` lists the required
+//! `things` names the entries and replicas of a step. `relations` translates states and messages into the theorem's relations. `registry`
+//! maps the steps and states of in-sync sets, and `lost_disk` maps the steps in which a recovery begins or ends. `required` lists the required
 //! actions that a step must not omit, and `results` checks the values in replies to clients.
 
 mod change;
-mod doubt;
-mod obliged;
+mod lost_disk;
+mod required;
 mod registry;
 mod results;
-mod shown;
+mod relations;
 mod things;
 
 use std::sync::OnceLock;
@@ -22,16 +22,16 @@ use holdfast_contract::vocabulary::{
 };
 use holdfast_prove::refinement::{Refinement, Side, Thing};
 
-use super::in_sync::IN_SYNC_SET;
-use super::joint::JOINT_CONSENSUS;
-use super::log::OWN;
-use super::raft::RAFT;
-use super::recovery::{self, RAFT_RECOVERY};
-use super::replicated_log::REPLICATED_LOG;
 use crate::{
     AckRule, Durable, Leader, Message, Participant, PendingRead, PendingUpdate, Remembered,
     Replica, Role, SingleLeader,
 };
+use holdfast_single_leader_theorems::in_sync::IN_SYNC_SET;
+use holdfast_single_leader_theorems::joint::JOINT_CONSENSUS;
+use holdfast_single_leader_theorems::log::OWN;
+use holdfast_single_leader_theorems::raft::RAFT;
+use holdfast_single_leader_theorems::recovery::{self, RAFT_RECOVERY};
+use holdfast_single_leader_theorems::replicated_log::REPLICATED_LOG;
 use things::{Appended, Chain, Things};
 
 /// The theorem whose quorums are those of a configuration.
@@ -55,9 +55,9 @@ impl Theorem {
             &[Self::JointConsensus]
         } else if policy.ack != AckRule::Majority {
             &[Self::ReplicatedLog]
-        } else if doubt::is_involved(step) {
+        } else if lost_disk::is_involved(step) {
             &[Self::RaftRecovery]
-        } else if doubt::may_follow(step) {
+        } else if lost_disk::may_follow(step) {
             &[Self::Raft, Self::RaftRecovery]
         } else {
             // While members stay, its actions are those of `replicated-log` with majorities.

@@ -110,7 +110,7 @@ impl Schema {
             }
             schema.add(name, &values);
         }
-        schema.tell_answers(sample);
+        schema.find_answer_field(sample);
         schema.join_names(sample);
         schema.find_shape(sample)?;
         schema.check_keys(sample)?;
@@ -141,7 +141,7 @@ impl Schema {
     }
 
     /// Of two fields with values, the one that only reads have is the answer.
-    fn tell_answers(&mut self, sample: &[(u32, Value)]) {
+    fn find_answer_field(&mut self, sample: &[(u32, Value)]) {
         let is_value = |field: &Field| {
             field.is_unknown && roles(&unit(word(&field.name)).0).contains(&Role::Value)
         };

@@ -57,12 +57,12 @@ impl<'a> Successors<'a> {
 }
 
 /// The sender's record of numbers that a receiver knows.
-pub(crate) struct Teller {
+pub(crate) struct LessonSender {
     /// The numbers in each column that are explained.
     told: Box<[Bits]>,
 }
 
-impl Teller {
+impl LessonSender {
     /// A record for a receiver that knows the initial state.
     pub(crate) fn new(initial: &[u32]) -> Self {
         let columns = initial.len() - 1;
@@ -111,7 +111,7 @@ impl Learner {
     ///
     /// # Errors
     /// If the models differ.
-    pub(crate) fn new(theirs: &[u32], own: &[u32]) -> Result<Self, NotTheSame> {
+    pub(crate) fn new(theirs: &[u32], own: &[u32]) -> Result<Self, ModelMismatch> {
         let columns = own.len() - 1;
         let mut learner = Self { columns: (0..columns).map(|_| Column::default()).collect() };
         learner.equate(theirs, own)?;
@@ -127,13 +127,13 @@ impl Learner {
         lesson: &Lesson,
         successors: &mut Successors<'_>,
         mut note: impl FnMut(&[u32], &[u32]),
-    ) -> Result<(), NotTheSame> {
+    ) -> Result<(), ModelMismatch> {
         let mut row = lesson.of.clone();
         self.translate(&mut row)?;
         let (theirs, own) = (lesson.successors.chunks(row.len()), successors.of(&row));
         own.rows().for_each(|next| note(&row, next));
         if theirs.len() != own.len() {
-            return Err(NotTheSame::Successors { told: theirs.len(), own: own.len() });
+            return Err(ModelMismatch::Successors { told: theirs.len(), own: own.len() });
         }
         theirs.zip(own.rows()).try_for_each(|(theirs, own)| self.equate(theirs, own))
     }
@@ -142,34 +142,34 @@ impl Learner {
     ///
     /// # Errors
     /// If it is invalid, or has unexplained numbers. Then the row must not be used.
-    pub(crate) fn translate(&self, row: &mut [u32]) -> Result<(), NotTheSame> {
+    pub(crate) fn translate(&self, row: &mut [u32]) -> Result<(), ModelMismatch> {
         self.has_as_many(row)?;
         for (column, (known, id)) in self.columns.iter().zip(row).enumerate() {
-            *id = *known.own.get(id).ok_or(NotTheSame::NeverTold { column, id: *id })?;
+            *id = *known.own.get(id).ok_or(ModelMismatch::NeverTold { column, id: *id })?;
         }
         Ok(())
     }
 
     /// Learns that `theirs` is the sender's name for the row `own`.
-    fn equate(&mut self, theirs: &[u32], own: &[u32]) -> Result<(), NotTheSame> {
+    fn equate(&mut self, theirs: &[u32], own: &[u32]) -> Result<(), ModelMismatch> {
         self.has_as_many(theirs)?;
         let columns = self.columns.len();
         if theirs[columns] != own[columns] {
-            return Err(NotTheSame::Broken { told: theirs[columns], own: own[columns] });
+            return Err(ModelMismatch::Broken { told: theirs[columns], own: own[columns] });
         }
         for (column, (theirs, own)) in theirs[..columns].iter().zip(own).enumerate() {
             let known = &mut self.columns[column];
             let is_one = *known.own.entry(*theirs).or_insert(*own) == *own;
             if !is_one || *known.theirs.entry(*own).or_insert(*theirs) != *theirs {
-                return Err(NotTheSame::Parts { column });
+                return Err(ModelMismatch::Parts { column });
             }
         }
         Ok(())
     }
 
-    const fn has_as_many(&self, row: &[u32]) -> Result<(), NotTheSame> {
+    const fn has_as_many(&self, row: &[u32]) -> Result<(), ModelMismatch> {
         let (told, own) = (row.len(), self.columns.len() + 1);
-        if told == own { Ok(()) } else { Err(NotTheSame::Columns { told, own }) }
+        if told == own { Ok(()) } else { Err(ModelMismatch::Columns { told, own }) }
     }
 }
 
@@ -182,7 +182,7 @@ struct Column {
 
 /// Why the sender must be exploring another model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum NotTheSame {
+pub(crate) enum ModelMismatch {
     /// Rows have another length.
     Columns { told: usize, own: usize },
     /// A state has another number of successors.
@@ -198,7 +198,7 @@ pub(crate) enum NotTheSame {
     Torn,
 }
 
-impl fmt::Display for NotTheSame {
+impl fmt::Display for ModelMismatch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Columns { told, own } => {

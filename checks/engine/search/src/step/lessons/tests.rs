@@ -2,7 +2,7 @@
 
 use std::collections::{HashSet, VecDeque};
 
-use super::{Learner, Lesson, NotTheSame, Successors, Teller};
+use super::{Learner, Lesson, LessonSender, ModelMismatch, Successors};
 use crate::space::Space;
 use crate::step::judge::Judges;
 use crate::step::parts::Parts;
@@ -40,7 +40,7 @@ fn rows_are_translated_between_runs_with_different_numbers() {
         let told = reached(&initial[0], &mut successors[0], false);
         let own = reached(&initial[1], &mut successors[1], true);
 
-        let mut teller = Teller::new(&initial[0]);
+        let mut teller = LessonSender::new(&initial[0]);
         let mut learner = Learner::new(&initial[0], &initial[1]).expect("one model");
         let (mut lessons, mut renumbered) = (0, 0);
         let mut understood = HashSet::new();
@@ -69,7 +69,7 @@ fn lessons_of_another_model_are_rejected() {
     let judges = Judges::new(parts);
     let mut successors = Successors::new(parts, &judges);
     let initial = ring.initial();
-    let lesson = Teller::new(&initial).tell(&initial, &mut successors);
+    let lesson = LessonSender::new(&initial).tell(&initial, &mut successors);
     let (columns, count) = (initial.len(), lesson.successors.len() / initial.len());
     assert!(count > 1);
     let mut learn = |change: fn(&mut Lesson, usize)| {
@@ -80,18 +80,18 @@ fn lessons_of_another_model_are_rejected() {
     };
     assert_eq!(learn(|_, _| {}), Ok(()));
     let fewer = learn(|lesson, columns| lesson.successors.truncate(columns));
-    assert_eq!(fewer, Err(NotTheSame::Successors { told: 1, own: count }));
+    assert_eq!(fewer, Err(ModelMismatch::Successors { told: 1, own: count }));
     let torn = learn(|lesson, _| lesson.successors.truncate(lesson.successors.len() - 1));
-    assert_eq!(torn, Err(NotTheSame::Columns { told: columns - 1, own: columns }));
+    assert_eq!(torn, Err(ModelMismatch::Columns { told: columns - 1, own: columns }));
     let broken = learn(|lesson, columns| lesson.successors[columns - 1] ^= 1);
-    assert_eq!(broken, Err(NotTheSame::Broken { told: 1, own: 0 }));
+    assert_eq!(broken, Err(ModelMismatch::Broken { told: 1, own: 0 }));
     let unheard_of = learn(|lesson, _| lesson.of[0] = 77);
-    assert_eq!(unheard_of, Err(NotTheSame::NeverTold { column: 0, id: 77 }));
+    assert_eq!(unheard_of, Err(ModelMismatch::NeverTold { column: 0, id: 77 }));
     let merged = learn(|lesson, columns| {
         let last = lesson.successors.len() - columns;
         lesson.successors.copy_within(..columns, last);
     });
-    assert!(matches!(merged, Err(NotTheSame::Parts { .. })), "{merged:?}");
+    assert!(matches!(merged, Err(ModelMismatch::Parts { .. })), "{merged:?}");
     let longer = Learner::new(&[&initial[..], &[0]].concat(), &initial).err();
-    assert_eq!(longer, Some(NotTheSame::Columns { told: columns + 1, own: columns }));
+    assert_eq!(longer, Some(ModelMismatch::Columns { told: columns + 1, own: columns }));
 }

@@ -9,7 +9,7 @@ use std::collections::BinaryHeap;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::super::{By, Choice, Random};
-use super::episode::{Cursor, EVERYONE, Group, MOST_ROUNDS, Reach, Saved, Unless, mix};
+use super::episode::{Cursor, EVERYONE, Group, MOST_ROUNDS, Reach, Saved, UnlessStopped, mix};
 use super::focus::Focus;
 
 /// The costs of a tick, of any other fault, and of a state without anything new.
@@ -51,7 +51,7 @@ impl Cheapest {
         &mut self,
         cursor: &mut Cursor<'_, '_>,
         random: &mut Random,
-    ) -> Unless<bool> {
+    ) -> UnlessStopped<bool> {
         let Some((from, cost)) =
             self.queue.pop().and_then(|Reverse((.., at))| self.saved[at].take())
         else {
@@ -126,7 +126,7 @@ impl Cheapest {
         cost: usize,
         mark: u32,
         random: &mut Random,
-    ) -> Unless<()> {
+    ) -> UnlessStopped<()> {
         cursor.answer()?;
         let least = self.costs.entry(mix(cursor.cell(), mark.into())).or_insert(usize::MAX);
         if *least <= cost {

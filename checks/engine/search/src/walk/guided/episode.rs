@@ -16,7 +16,7 @@ pub(super) const EVERYONE: Group = Group::MAX;
 pub(super) const MOST_ROUNDS: usize = 12;
 
 /// A result, unless a step has led to a violation or a panic.
-pub(super) type Unless<T> = Result<T, Walk>;
+pub(super) type UnlessStopped<T> = Result<T, Walk>;
 
 /// Who gets the messages of an episode.
 #[derive(Clone, Copy)]
@@ -60,7 +60,7 @@ impl<'w, 'a> Cursor<'w, 'a> {
         Self { walker, sought, steps: Vec::new(), round: Vec::new(), work: 0 }
     }
 
-    pub(super) fn start(&mut self) -> Unless<Saved> {
+    pub(super) fn start(&mut self) -> UnlessStopped<Saved> {
         let (row, in_flight) = self.walker.known.start();
         let start = Saved { row, in_flight, steps: Vec::new() };
         self.restore(&start);
@@ -88,7 +88,7 @@ impl<'w, 'a> Cursor<'w, 'a> {
         self.walker.choices.clone()
     }
 
-    pub(super) fn judge(&mut self) -> Unless<()> {
+    pub(super) fn judge(&mut self) -> UnlessStopped<()> {
         let (walker, mut violated) = (&mut *self.walker, 0);
         let has_panicked = walker.front().has_panicked;
         if !has_panicked {
@@ -106,7 +106,7 @@ impl<'w, 'a> Cursor<'w, 'a> {
     }
 
     /// Takes the first step of an episode. Returns the replica that it concerns, unless it has no effect.
-    pub(super) fn begin(&mut self, first: Choice) -> Unless<Option<u8>> {
+    pub(super) fn begin(&mut self, first: Choice) -> UnlessStopped<Option<u8>> {
         self.round.clear();
         if self.is_ignored(first) || !self.step(first)? {
             return Ok(None);
@@ -131,7 +131,7 @@ impl<'w, 'a> Cursor<'w, 'a> {
     }
 
     /// Returns whether the step changes anything.
-    pub(super) fn step(&mut self, choice: Choice) -> Unless<bool> {
+    pub(super) fn step(&mut self, choice: Choice) -> UnlessStopped<bool> {
         self.work += 1;
         let Some(effect) = self.walker.effect(choice) else { return Ok(false) };
         if let Some(reaction) = effect.reaction {
@@ -147,7 +147,7 @@ impl<'w, 'a> Cursor<'w, 'a> {
     }
 
     /// Lets a replica restart, or sync its disk.
-    pub(super) fn settle(&mut self, me: u8) -> Unless<()> {
+    pub(super) fn settle(&mut self, me: u8) -> UnlessStopped<()> {
         let conditions = self.walker.front().conditions;
         let offers = self.walker.known.own_offers(me.into(), self.walker.row[usize::from(me)]);
         match offers
@@ -170,7 +170,7 @@ impl<'w, 'a> Cursor<'w, 'a> {
     }
 
     /// Delivers the messages of the round. If `syncs`, each receiver also syncs its disk.
-    pub(super) fn deliver_round(&mut self, syncs: bool) -> Unless<()> {
+    pub(super) fn deliver_round(&mut self, syncs: bool) -> UnlessStopped<()> {
         for letter in take(&mut self.round) {
             while let Some((next, choice)) = self.towards(letter)
                 && self.step(choice)?
@@ -197,7 +197,7 @@ impl<'w, 'a> Cursor<'w, 'a> {
     }
 
     /// Delivers the replies to clients.
-    pub(super) fn answer(&mut self) -> Unless<()> {
+    pub(super) fn answer(&mut self) -> UnlessStopped<()> {
         while let Some(offer) = self.walker.known.reply(self.walker.row[self.walker.replicas()])
             && self.step(Choice { offer, by: By::Front })?
         {}

@@ -10,7 +10,7 @@ mod rarest;
 
 use super::{Properties, Random, Walk, Walker};
 use cheapest::Cheapest;
-use episode::{Cursor, Unless};
+use episode::{Cursor, UnlessStopped};
 use focus::Focus;
 use rarest::Rarest;
 
@@ -52,7 +52,11 @@ impl Strategy {
     ];
 
     /// Starts a search with this strategy. Returns the search and its step limit.
-    fn search(self, cursor: &mut Cursor<'_, '_>, random: &mut Random) -> Unless<(Search, usize)> {
+    fn search(
+        self,
+        cursor: &mut Cursor<'_, '_>,
+        random: &mut Random,
+    ) -> UnlessStopped<(Search, usize)> {
         let (start, plain) = (cursor.start()?, Focus::default());
         let cut = plain.cutting(cursor.nodes().len(), random);
         let drawn = Focus {
@@ -132,7 +136,7 @@ impl Guide {
         (cursor.work, found)
     }
 
-    fn advance(&mut self, cursor: &mut Cursor<'_, '_>, sought: Properties) -> Unless<()> {
+    fn advance(&mut self, cursor: &mut Cursor<'_, '_>, sought: Properties) -> UnlessStopped<()> {
         let (random, (strategy, current)) = (&mut self.random, &mut self.strategies[0]);
         while cursor.work < TURN * strategy.turns() {
             let before = cursor.work;

@@ -4,9 +4,13 @@
 //! silent for long, which is unlikely in a uniform walk. At random points, the one that has just been taken becomes the lowest.
 
 use super::super::{By, Choice, Random};
-use super::episode::{Cursor, Unless, mix};
+use super::episode::{Cursor, UnlessStopped, mix};
 
-pub(super) fn walk(cursor: &mut Cursor<'_, '_>, longest: usize, random: &mut Random) -> Unless<()> {
+pub(super) fn walk(
+    cursor: &mut Cursor<'_, '_>,
+    longest: usize,
+    random: &mut Random,
+) -> UnlessStopped<()> {
     cursor.start()?;
     let (salt, patience, mut lowered) = (random.next(), random.pick(&[4, 8, 16]), Vec::new());
     for _ in 0..longest {

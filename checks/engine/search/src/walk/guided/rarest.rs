@@ -6,7 +6,7 @@
 use rustc_hash::FxHashMap;
 
 use super::super::{By, Choice, Random};
-use super::episode::{Cursor, EVERYONE, Group, MOST_ROUNDS, Reach, Saved, Unless};
+use super::episode::{Cursor, EVERYONE, Group, MOST_ROUNDS, Reach, Saved, UnlessStopped};
 use super::focus::Focus;
 
 /// The number of episodes from a saved state.
@@ -46,7 +46,7 @@ impl Rarest {
         &mut self,
         cursor: &mut Cursor<'_, '_>,
         random: &mut Random,
-    ) -> Unless<()> {
+    ) -> UnlessStopped<()> {
         let drawn = (0..CANDIDATES).map(|_| {
             let history = random.below(self.saved.len());
             let at = random.below(self.saved[history].len());
@@ -88,7 +88,7 @@ impl Rarest {
         &self,
         cursor: &mut Cursor<'_, '_>,
         random: &mut Random,
-    ) -> Unless<Option<(Choice, u8)>> {
+    ) -> UnlessStopped<Option<(Choice, u8)>> {
         let choices = self.focus.choices(cursor);
         let kind = |it: &Choice| {
             usize::from(if it.offer.takes_message && !it.offer.is_fault {

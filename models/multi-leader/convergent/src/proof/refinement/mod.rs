@@ -18,11 +18,11 @@ use holdfast_contract::vocabulary::{Author, Dot, Edit, Key, Operation, Outcome, 
 use holdfast_prove::refinement::{Refinement, Side, Thing};
 
 use super::CONVERGENCE;
-use super::state::OWN;
 use crate::machine::gossip::RELAY;
 use crate::{
     Answered, Cell, Change, Convergent, Delivery, Durable, Event, Kind, Message, RegisterRule,
 };
+use holdfast_convergent_theorems::state::OWN;
 use item::{Item, Slot};
 use things::Things;
 

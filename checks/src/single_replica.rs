@@ -1,0 +1,198 @@
+//! Runs the single-replica check, which tests one replica against simulated peers. If it finds a violation, this
+//! module looks for a run of a whole cluster with the same violation.
+
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::time::Duration;
+
+use holdfast_cluster::{Tier, Verdict};
+use holdfast_space::explore::Reductions;
+
+use crate::catalog::{Entry, Family};
+use crate::explore::{Exploration, Sought, Supervisor, Trace};
+use crate::fallback::{harm_of, take};
+use crate::partition::Partition;
+use crate::report::Outcome;
+use crate::report::differences::{Difference, Gravity, has_harm};
+use crate::report::gaps::Stage;
+use crate::report::single_replica::{Isolated, WholeRun};
+use crate::resources::{Limits, Tiers};
+use crate::scenarios::Exploring;
+use crate::schedule::on_threads;
+use crate::verdict::{Judgement, Statement, Status};
+use crate::walks::{Gait, Place, walk};
+
+/// The number of random steps in each scenario that is too large to exhaust: in the quick tier, and in the thorough one.
+const RANDOM_STEPS: [(Tier, u64); 2] = [(Tier::Quick, 6_000), (Tier::Thorough, 300_000)];
+
+/// How long walks look for a run of a whole cluster, and the most steps of one.
+const WALKING: Duration = Duration::from_secs(5);
+const LONGEST_WALK: usize = 600;
+/// The number of runs that the walks look for. The shortest is kept.
+const RUNS: u64 = 6;
+/// How long an exhaustive search then looks for a shorter one.
+const SHORTENING: Duration = Duration::from_secs(3);
+
+/// Runs the single-replica scenarios of `family` in order, until one has a serious failure or ends early. `None` if `tiers` has none.
+pub(crate) fn explore(
+    family: &Family,
+    tiers: Tiers,
+    partition: Option<Partition>,
+    Exploring { limits, deliveries, .. }: &Exploring<'_>,
+) -> Option<Isolated> {
+    let mut worlds = family.alone();
+    worlds.retain(|it| tiers.include(it.tier) && partition.is_none_or(|part| part.has(it.name)));
+    let resources = limits.resources(worlds.iter().map(|world| world.tier), false);
+    let (supervisor, last) = (Supervisor::new(resources.memory), AtomicUsize::new(usize::MAX));
+    let traffic = deliveries.traffic(family.name, Stage::SingleReplica);
+    let search = |world: &Entry| {
+        let holding = (0..world.claims.len()).filter(|it| world.claims[*it].1 == Verdict::Holds);
+        let (sought, ticket) =
+            (Sought::Any(holding.collect()), supervisor.watch(limits.time(world.tier)));
+        let traffic = traffic.filter(|_| world.tier == Tier::Quick);
+        world.judgement(world.cluster.explore_with(
+            (&sought, Reductions::Symmetry),
+            1,
+            &ticket,
+            traffic,
+        ))
+    };
+    let numbered: Vec<_> = worlds.iter().enumerate().collect();
+    let explored = on_threads(&numbered, resources.threads, |(at, world)| {
+        (*at < last.load(Relaxed)).then(|| {
+            let explored = explore_one(world, search);
+            if explored.iter().any(|(world, it)| ends_the_check(world, it)) {
+                last.fetch_min(*at, Relaxed);
+            }
+            explored
+        })
+    });
+    let mut isolated = Isolated::of(family.name, worlds.len());
+    // Ignore the scenarios that other threads have explored after the one that ended the stage.
+    for explored in explored.into_iter().take(last.into_inner().saturating_add(1)).flatten() {
+        isolated.explored += 1;
+        isolated.right += usize::from(explored.iter().all(|(_, it)| it.status() == Status::Fine));
+        for (world, judgement) in explored {
+            isolated.states += judgement.exploration.states;
+            isolated.time += judgement.exploration.time;
+            if judgement.status() != Status::Fine {
+                // The leak is bounded, because the process ends after its report.
+                isolated.failed.push(Outcome { entry: Box::leak(Box::new(world)), judgement });
+            }
+        }
+    }
+    if !isolated.failed.iter().any(|it| ends_the_check(it.entry, &it.judgement)) {
+        let steps = RANDOM_STEPS
+            .iter()
+            .filter(|(tier, _)| tiers.include(*tier))
+            .map(|(_, steps)| *steps)
+            .max();
+        let mut large = family.alone_at_random();
+        large.retain(|it| partition.is_none_or(|part| part.has(it.name)));
+        try_at_random(
+            &large,
+            steps.unwrap_or_default(),
+            (&supervisor, resources.threads),
+            &mut isolated,
+        );
+    }
+    (isolated.worlds > 0 || isolated.random_steps > 0).then_some(isolated)
+}
+
+fn ends_the_check(world: &Entry, judgement: &Judgement) -> bool {
+    judgement.truncated().is_some() || has_harm(world, judgement)
+}
+
+/// Takes `steps` random steps in each of `worlds`, and adds the results to `isolated`. The runs can fail, but they verify nothing.
+fn try_at_random(
+    worlds: &[Entry],
+    steps: u64,
+    (supervisor, threads): (&Supervisor, usize),
+    isolated: &mut Isolated,
+) {
+    let run = |world: &Entry| {
+        let ticket = supervisor.watch(Duration::MAX);
+        let walked = world.cluster.walk_guided(steps, &ticket);
+        let (generated, time) = (Some(walked.steps as usize), ticket.elapsed());
+        let nothing = Exploration::partial(vec![None; world.claims.len()]);
+        let mut judgement = world.judgement(Exploration { generated, time, ..nothing });
+        harm_of(walked).for_each(|harm| take(&mut judgement, harm));
+        judgement
+    };
+    for (world, judgement) in
+        on_threads(worlds, threads, |world| explore_one(world, run)).into_iter().flatten()
+    {
+        isolated.random_steps += judgement.exploration.generated.unwrap_or_default();
+        isolated.time += judgement.exploration.time;
+        if judgement.status() > Status::Truncated {
+            isolated.failed.push(Outcome { entry: Box::leak(Box::new(world)), judgement });
+        }
+    }
+}
+
+/// Explores `world`. A search ends at its first violation, so if that is only changed behaviour, [`Entry::relaxed`] is explored too.
+fn explore_one(world: &Entry, search: impl Fn(&Entry) -> Judgement) -> Vec<(Entry, Judgement)> {
+    let judgement = search(world);
+    let gravity = Difference::gravest(world, &judgement).map(|it| it.gravity);
+    let relaxed = (gravity == Some(Gravity::Behaviour)).then(|| world.relaxed()).flatten();
+    let relaxed = relaxed.map(|relaxed| {
+        let judgement = search(&relaxed);
+        (relaxed, judgement)
+    });
+    [(world.clone(), judgement)].into_iter().chain(relaxed).collect()
+}
+
+/// Looks for a short run of a whole cluster in which the property of `difference` fails, or in which a handler panics.
+pub(crate) fn in_a_whole_cluster(
+    family: &Family,
+    difference: &Difference<'_>,
+    limits: &Limits,
+) -> WholeRun {
+    // To find a panic, search for any property.
+    let property =
+        difference.judged.map_or(difference.entry.claims[0].0.name, |it| it.statement.name);
+    let holds = |entry: &Entry| {
+        entry.claims.iter().any(|(what, claim)| (what.name, *claim) == (property, Verdict::Holds))
+    };
+    let long = family.generated().map(|it| it.walked_judging(property)).unwrap_or_default();
+    // Skip postconditions, whose failure would not confirm that a step leaves the proof.
+    let to_walk = |entry: &Entry| match difference.gravity {
+        Gravity::Proof => entry.relaxed().map(|it| it.case()),
+        _ => Some(entry.case()),
+    };
+    let cases: Vec<_> =
+        long.iter().chain(family.entries()).filter(|it| holds(it)).filter_map(to_walk).collect();
+    let places: Vec<Place<'_>> = cases.iter().map(|case| case.place()).collect();
+    let resources = limits.of_a_question();
+    let supervisor = Supervisor::new(resources.memory);
+    let (ticket, mut count, mut runs) = (supervisor.watch(WALKING), 0, Vec::new());
+    for round in (0..RUNS).take_while(|_| !ticket.is_stopped()) {
+        let gait =
+            Gait { steps: LONGEST_WALK, seed: round << 32, threads: resources.threads as u64 };
+        let mut walks = walk(&places, gait, |it: &Statement| it.name == property, &ticket);
+        count += walks.count;
+        runs.extend(match difference.judged {
+            Some(_) => {
+                walks.found.remove(property).map(|it| (it.place, Some(it.property), it.trace))
+            }
+            None => walks.panicked.map(|(place, _, trace)| (place, None, trace)),
+        });
+    }
+    let found =
+        runs.into_iter().min_by_key(|(.., trace)| trace.steps()).map(|(at, property, trace)| {
+            let shorter = property.and_then(|it| shortest(places[at], it, &trace, &supervisor));
+            (cases[at].name, shorter.filter(|it| it.steps() < trace.steps()).unwrap_or(trace))
+        });
+    WholeRun { failed: difference.entry.name, walks: count, found }
+}
+
+/// The shortest trace to a violation of `property` with only the requests and faults that `trace` uses, if it is found in time.
+fn shortest(
+    place: Place<'_>,
+    property: usize,
+    trace: &Trace,
+    supervisor: &Supervisor,
+) -> Option<Trace> {
+    let shrunk = place.cluster.shrunk(&trace.path)?;
+    let (sought, ticket) = (Sought::Nearest(vec![property]), supervisor.watch(SHORTENING));
+    shrunk.cluster.explore(&sought, 1, &ticket).traces.swap_remove(property)
+}

@@ -1,0 +1,13 @@
+//! The invariants that a [`Bench`] asserts after every step of a unit test.
+
+use holdfast_contract::bench::{Bench, Invariants};
+use holdfast_contract::protocol::Effects;
+
+use crate::{HomeRegion, Timer};
+
+impl Invariants for HomeRegion {
+    fn check(bench: &Bench<Self>, _: &Effects<Self>) {
+        assert_eq!(bench.disk.as_ref(), Some(&bench.durable), "the durable state is persisted");
+        assert!(bench.armed.contains(&Timer::Gossip), "a region always repeats its messages");
+    }
+}

@@ -1,0 +1,128 @@
+//! Checks what a follower must have done after each of its steps.
+
+use holdfast_cluster::demand;
+use holdfast_contract::vocabulary::{LogEntry, LogMark, LogPosition, ReplicaId};
+
+use super::{Postconditions, Verdict};
+use crate::check::predicates::leads;
+use crate::{Contact, Election, Message, Rejoin, Role, Timer, Truncation};
+
+impl Postconditions<'_> {
+    /// `message` is of its epoch, or a later one.
+    pub(super) fn follows(&self, from: ReplicaId, message: &Message) -> Verdict {
+        let (was, is) = (self.was, self.is);
+        if let Message::AppendedInDoubt { epoch, position, incarnation, nonce: 0 } = *message {
+            let own = (was.durable.incarnation, was.durable.log.last_position());
+            let is_reused = was.doubt.is_some() && own.0 == incarnation && position.0 > 0;
+            let has_forgotten =
+                epoch == was.durable.epoch && (own < (incarnation, position) || is_reused);
+            let may_doubt = self.policy.rejoin != Rejoin::Trusted && self.policy.can_doubt();
+            let nonce = if has_forgotten && may_doubt { Some(incarnation + 1) } else { was.doubt };
+            return demand(
+                is.doubt == nonce,
+                "begin recovery exactly if the leader's reminder shows that its disk has lost data",
+            );
+        }
+        let is_from_leader = matches!(
+            message,
+            Message::Append { .. } | Message::Snapshot { .. } | Message::Confirm { .. }
+        );
+        if !is_from_leader || leads(was) && was.durable.epoch == is.durable.epoch {
+            return Ok(());
+        }
+        demand(is.role == Role::Follower && is.leader == Some(from), "follow the leader")?;
+        let waits = !self.has_election_timeouts() || self.step.armed.contains(&Timer::Suspect);
+        let hears = self.policy.election != Election::PreVote || is.contact == Contact::Heard;
+        demand(waits && hears, "restart its election timeout")?;
+        if let Message::Append { previous, entries, commit, .. } = message {
+            self.answers(from, *previous, entries.iter().collect(), *commit)
+        } else if let Message::Snapshot { snapshot, entries, commit, .. } = message {
+            let is_taken =
+                is.durable.snapshot.applied != snapshot.applied || is.durable.snapshot == *snapshot;
+            demand(is_taken || !self.takes_entries(), "store the snapshot that it was sent")?;
+            self.answers(from, snapshot.applied, entries.iter().collect(), *commit)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Whether the entries that it acknowledges are the leader's.
+    fn takes_entries(&self) -> bool {
+        self.policy.truncation != Truncation::Never
+            && !self.policy.without_data().contains(self.step.me)
+    }
+
+    fn answers(
+        &self,
+        leader: ReplicaId,
+        previous: LogMark,
+        entries: Vec<&LogEntry>,
+        commit: LogPosition,
+    ) -> Verdict {
+        let (log, end) = (&self.is.durable.log, previous.position.plus(entries.len()));
+        let (own, doubt) = (self.is.durable.incarnation, self.is.doubt);
+        let answer = self.step.sent_to(leader).find(|it| {
+            matches!(
+                it,
+                Message::Appended { .. }
+                    | Message::AppendedInDoubt { .. }
+                    | Message::NotAppended { .. }
+            )
+        });
+        let acknowledged = match answer {
+            Some(&Message::Appended { position, incarnation, .. })
+                if (incarnation, None) == (own, doubt) =>
+            {
+                position
+            }
+            Some(&Message::AppendedInDoubt { position, incarnation, nonce, .. })
+                if (incarnation, Some(nonce)) == (own, doubt) =>
+            {
+                position
+            }
+            Some(&Message::NotAppended { resume, incarnation, .. }) if incarnation == own => {
+                return self.rejects(previous, resume);
+            }
+            _ => {
+                return demand(
+                    false,
+                    "answer the leader with its incarnation and its recovery state",
+                );
+            }
+        };
+        if !self.takes_entries() {
+            return Ok(());
+        }
+        // Only this leader has written entries of its epoch.
+        let holds_more =
+            acknowledged > end && log.epoch_at(acknowledged) == Some(self.is.durable.epoch);
+        demand(
+            acknowledged == end || holds_more,
+            "acknowledge the message, and only what agrees with the leader's log",
+        )?;
+        let mut stored =
+            (previous.position.0 + 1..).map(|at| log.get(LogPosition(at))).zip(entries);
+        demand(
+            stored.all(|(own, sent)| own.is_none_or(|own| own == sent)),
+            "store the entries that it was sent",
+        )?;
+        let known = commit.min(end);
+        let is_shown =
+            self.is.commit_position >= known && self.is.exposed.applied.position >= known;
+        demand(is_shown, "apply what the leader has committed")
+    }
+
+    /// A rejection has to bring the leader nearer to where the logs agree, and asks for no more than that.
+    fn rejects(&self, previous: LogMark, resume: Option<LogPosition>) -> Verdict {
+        let log = &self.is.durable.log;
+        let is_useful = match resume {
+            Some(resume) if resume == log.base().position => resume != previous.position,
+            Some(resume) => resume < previous.position && resume <= log.last_position(),
+            None => {
+                self.policy.truncation == Truncation::Snapshot
+                    || previous.position <= log.base().position
+            }
+        };
+        demand(is_useful, "report to the leader where their logs may agree")
+    }
+}

@@ -1,0 +1,259 @@
+//! Checks what a leader must have done after each of its steps.
+
+use holdfast_cluster::demand;
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{
+    ClientId, Log, LogPosition, Operation, ReplicaId, ReplicaSet, Request, RequestId,
+};
+
+use super::{Postconditions, Verdict};
+use crate::{AckRule, Leader, Message, Progress, ReadRule, Rejoin, Role, Timer, Visibility};
+
+impl Postconditions<'_> {
+    pub(super) fn leads(&self) -> Verdict {
+        let same_epoch = self.was.durable.epoch == self.is.durable.epoch;
+        let was = if let Role::Leader(was) = &self.was.role {
+            Some(&**was).filter(|_| same_epoch)
+        } else {
+            None
+        };
+        let Role::Leader(is) = &self.is.role else {
+            return was.map_or(Ok(()), |was| self.leaves(was));
+        };
+        self.step.sent.iter().try_for_each(|(to, message)| self.copies_its_log(*to, message))?;
+        let Some(was) = was else { return Ok(()) };
+        self.confirms(is)?;
+        match self.step.input {
+            Some(Input::Timeout(Timer::Heartbeat)) => self.beats(was),
+            Some(Input::Timeout(Timer::CheckQuorum)) => {
+                let is_heard = self.policy.can_decide(self.was, was.heard.with(self.step.me));
+                demand(is_heard && is.heard.is_empty(), "count the answers since the last check")
+            }
+            Some(Input::Message { from, message }) if *from != self.step.me => {
+                self.hears((was, is), *from, message)
+            }
+            Some(Input::Request { from, request }) => self.takes_up((was, is), *from, request),
+            Some(Input::Message { .. } | Input::Timeout(_)) | None => Ok(()),
+        }
+    }
+
+    /// A leader gives up its epoch only unheard, removed, or to hand over.
+    fn leaves(&self, was: &Leader) -> Verdict {
+        let has_cause = match self.step.input {
+            Some(Input::Timeout(Timer::CheckQuorum)) => {
+                !self.policy.can_decide(self.was, was.heard.with(self.step.me))
+            }
+            Some(&Input::Timeout(Timer::HandOver(to))) => {
+                let request = Message::TakeOver {
+                    epoch: self.is.durable.epoch,
+                    last: self.is.durable.log.last_mark(),
+                };
+                self.step.sent_to(to).any(|it| *it == request)
+            }
+            _ => {
+                !self.is.exposed.members.contains(self.step.me)
+                    && self.sends(self.others(), carries_log)
+            }
+        };
+        demand(has_cause, "keep leading")
+    }
+
+    fn copies_its_log(&self, to: ReplicaId, message: &Message) -> Verdict {
+        let durable = &self.is.durable;
+        let (previous, entries): (_, Vec<_>) = match message {
+            Message::Append { previous, entries, .. } => (*previous, entries.iter().collect()),
+            Message::Snapshot { snapshot, entries, .. } => {
+                (snapshot.applied, entries.iter().collect())
+            }
+            _ => return Ok(()),
+        };
+        // Entries of this step may follow the message, or be compacted since.
+        let is_copy = |log: &Log| {
+            let own = (previous.position.0 + 1..).map(|at| log.get(LogPosition(at)));
+            log.epoch_at(previous.position) == Some(previous.epoch)
+                && own.zip(&entries).all(|(own, sent)| own == Some(*sent))
+        };
+        let is_changed = self.was.durable.log != durable.log && self.step.sent_to(to).count() > 1;
+        let is_copied = is_copy(&durable.log) || is_copy(&self.was.durable.log) || is_changed;
+        demand(is_copied, "send only entries of its log")
+    }
+
+    fn beats(&self, was: &Leader) -> Verdict {
+        let (last, committed) = (self.was.durable.log.last_position(), self.is.commit_position);
+        for to in self.others().union(was.learners).iter() {
+            let known = was.followers.get(&to).map(|it| it.matched.max(it.held));
+            let has_data = !self.policy.without_data().contains(to);
+            let repeats = self.step.sent_to(to).any(|message| match message {
+                Message::Append { previous, entries, commit, .. } => {
+                    let end = previous.position.plus(entries.len());
+                    let tells = self.policy.visibility == Visibility::Committed
+                        || (committed.min(end)..=committed).contains(commit);
+                    let goes_on =
+                        |known| previous.position <= known && (end > known || known >= last);
+                    tells && (!has_data || known.is_none_or(goes_on))
+                }
+                other => carries_log(other),
+            });
+            demand(repeats, "repeat what a follower has not acknowledged, with its commit index")?;
+        }
+        Ok(())
+    }
+
+    /// Reads wait for a round that has begun, and every heartbeat asks for it.
+    fn confirms(&self, is: &Leader) -> Verdict {
+        if self.policy.read != ReadRule::ReadIndex || is.reads.is_empty() {
+            return Ok(());
+        }
+        demand(
+            is.reads.iter().any(|read| read.round <= is.round),
+            "begin a round of confirmations for a read",
+        )?;
+        let is_due = matches!(self.step.input, Some(Input::Timeout(Timer::Heartbeat)));
+        let asks =
+            |it: &Message| matches!(it, Message::Confirm { round, .. } if *round == is.round);
+        demand(
+            !is_due || self.sends(self.others(), asks),
+            "ask every member to confirm its leadership",
+        )
+    }
+
+    fn hears(&self, (was, is): (&Leader, &Leader), from: ReplicaId, message: &Message) -> Verdict {
+        let (Some(&known), Some(&now)) = (was.followers.get(&from), is.followers.get(&from)) else {
+            return Ok(());
+        };
+        match *message {
+            Message::Appended { position, incarnation, .. } if incarnation >= known.incarnation => {
+                let earlier = if incarnation == known.incarnation {
+                    known.matched
+                } else {
+                    LogPosition::ZERO
+                };
+                demand(now.matched == earlier.max(position), "record an acknowledgement")?;
+            }
+            Message::AppendedInDoubt { incarnation, nonce: nonce @ 1.., position, .. }
+                if incarnation >= known.incarnation =>
+            {
+                let recorded = is.tip.answered(ClientId::of(from)).map(|last| last.request);
+                demand(
+                    recorded == Some(RequestId(nonce)) && now.held >= position,
+                    "record in its log that a recovering follower has returned",
+                )?;
+            }
+            Message::NotAppended { resume, incarnation, .. } => {
+                self.goes_back(from, known, (resume, incarnation))?
+            }
+            Message::Appended { .. } => {
+                demand(now == known, "ignore an acknowledgement from before a restart")?;
+            }
+            Message::Confirmed { round, .. } => {
+                demand(now.round == known.round.max(round), "record a read confirmation")?
+            }
+            _ => return Ok(()),
+        }
+        demand(!self.policy.counts_answers() || is.heard.contains(from), "count an answer")
+    }
+
+    fn goes_back(
+        &self,
+        from: ReplicaId,
+        known: Progress,
+        (resume, incarnation): (Option<LogPosition>, u64),
+    ) -> Verdict {
+        let mut sent = self.step.sent_to(from);
+        if resume.is_some_and(|resume| (incarnation, resume) < (known.incarnation, known.matched)) {
+            let (epoch, position) = (self.is.durable.epoch, known.matched);
+            let reminder = Message::AppendedInDoubt {
+                epoch,
+                position,
+                incarnation: known.incarnation,
+                nonce: 0,
+            };
+            let is_done = self.policy.rejoin == Rejoin::Trusted || sent.any(|it| *it == reminder);
+            return demand(is_done, "remind a follower that claims less than it has acknowledged");
+        }
+        let reminds =
+            self.step.sent_to(from).any(|it| matches!(it, Message::AppendedInDoubt { .. }));
+        demand(!reminds, "trust a follower that claims all that it has acknowledged")?;
+        let log = &self.is.durable.log;
+        let resume =
+            resume.map(|it| it.min(log.last_position())).filter(|it| *it >= log.base().position);
+        let continues = sent.any(|message| match message {
+            Message::Append { previous, .. } => Some(previous.position) == resume,
+            other => carries_log(other),
+        });
+        let is_due = incarnation >= known.incarnation && !self.policy.without_data().contains(from);
+        demand(!is_due || continues, "resume replication at the position that the follower reports")
+    }
+
+    /// A request is answered or waits, unless its client has gone on.
+    fn takes_up(
+        &self,
+        (was, is): (&Leader, &Leader),
+        client: ClientId,
+        request: &Request,
+    ) -> Verdict {
+        let is_it = |other: ClientId, id: RequestId| (other, id) == (client, request.id);
+        let waits = is.pending.iter().any(|it| is_it(it.client, it.request))
+            || is.reads.iter().any(|it| is_it(it.client, it.request));
+        let latest = was
+            .tip
+            .answered(client)
+            .map(|it| it.request)
+            .max(was.served.get(&client).map(|it| it.request));
+        let is_answered = self.step.reply_to(client, request.id).is_some();
+        demand(waits || is_answered || latest > Some(request.id), "process a request")?;
+        if latest >= Some(request.id) {
+            return Ok(());
+        }
+        match request.operation {
+            Operation::AddReplica(added)
+                if added.0 < self.policy.replicas && !self.was.members.contains(added) =>
+            {
+                // A leader that is removing itself has the log already.
+                let is_me = added == self.step.me;
+                let learns = is.learners.union(self.is.members).contains(added);
+                demand(
+                    !self.has_plain_majorities()
+                        || !self.policy.checks_changes()
+                        || learns
+                        || is_me,
+                    "add a new replica as a learner first",
+                )?;
+                self.changes_members(was, self.was.members.with(added))
+            }
+            Operation::RemoveReplica(removed) => {
+                self.changes_members(was, self.was.members.without(removed))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn has_plain_majorities(&self) -> bool {
+        let policy = self.policy;
+        policy.ack == AckRule::Majority
+            && policy.elects_by_majority()
+            && policy.without_data().is_empty()
+            && policy.lag_limit.is_none()
+    }
+
+    /// A leader that has committed its whole log begins a change if all new members answer and hold that log. It begins none
+    /// that lacks a majority of such.
+    fn changes_members(&self, was: &Leader, members: ReplicaSet) -> Verdict {
+        let (last, others) = (self.was.durable.log.last_position(), members.without(self.step.me));
+        let is_ready = |id| was.heard.contains(id) && was.matched(id) == last;
+        let is_easy =
+            self.was.commit_position == last && !others.is_empty() && others.iter().all(is_ready);
+        let is_begun = self.is.members == members;
+        demand(!self.has_plain_majorities() || !is_easy || is_begun, "begin a change of members")?;
+        let answering = members.intersection(was.heard.with(self.step.me)).len();
+        let is_checked = self.policy.checks_changes() && members != self.was.members;
+        demand(
+            !is_checked || !is_begun || 2 * answering > members.len(),
+            "refuse a change that cannot commit",
+        )
+    }
+}
+
+const fn carries_log(message: &Message) -> bool {
+    matches!(message, Message::Append { .. } | Message::Snapshot { .. })
+}

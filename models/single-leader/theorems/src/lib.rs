@@ -1,0 +1,40 @@
+//! Proves in five theorems that a replicated log is safe for any number of replicas, epochs (Raft's terms) and entries.
+//!
+//! The theorems share the state in `log/`, and most of its actions and statements. They differ in which replicas a leader depends on:
+//!
+//! | Theorem | A leader is chosen by | An entry is committed by |
+//! |---|---|---|
+//! | `replicated_log.rs` | any electing quorum | any acknowledging quorum |
+//! | `raft.rs` | a majority of the members, which change one at a time | such a majority |
+//! | `recovery/` | a majority, while disks may lose synced data | such a majority |
+//! | [`joint`] | majorities of both the old and the new members | such majorities |
+//! | [`in_sync`] | a registry | all in-sync replicas |
+//!
+//! In the theorems, the entries of all logs form a tree, and a log is a path from the root of that tree. This works because only one
+//! leader appends entries in an epoch, so an entry's epoch and position identify all the entries before it.
+//!
+//! The protocol's `proof/refinement/` maps each step of the real state machine to actions of a theorem. `progress` proves that a
+//! leader is elected and commits an entry if replicas take the actions that the theorem `raft` requires. `outline` defines the terms
+//! that the statements use.
+
+pub mod in_sync;
+pub mod joint;
+#[doc(hidden)]
+pub mod log;
+mod outline;
+#[doc(hidden)]
+pub mod progress;
+#[doc(hidden)]
+pub mod raft;
+#[doc(hidden)]
+pub mod recovery;
+#[doc(hidden)]
+pub mod replicated_log;
+mod released;
+#[doc(hidden)]
+pub mod vocabulary;
+
+#[allow(deprecated)]
+pub use released::{AckQuorum, Replicas, VoteQuorum};
+pub use replicated_log::REPLICATED_LOG;
+pub use vocabulary::{Entry, Epoch, Read, Replica, Request};

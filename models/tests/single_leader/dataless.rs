@@ -1,0 +1,106 @@
+//! These tests cover witnesses and arbiters, the members that store no data.
+
+use super::bench::{Bench, Inspect, Roles, compacted};
+use super::messages::{append, appended, at, mark, refused, request_vote, to, vote};
+use holdfast_contract::vocabulary::{Epoch, Operation, Refusal, ReplicaId, ReplicaSet};
+use holdfast_single_leader::{
+    Contact, Election, Leaving, Message, Persistence, SingleLeader, Timer,
+};
+
+const TWO: ReplicaSet = ReplicaSet::of(&[2]);
+
+const WITNESSED: SingleLeader = SingleLeader { witnesses: TWO, ..SingleLeader::majority(3) };
+
+const ARBITRATED: SingleLeader = SingleLeader { arbiters: TWO, ..SingleLeader::majority(3) };
+
+#[test]
+fn a_witness_refuses_candidates_that_lack_what_it_acknowledged() {
+    let mut bench = Bench::start(WITNESSED, 2);
+    let effects = bench.receive(0, append(1, mark(1, 3), &[], 0));
+    assert_eq!(effects.send, [to(0, appended(1, 3))]);
+    assert_eq!(effects.persist, bench.synced());
+    bench.receive(0, append(1, mark(1, 1), &[], 0));
+    bench.restart();
+    assert!(!bench.receive(1, request_vote(2, mark(1, 2))).send.contains(&to(1, vote(2, true))));
+    assert_eq!(bench.receive(1, request_vote(3, mark(1, 3))).send, [to(1, vote(3, true))]);
+}
+
+#[test]
+fn a_witness_hears_of_an_entry_only_once_the_leaders_disk_has_it() {
+    let write = || Operation::Write { key: "x".into(), value: "1".into() };
+    let mut bench =
+        Bench::start(SingleLeader { persistence: Persistence::InParallel, ..WITNESSED }, 0);
+    assert!(bench.ask(1, 1, write()).send.contains(&to(2, append(1, mark(0, 0), &[], 0))));
+    assert_eq!(bench.receive(0, appended(1, 1)).send, [to(2, append(1, mark(1, 1), &[], 0))]);
+    assert_eq!(bench.leading().followers[&ReplicaId(2)].held, at(1));
+
+    let mut bench =
+        Bench::start(SingleLeader { persistence: Persistence::WhileSending, ..WITNESSED }, 0);
+    assert_eq!(bench.ask(1, 1, write()).persist, bench.synced());
+}
+
+#[test]
+fn a_witness_tells_a_deposed_leader_its_epoch_unless_check_quorum_ends_that_leader() {
+    let answer = |policy, replica| {
+        let mut bench = Bench::start(policy, replica);
+        bench.receive(3 - replica, request_vote(2, mark(0, 0)));
+        bench.receive(0, append(1, mark(0, 0), &[], 0)).send
+    };
+    assert_eq!(answer(WITNESSED, 2), [to(0, vote(2, false))]);
+    assert_eq!(answer(SingleLeader { election: Election::PreVote, ..WITNESSED }, 2), []);
+    assert_eq!(answer(WITNESSED, 1), [], "a replica with data starts an election by itself");
+}
+
+#[test]
+fn members_without_data_do_not_lead() {
+    for policy in [WITNESSED, ARBITRATED] {
+        let leaving = Leaving::HandsOver;
+        let election = Election::PreVote;
+        let mut bench = Bench::start(SingleLeader { leaving, election, ..policy }, 2);
+        assert_eq!(bench.fire(Timer::Suspect).send, []);
+        assert_eq!(bench.replica().contact, Contact::None, "it misses the leader");
+        let take_over = Message::TakeOver { epoch: Epoch(1), last: mark(0, 0) };
+        assert_eq!(bench.receive(0, take_over).send, []);
+        let mut leader = Bench::start(SingleLeader { leaving, ..policy }, 0);
+        assert_eq!(leader.fire(Timer::HandOver(ReplicaId(2))).send, []);
+    }
+}
+
+/// Otherwise no update would ever be acknowledged, or no member could lead.
+#[test]
+fn enough_members_with_data_stay() {
+    let remove = |replica| Operation::RemoveReplica(ReplicaId(replica));
+    for (policy, removed) in [(ARBITRATED, 1), (WITNESSED, 1)] {
+        let mut bench = Bench::start(policy, 0);
+        let reply = bench.ask(1, 1, remove(removed)).reply;
+        let is_refused = reply == [refused(1, Refusal::ChangeImpossible)];
+        assert_eq!(is_refused, policy == ARBITRATED, "{reply:?}");
+    }
+    // Three of four would have to acknowledge, and two can.
+    let members = ReplicaSet::of(&[0, 1, 2]);
+    let two_arbiters = ReplicaSet::of(&[2, 3]);
+    let policy = SingleLeader { members, arbiters: two_arbiters, ..SingleLeader::majority(4) };
+    let reply = Bench::start(policy, 0).ask(1, 1, Operation::AddReplica(ReplicaId(3))).reply;
+    assert_eq!(reply, [refused(1, Refusal::ChangeImpossible)]);
+    let mut bench = Bench::leader(WITNESSED, 0);
+    bench.ask(1, 1, remove(1));
+    bench.receive(2, appended(1, 1));
+    assert_eq!(bench.replica().commit_position, at(1));
+    assert_eq!(bench.ask(1, 2, remove(0)).reply, [refused(2, Refusal::ChangeImpossible)]);
+}
+
+/// Nodes keep the entries that a follower does not hold.
+#[test]
+fn a_witness_lacks_no_entry() {
+    assert_eq!(Bench::leader(WITNESSED, 2).leading().followers[&ReplicaId(2)].held, at(2));
+}
+
+#[test]
+fn a_witness_keeps_only_the_end_of_a_snapshot() {
+    let (snapshot, log) = compacted(&WITNESSED, &[1, 1], 1);
+    let (epoch, entries) = (Epoch(1), log.entries().clone());
+    let mut bench = Bench::start(WITNESSED, 2);
+    let sent = Message::Snapshot { epoch, snapshot, entries, commit: at(1) };
+    assert_eq!(bench.receive(0, sent).send, [to(0, appended(1, 2))]);
+    assert!(bench.epochs().is_empty());
+}

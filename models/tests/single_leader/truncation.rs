@@ -1,0 +1,99 @@
+//! Tests what a follower does with entries that the leader does not have.
+
+use super::bench::{Bench, Effects, Inspect, compacted, remembered};
+use super::messages::{
+    append, appended, asked, found, mark, not_appended, opened, read, to, written,
+};
+use holdfast_contract::protocol::SyncPolicy;
+use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
+use holdfast_single_leader::{
+    AckMeans, Durable, Message, ReadRule, Remembered, SingleLeader, Timer, Truncation, Visibility,
+};
+
+const fn truncating(truncation: Truncation) -> SingleLeader {
+    SingleLeader { truncation, ..SingleLeader::majority(3) }
+}
+
+/// Effects of a follower that sends this message to the leader and changes nothing.
+fn says(message: Message) -> Effects {
+    Effects { send: vec![to(0, message)], arm: vec![Timer::Suspect], ..Effects::none() }
+}
+
+/// Raft, §5.3: the follower drops what conflicts with the leader's entries, and all that follows.
+#[test]
+fn conflicting_entries_are_truncated_with_all_that_follow() {
+    for truncation in [Truncation::EpochAndPosition, Truncation::HighWatermark] {
+        let policy = truncating(truncation);
+        let mut bench = Bench::start(policy, 1);
+        let tail = [written(1, 1), written(1, 2), written(1, 3)];
+        bench.receive(0, append(1, mark(0, 0), &tail, 0));
+        let effects = bench.receive(0, append(3, mark(1, 1), &[opened(3)], 0));
+        assert_eq!(effects, Effects { persist: bench.synced(), ..says(appended(3, 2)) });
+        assert_eq!(bench.epochs(), [1, 3], "{truncation:?}");
+    }
+}
+
+#[test]
+fn readers_no_longer_see_truncated_entries() {
+    let policy = SingleLeader {
+        visibility: Visibility::Appended,
+        read: ReadRule::FollowerLocal,
+        ..truncating(Truncation::EpochAndPosition)
+    };
+    let mut bench = Bench::start(policy, 1);
+    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 0));
+    bench.receive(0, append(2, mark(1, 1), &[opened(2)], 0));
+    assert_eq!(bench.positions(), (0, 2));
+    assert_eq!(bench.ask(2, 1, read()).reply, [found(2, 1, Some(1), 2)]);
+}
+
+#[test]
+fn members_follow_the_truncated_log() {
+    let policy = SingleLeader { replicas: 4, ..truncating(Truncation::EpochAndPosition) };
+    let mut bench = Bench::start(policy, 1);
+    let grows = asked(1, 1, 1, Operation::AddReplica(ReplicaId(3)));
+    bench.receive(0, append(1, mark(0, 0), &[grows], 0));
+    assert_eq!(bench.replica().members, ReplicaSet::first(4));
+    bench.receive(0, append(2, mark(0, 0), &[opened(2)], 0));
+    assert_eq!(bench.replica().members, ReplicaSet::first(3));
+}
+
+#[test]
+fn a_mismatch_before_the_base_resumes_at_the_base() {
+    let policy = truncating(Truncation::EpochAndPosition);
+    let (snapshot, log) = compacted(&policy, &[1, 2, 2, 2], 2);
+    let durable = Durable { snapshot, log, ..remembered(&policy, &[3]) };
+    let mut bench = Bench::boot(policy, 1, Some(Remembered::Replica(durable)), 0).0;
+    let effects = bench.receive(0, append(3, mark(1, 4), &[], 0));
+    assert_eq!(effects, says(not_appended(3, Some(2))));
+}
+
+#[test]
+fn the_acknowledgement_policy_decides_whether_a_truncation_is_synced() {
+    let sync = |ack_means| {
+        let policy = SingleLeader { ack_means, ..truncating(Truncation::EpochAndPosition) };
+        let mut bench = Bench::start(policy, 1);
+        bench.receive(0, append(3, mark(0, 0), &[written(1, 1)], 0));
+        bench.receive(0, append(3, mark(0, 0), &[opened(3)], 0)).persist.map(|kept| kept.sync)
+    };
+    assert_eq!(sync(AckMeans::Received), Some(SyncPolicy::Lazy));
+    assert_eq!(sync(AckMeans::Flushed), Some(SyncPolicy::BeforeRelease));
+}
+
+#[test]
+fn a_truncation_shows_readers_no_uncommitted_entry() {
+    let mut bench = Bench::start(SingleLeader::majority(3), 1);
+    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 0));
+    bench.receive(2, append(2, mark(1, 1), &[opened(2)], 0));
+    assert_eq!((bench.epochs(), bench.positions()), (vec![1, 2], (0, 0)));
+}
+
+#[test]
+fn a_truncation_hides_from_readers_only_the_dropped_entries() {
+    let visibility = Visibility::Appended;
+    let policy = SingleLeader { visibility, ..truncating(Truncation::HighWatermark) };
+    let mut bench = Bench::start(policy, 1);
+    bench.receive(0, append(1, mark(0, 0), &[written(1, 1), written(1, 2)], 1));
+    bench.receive(2, append(2, mark(2, 2), &[], 0));
+    assert_eq!((bench.epochs(), bench.positions()), (vec![1], (1, 1)));
+}
