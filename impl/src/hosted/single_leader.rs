@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use holdfast_models::protocol::Kinds;
 use holdfast_models::single_leader::{
-    AckRule, Controller, Message, Monitor, Participant, Persistence, Remembered, Replica, Role,
-    SingleLeader, Timer,
+    AckRule, Controller, FIRST_EPOCH, FIRST_LEADER, Message, Monitor, Participant, Persistence,
+    Remembered, Replica, Role, SingleLeader, Timer,
 };
 use holdfast_models::vocabulary::{
     ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId, StateMachine, Timestamp,
@@ -34,9 +34,12 @@ impl Hosted for SingleLeader {
 
     const EXPIRES: bool = true;
 
-    fn used_numbers(remembered: &Self::Durable, _: ReplicaId) -> Option<u64> {
+    fn used_numbers(remembered: &Self::Durable, me: ReplicaId) -> Option<u64> {
         let durable = remembered.durable()?;
-        Some(if durable.vote.is_some() { durable.epoch } else { durable.log.last_mark().epoch }.0)
+        let epoch =
+            if durable.vote.is_some() { durable.epoch } else { durable.log.last_mark().epoch };
+        // The first epoch has no election, so only its leader can use it twice.
+        Some(if epoch == FIRST_EPOCH && me != FIRST_LEADER { 0 } else { epoch.0 })
     }
 
     fn kind(message: &Message) -> usize {
