@@ -73,9 +73,7 @@ impl Turn<'_> {
             None if base.epoch != epoch => return self.reject_entries(from, Some(base.position)),
             Some(true) | None => {}
         }
-        let commit = commit.min(position);
-        self.replica.commit_position = self.replica.commit_position.max(commit);
-        self.expose();
+        self.commit_up_to(commit.min(position));
         self.confirm_appended(from, epoch, position);
     }
 
