@@ -87,6 +87,16 @@ pub fn search<'a>(families: &'a [Family], filter: Option<&str>) -> Result<Vec<&'
         .map_or(named, Ok)
 }
 
+/// A remark if `filter` is the whole name of one of the `selected` scenarios, and has selected others too.
+pub(crate) fn namesakes(filter: Option<&str>, selected: &[&Entry]) -> Option<String> {
+    let name = filter.filter(|name| selected.iter().any(|it| it.name == *name))?;
+    let mut others = selected.iter().filter(|it| it.name != name);
+    let first = others.next()?.name;
+    let more = Some(others.count()).filter(|it| *it > 0).map(|it| format!(" and {it} more"));
+    let more = more.unwrap_or_default();
+    Some(format!("A filter also matches parts of names, so {name} selects {first}{more} too."))
+}
+
 /// For each scenario, by name, the terms and databases that select it.
 pub fn meant(families: &[Family]) -> BTreeMap<&'static str, Vec<&'static str>> {
     let mut meant: BTreeMap<_, Vec<_>> = BTreeMap::new();

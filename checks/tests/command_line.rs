@@ -291,3 +291,10 @@ fn a_scenario_that_is_too_large_is_covered_with_smaller_bounds_and_stays_undecid
         "{smaller}"
     );
 }
+
+#[test]
+fn a_whole_name_that_selects_other_scenarios_too_says_so() {
+    let ran = check(&["run", "leader-hands-over"]);
+    assert!(ran.err.contains("leader-hands-over selects leader-hands-over-"), "{}", ran.err);
+    assert!(!check(&["run", "design-asynchronous-write"]).err.contains("selects"));
+}

@@ -207,3 +207,16 @@ fn a_diagram_that_cannot_be_written_is_reported() {
     assert_eq!((refused.code, refused.out.as_str()), (2, ""));
     assert!(refused.err.contains(name), "{}", refused.err);
 }
+
+#[test]
+fn a_disagreement_is_told_with_its_first_position_and_a_restart_with_the_tie_that_it_wins() {
+    let told = check(&["explain", "broken-ring", "quiet-means-agreed"]).out;
+    let place =
+        "They first differ in item 2 of versions: replica 0 has nothing, and replica 1 has [x = 2";
+    assert!(told.contains(place), "{told}");
+    let told = check(&["explain", "design-partial-quorums-write"]).out;
+    assert!(
+        told.contains("starts again.\n       its versions now end in .1, and win a tie"),
+        "{told}"
+    );
+}

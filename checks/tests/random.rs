@@ -1,17 +1,18 @@
 //! Tests of the random runs: what they exercise, what they find, and how they are reported.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use holdfast_check::catalog::{families, family, find};
 use holdfast_check::explore::Explorable;
-use holdfast_cluster::Tier;
-use holdfast_cluster::{Cluster, Conditions, Property};
+use holdfast_check::verdict::Statement;
+use holdfast_cluster::{Cluster, Conditions, Property, Tier, Verdict};
 use holdfast_family::generated::random::Options;
 use holdfast_family::runs::RandomRuns;
 use holdfast_laws::shape::{listed, shapes};
 use holdfast_models::single_leader::{Safeguard, Safeguards, SingleLeader};
 use holdfast_space::any::AnyCluster;
+use holdfast_space::random::LongRun;
 use serde_json::Value;
 
 use crate::support::binary::check;
@@ -48,7 +49,7 @@ fn the_reference_finds_missing_safeguards_with_a_short_trace_that_can_be_replaye
             found.unwrap_or_else(|| panic!("{safeguard:?} was not missed"));
         let violation = found.trace.violation.as_ref().expect("it is described");
         assert!(
-            violation.what.starts_with("Wrong answer") && found.trace.steps() < 60,
+            violation.what.starts_with("Wrong answer") && found.trace.steps() <= 40,
             "{:?}",
             found.trace
         );
@@ -56,6 +57,30 @@ fn the_reference_finds_missing_safeguards_with_a_short_trace_that_can_be_replaye
             AnyCluster(Cluster { environment: found.environment, clients: found.clients, ..whole });
         assert!(shrunk.retrace(&found.trace.path, 0).is_some(), "{safeguard:?}");
     }
+}
+
+/// These are the runs that users' protocols and libraries get.
+#[test]
+fn long_runs_find_ten_missing_safeguards_with_traces_of_at_most_forty_steps() {
+    let (families, mut found) = (families(), BTreeMap::new());
+    for entry in family(&families, "single-leader").expect("it is built").entries() {
+        let is_deep = |(statement, verdict): &(Statement, Verdict)| {
+            statement.kind.is_safety() && matches!(verdict, Verdict::Violated { steps: 10.. })
+        };
+        let (Some(property), [safeguard]) =
+            (entry.claims.iter().rposition(is_deep), &entry.without[..])
+        else {
+            continue;
+        };
+        let cluster = entry.cluster.any().expect("it is a scenario");
+        let runs = (0..20).map(|seed| LongRun::new(cluster, &[property], seed));
+        let mut runs = runs.take_while(|_| found.len() < 10 && !found.contains_key(safeguard));
+        if let Some(counterexample) = runs.find_map(|it| it.counterexample(300)) {
+            found.insert(safeguard, counterexample.trace.steps());
+        }
+    }
+    println!("{found:?}");
+    assert!(found.len() == 10 && found.values().all(|steps| *steps <= 40), "{found:?}");
 }
 
 #[test]

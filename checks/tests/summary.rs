@@ -151,7 +151,7 @@ fn a_step_outside_the_proof_names_the_lines_of_its_mapping_and_its_guard() {
 }
 
 #[test]
-fn the_report_on_a_long_counterexample_fits_into_sixty_lines() {
+fn a_shortened_report_keeps_every_step_of_its_trace() {
     let families = families();
     let mut shortened = 0;
     for entry in entries(&families).filter(|it| it.tier == Tier::Quick) {
@@ -160,9 +160,13 @@ fn the_report_on_a_long_counterexample_fits_into_sixty_lines() {
         let mut entry = entry.clone();
         entry.claims[at].1 = Verdict::Holds;
         let outcomes = explore(vec![&entry], &Limits::default(), false);
+        let steps =
+            outcomes[0].judgement.judged[at].trace.as_ref().expect("it is violated").steps();
         for out in [100, 80, 60].map(|width| printed(&outcomes, width)) {
-            assert!(out.lines().count() <= 60, "{out}");
-            shortened += usize::from(out.contains("This report is shortened"));
+            let is_shortened = out.contains("This report is shortened");
+            assert!(is_shortened || out.lines().count() <= 60, "{out}");
+            assert!((1..=steps).all(|step| out.contains(&format!(" {step}. "))), "{out}");
+            shortened += usize::from(is_shortened);
         }
         if shortened >= 3 {
             return;

@@ -5,7 +5,7 @@ use holdfast_contract::protocol::SyncPolicy;
 
 use super::differences::{Difference, Gravity};
 use super::locate::{Handler, Locate};
-use super::{Length, wrap_whole};
+use super::wrap_whole;
 use crate::verdict::Kind;
 
 /// The length at which a message, such as a snapshot, is truncated.
@@ -20,21 +20,11 @@ pub(crate) struct Diagnosed<'a> {
     difference: &'a Difference<'a>,
     diagnosis: Diagnosis,
     locator: &'a dyn Locate,
-    longest_round: usize,
 }
 
 impl<'a> Diagnosed<'a> {
     pub(crate) fn of(difference: &'a Difference<'a>, locator: &'a dyn Locate) -> Self {
-        Self {
-            difference,
-            diagnosis: difference.diagnosis(),
-            locator,
-            longest_round: LONGEST_ROUND,
-        }
-    }
-
-    pub(super) fn shortened(self, length: Length) -> Self {
-        Self { longest_round: length.steps().min(LONGEST_ROUND), ..self }
+        Self { difference, diagnosis: difference.diagnosis(), locator }
     }
 
     /// What was found, and what was claimed.
@@ -163,7 +153,7 @@ impl<'a> Diagnosed<'a> {
         } else if !stuck.is_empty() {
             text.line(2, "No replica has a step left that could bring progress.");
         }
-        for step in steps.iter().take(self.longest_round) {
+        for step in steps.iter().take(LONGEST_ROUND) {
             let handler = self.handlers(step).first().map(|it| format!(" ({})", described(it)));
             let done = effects(step).into_iter().filter(|(_, values)| !values.is_empty());
             let done =
@@ -173,8 +163,8 @@ impl<'a> Diagnosed<'a> {
                 (handler.unwrap_or_default(), done.as_deref().unwrap_or("ignored"));
             text.item(&format!("At {}, {}{handler}: {done}.", step.replica, input(&step.trigger)));
         }
-        if steps.len() > self.longest_round {
-            text.item(&format!("{} more steps follow.", steps.len() - self.longest_round));
+        if steps.len() > LONGEST_ROUND {
+            text.item(&format!("{} more steps follow.", steps.len() - LONGEST_ROUND));
         }
         if !stuck.is_empty() {
             text.line(2, "The running replicas at the end:");

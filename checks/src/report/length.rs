@@ -1,39 +1,25 @@
-//! Fits the report on a finding into one screen.
+//! Shortens the report on a finding so that it fits on one screen. The trace and the wrong step are never shortened.
 
 use std::io::{self, Write};
 
 /// The length that a summary aims for.
 const MOST_LINES: usize = 60;
 
-/// How much of a finding a summary prints.
+/// How much of a run's findings a summary prints.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Length {
     Whole,
-    /// At most this many steps of the trace, and only the headlines of lesser findings.
-    Steps(usize),
+    /// The most serious finding, and only the headlines of the others.
+    Short,
 }
 
-impl Length {
-    pub(super) const fn steps(self) -> usize {
-        match self {
-            Self::Whole => usize::MAX,
-            Self::Steps(steps) => steps,
-        }
-    }
-}
-
-/// Writes the longest form of a report that fits, or else its shortest.
+/// Writes the whole report if it fits, and otherwise the short one.
 pub(super) fn fit(
     report: &dyn Fn(Length, &mut dyn Write) -> io::Result<()>,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let mut text = Vec::new();
-    for length in [Length::Whole].into_iter().chain([24, 16, 10, 6, 3, 1].map(Length::Steps)) {
-        text.clear();
-        report(length, &mut text)?;
-        if text.iter().filter(|byte| **byte == b'\n').count() <= MOST_LINES {
-            break;
-        }
-    }
-    out.write_all(&text)
+    report(Length::Whole, &mut text)?;
+    let lines = text.iter().filter(|byte| **byte == b'\n').count();
+    if lines <= MOST_LINES { out.write_all(&text) } else { report(Length::Short, out) }
 }

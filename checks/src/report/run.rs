@@ -12,7 +12,9 @@ use super::theorems::Attempt;
 use super::vanished::Vanished;
 use super::vectors::BehaviourDiff;
 use super::{Outcome, Surveyed, status};
+use crate::catalog::is_own;
 use crate::partition::Partition;
+use crate::units::thousands;
 use crate::verdict::Status;
 
 const HARM: &str = "a guarantee or a proof is broken, or a handler panics";
@@ -204,9 +206,19 @@ impl<'a> Results<'a> {
             Gravity::Behaviour => changed.to_owned(),
             Gravity::Gone | Gravity::Length => format!("{changed} {}.", gravity.heading()),
         };
+        // The run of a user's protocol ends at the step outside the proof, and so says nothing about its harm.
+        let family = self.differences().first().map(|it| it.entry.family).filter(|_| !is_own());
+        let tried =
+            self.random.iter().find(|it| gravity == Gravity::Proof && Some(it.family) == family);
+        headline.extend(tried.map(|it| {
+            format!(
+                " No guarantee was found broken in {} random runs.",
+                thousands(it.runs - it.undecided)
+            )
+        }));
         // Only whole clusters can show that a guarantee is broken.
         if self.scenarios.is_empty() && self.surveys.is_empty() {
-            headline += " No whole cluster was explored.";
+            headline += " No whole cluster was searched exhaustively.";
         } else if !self.is_complete() {
             headline += " Some searches ended early.";
         }

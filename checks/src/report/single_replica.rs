@@ -86,7 +86,7 @@ pub(crate) fn write_whole_runs(
         };
         writeln!(out, "{}\n", wrap_whole(&said, width).join("\n"))?;
         if let (Some((_, run)), Length::Whole) = (found, length) {
-            writeln!(out, "{}", trace::brief(run, (width, length)))?;
+            writeln!(out, "{}", trace::brief(run, width))?;
         }
     }
     Ok(())

@@ -33,6 +33,14 @@ fn random(Results { random, .. }: &Results<'_>) -> Line {
 
 fn theorems(results: &Results<'_>) -> Line {
     let status = results.theorems.iter().map(|it| it.status()).max()?;
+    let skipped = results.theorems.iter().filter(|it| it.proof.is_none()).count();
+    if skipped == results.theorems.len() {
+        return Some((status, "Theorems: not tried, because the run ended first.".to_owned()));
+    }
+    let skipped = match skipped {
+        0 => String::new(),
+        count => format!(" The run ended before {count} of them were tried."),
+    };
     let proved = sum(&results.theorems, |it| (it.status() == Status::Fine).into());
     let doubt =
         if results.is_refinement_checked() { "" } else { ", but the code may not refine them" };
@@ -40,7 +48,7 @@ fn theorems(results: &Results<'_>) -> Line {
         not_tied(results.untied.iter().copied()).map(|it| format!(" {it}")).unwrap_or_default();
     Some((
         status,
-        format!("Theorems: {proved} of {} proved{doubt}.{untied}", results.theorems.len()),
+        format!("Theorems: {proved} of {} proved{doubt}.{skipped}{untied}", results.theorems.len()),
     ))
 }
 

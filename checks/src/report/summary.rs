@@ -105,7 +105,10 @@ fn write_at(
         writeln!(out)?;
         paragraph(Tone::Open, &said, width, out)?;
     }
-    next(results, differences.first(), width, out)
+    match length {
+        Length::Whole => next(results, differences.first(), width, out),
+        Length::Short => Ok(()),
+    }
 }
 
 /// Prints the headline, and then every unexpected result in order of severity.
@@ -139,7 +142,7 @@ fn write_findings(
         let mut groups = grouped(differences.iter().filter(|it| it.gravity == gravity));
         if index == 0 && gravity.is_violation() && !groups.is_empty() {
             let (nearest, others) = groups.remove(0);
-            in_full(nearest, others, remarks, (width, length), out)?;
+            in_full(nearest, others, remarks, width, out)?;
         }
         listed(&groups, remarks.locator, (width, length), out)?;
         let sentences = remaining(results, gravity, remarks.locator);
@@ -246,11 +249,11 @@ pub(crate) fn in_full(
     difference: &Difference<'_>,
     others: usize,
     remarks: &Remarks<'_>,
-    (width, length): (usize, Length),
+    width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let Difference { entry, judged, .. } = *difference;
-    let diagnosed = Diagnosed::of(difference, remarks.locator).shortened(length);
+    let diagnosed = Diagnosed::of(difference, remarks.locator);
     let lines = [
         Some(diagnosed.headline()),
         judged.map(|judged| rule(&judged.statement)),
@@ -262,8 +265,8 @@ pub(crate) fn in_full(
     writeln!(out)?;
     let trace = difference.trace.map(|found| match diagnosed.is_of_a_probe() {
         // The violation is not in the last state of the trace, so a sentence about that state would mislead.
-        true => trace::brief(&Trace { violation: None, ..found.clone() }, (width, length)),
-        false => trace::brief(found, (width, length)),
+        true => trace::brief(&Trace { violation: None, ..found.clone() }, width),
+        false => trace::brief(found, width),
     });
     for part in trace.into_iter().chain([diagnosed.in_full(width)]).filter(|it| !it.is_empty()) {
         writeln!(out, "{part}")?;

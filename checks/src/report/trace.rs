@@ -2,7 +2,7 @@
 
 use holdfast_cluster::{Field, Film, Row};
 
-use super::{Length, columns, wrap_whole};
+use super::{columns, wrap_whole};
 use crate::explore::Trace;
 use crate::spelling::capitalised;
 
@@ -44,17 +44,14 @@ fn signed(trace: &Trace, sign: &str) -> String {
 }
 
 /// The steps in lines of `width` characters, with changed states but without sent messages. Long traces have neither.
-pub(super) fn brief(trace: &Trace, (width, length): (usize, Length)) -> String {
+pub(super) fn brief(trace: &Trace, width: usize) -> String {
     let moments = &trace.story.moments;
     let digits = moments.len().to_string().len();
     let indent = " ".repeat(digits + 4);
     let lines = |words: &str| wrap_whole(words, width.saturating_sub(indent.len()));
     let wrapped = |words: &str| lines(words).join(&format!("\n{indent}"));
-    let omitted = Some(moments.len().saturating_sub(length.steps().max(trace.story.cycle)))
-        .filter(|it| *it > 1);
-    let mut out =
-        omitted.map(|last| format!("  Steps 1 to {last} are left out.\n")).unwrap_or_default();
-    for (index, moment) in moments.iter().enumerate().skip(omitted.unwrap_or(0)) {
+    let mut out = String::new();
+    for (index, moment) in moments.iter().enumerate() {
         if trace.story.begins_cycle(index) {
             out.push_str("  and then for ever:\n");
         }

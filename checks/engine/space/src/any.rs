@@ -28,11 +28,12 @@ use crate::explore::{Explorable, Reductions, Shrunk};
 use crate::found::{End, Exploration};
 use crate::model::{Action, Cluster, Property, State};
 use crate::parts::Parts;
+use crate::shrinker::shortened;
 use crate::shrunk::{shrunk, smaller};
 use crate::stateright::{search_breadth_first, shorten, visit_depth_first};
 use crate::trace::{Trace, follow, retraced};
 use crate::traffic::record;
-use crate::walk::{Random, Walked, Walking, Walks, replayed};
+use crate::walk::{Walked, Walking, Walks};
 use audited::Audited;
 
 /// The number of steps and property results that the walks of one call may cache.
@@ -85,19 +86,6 @@ impl AnyCluster {
     #[must_use]
     pub fn can_serve(&self) -> bool {
         self.0.can_serve()
-    }
-
-    /// Takes a few random steps, so that the checks of steps run.
-    pub fn exercise(&self) {
-        const STEPS: usize = 40;
-        unless_it_panics(|| {
-            let mut random = Random(0);
-            (0..STEPS).try_fold(self.0.initial_state(), |state, _| {
-                let actions = possible(&self.0, &state);
-                let action = actions.get(random.below(actions.len().max(1)))?;
-                Some(next_state(&self.0, &state, action).unwrap_or(state))
-            })
-        });
     }
 
     /// The largest symmetry of replicas and clients that this cluster can declare.
@@ -263,7 +251,7 @@ impl Explorable for AnyCluster {
         };
         unless_it_panics(|| {
             let steps = follow(&smaller, path)?.into_iter().filter_map(|(_, action)| action);
-            replayed(&self.0, steps.collect(), property)
+            shortened(&self.0, steps.collect(), property)
         })
     }
 

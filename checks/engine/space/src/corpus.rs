@@ -16,7 +16,8 @@ use rustc_hash::FxHashSet;
 
 use crate::action::{next_state, possible};
 use crate::model::{Action, Cluster, State};
-use crate::walk::{Walked, replayed};
+use crate::shrinker::shortened;
+use crate::walk::Walked;
 
 /// The number of steps that a run takes from a kept state.
 const STRIDE: usize = 12;
@@ -62,12 +63,12 @@ pub(crate) fn explore(cluster: &Cluster, steps: u64, ticket: &Ticket) -> Walked 
             path.push(action);
             if next.panicked.is_some() {
                 return Walked {
-                    panicked: replayed(cluster, path, None).map(|trace| (seed, trace)),
+                    panicked: shortened(cluster, path, None).map(|trace| (seed, trace)),
                     ..walked
                 };
             } else if let Some(property) = violated(cluster, &next) {
                 walked.violated.extend(
-                    replayed(cluster, path, Some(property)).map(|trace| (property, seed, trace)),
+                    shortened(cluster, path, Some(property)).map(|trace| (property, seed, trace)),
                 );
                 return walked;
             }

@@ -30,6 +30,8 @@ mod parts;
 pub mod random;
 mod renamed;
 mod renaming;
+#[doc(hidden)]
+pub mod shrinker;
 mod shrunk;
 mod space;
 mod stateright;

@@ -1,7 +1,7 @@
 //! Random walks through a cluster that has too many states for an exhaustive search.
 //!
 //! [`holdfast_search::walk`] takes the walks, on states that are encoded as rows of numbers. When a walk finds a violation, this module
-//! replays the walk on the cluster model and shortens it. If the cluster has properties about progress, each walk ends with a calm
+//! hands it to the shrinker. If the cluster has properties about progress, each walk ends with a calm
 //! period, which is a run without faults.
 
 use std::collections::BTreeSet;
@@ -10,19 +10,15 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use holdfast_cluster::Kind;
-use holdfast_search::found::Then;
 use holdfast_search::silence::{message, silently};
 use holdfast_search::supervisor::Ticket;
 pub use holdfast_search::walk::Random;
 use holdfast_search::walk::{Properties, Walk, Walker};
 
-use crate::action::{next_state, possible};
-use crate::model::{Action, Cluster, State};
+use crate::model::Cluster;
 use crate::parts::Parts;
-use crate::trace::{Path, Trace, describe_path};
-
-/// The number of steps that may be replayed to shorten one trace.
-const REPLAYED: usize = 400_000;
+use crate::shrinker::shortened;
+use crate::trace::Trace;
 
 /// The result of some walks.
 #[derive(Clone, Debug, Default)]
@@ -130,7 +126,6 @@ impl Walks {
     /// Adds a `walk` of the walker to `walked`, and removes what it has violated from the `open` properties.
     pub(crate) fn record(&self, walk: Walk, seed: u64, open: &mut Vec<usize>, walked: &mut Walked) {
         let (cluster, Some((parts, _))) = (&self.cluster, &self.tables) else { return };
-        let is_calm = |index: usize| cluster.properties[index].needs_calm_period();
         let Walk { steps, last, violated, has_panicked } = walk;
         walked.walks += 1;
         walked.steps += steps.len() as u64;
@@ -140,115 +135,22 @@ impl Walks {
                 walked.kinds.insert(parts.kinds.get(*kind));
             }
         }
-        let trace = |goal: Goal| {
-            let steps =
-                steps.iter().map(|(action, _)| parts.actions.get(*action).clone()).collect();
-            let replay = Replay { cluster, goal, left: REPLAYED };
-            replay.shortest(steps).expect("the cluster itself ends where the tables do")
+        let trace = |property| {
+            let steps = steps.iter().map(|(action, _)| parts.actions.get(*action).clone());
+            shortened(cluster, steps.collect(), property)
+                .expect("the cluster itself ends where the tables do")
         };
         if has_panicked {
-            walked.panicked = Some((seed, trace(Goal::Panic)));
+            walked.panicked = Some((seed, trace(None)));
             return;
         }
         open.retain(|&index| {
-            let goal = if is_calm(index) { Goal::AtTheEnd(index) } else { Goal::OnTheWay(index) };
-            let is_violated = match goal {
-                Goal::AtTheEnd(_) => goal.is_reached(cluster, &parts.join_without_messages(&last)),
-                Goal::OnTheWay(_) | Goal::Panic => violated >> index & 1 == 1,
+            let is_violated = match cluster.properties[index].needs_calm_period() {
+                true => !cluster.judge_end(index, &parts.join_without_messages(&last)),
+                false => violated >> index & 1 == 1,
             };
-            walked.violated.extend(is_violated.then(|| (index, seed, trace(goal))));
+            walked.violated.extend(is_violated.then(|| (index, seed, trace(Some(index)))));
             !is_violated
         });
-    }
-}
-
-/// Where a trace ends.
-#[derive(Clone, Copy)]
-enum Goal {
-    Panic,
-    /// At the first state that violates the property with this index.
-    OnTheWay(usize),
-    /// After its last step, if the calm period then violates the property with this index.
-    AtTheEnd(usize),
-}
-
-impl Goal {
-    fn is_reached(self, cluster: &Cluster, state: &State) -> bool {
-        match self {
-            Self::Panic => state.panicked.is_some(),
-            Self::OnTheWay(property) => !cluster.judge(property, state),
-            Self::AtTheEnd(property) => !cluster.judge_end(property, state),
-        }
-    }
-}
-
-/// Shrinks `steps` to a trace that violates `property`, or that panics if there is no `property`. `None` if the steps do not.
-pub(crate) fn replayed(
-    cluster: &Cluster,
-    steps: Vec<Action>,
-    property: Option<usize>,
-) -> Option<Trace> {
-    let goal = property.map_or(Goal::Panic, Goal::OnTheWay);
-    Replay { cluster, goal, left: REPLAYED }.shortest(steps)
-}
-
-/// The steps of a walk, taken by the cluster itself.
-struct Replay<'a> {
-    cluster: &'a Cluster,
-    goal: Goal,
-    /// The number of steps that may still be replayed.
-    left: usize,
-}
-
-impl Replay<'_> {
-    /// The trace without the steps that it does not need (Zeller and Hildebrandt's delta debugging, 2002).
-    fn shortest(mut self, steps: Vec<Action>) -> Option<Trace> {
-        let mut shortest = self.path(&steps)?;
-        let mut size = shortest.len().div_ceil(2);
-        loop {
-            let (before, mut at) = (shortest.len(), 0);
-            while at + 1 < shortest.len() && self.left > 0 {
-                let kept = shortest
-                    .iter()
-                    .enumerate()
-                    .filter(|(index, _)| !(at..at + size).contains(index));
-                let rest: Vec<_> = kept.filter_map(|(_, (_, action))| action.clone()).collect();
-                match self.path(&rest) {
-                    Some(path) => shortest = path,
-                    None => at += size,
-                }
-            }
-            if size == 1 && shortest.len() == before {
-                break;
-            }
-            size = size.div_ceil(2);
-        }
-        let property = match self.goal {
-            Goal::Panic => None,
-            Goal::OnTheWay(property) | Goal::AtTheEnd(property) => Some(property),
-        };
-        describe_path(self.cluster, &shortest, Then::Found, property)
-    }
-
-    /// Takes `steps`, skipping those that are disabled. Returns the path if it reaches the goal.
-    fn path(&mut self, steps: &[Action]) -> Option<Path> {
-        let (cluster, goal) = (self.cluster, self.goal);
-        let is_early =
-            |state: &State| !matches!(goal, Goal::AtTheEnd(_)) && goal.is_reached(cluster, state);
-        let (mut state, mut path) = (cluster.initial_state(), Vec::new());
-        for action in steps {
-            if is_early(&state) {
-                break;
-            }
-            self.left = self.left.saturating_sub(1);
-            let is_possible = possible(cluster, &state).contains(action);
-            if let Some(next) = is_possible.then(|| next_state(cluster, &state, action)).flatten() {
-                path.push((std::mem::replace(&mut state, next), Some(action.clone())));
-            }
-        }
-        goal.is_reached(cluster, &state).then(|| {
-            path.push((state, None));
-            path
-        })
     }
 }

@@ -1,15 +1,16 @@
 //! Random runs of a cluster. With the same code, the same seed always gives the same run.
 //!
-//! Each run chooses its own mixture of requests and faults, and leaves out most kinds of them (Groce et al., *Swarm Testing*, 2012). A
-//! run targets one section of the specification, and uses no feature that a later section introduces.
+//! The random runner chooses the classes of the steps. Each run has only a few kinds of requests. It targets one section of the
+//! specification, and uses no feature that a later section introduces.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use holdfast_cluster::requests::operations;
 use holdfast_contract::protocol::Purpose;
-use holdfast_contract::vocabulary::{Operation, ReplicaId, Request, RequestId};
+use holdfast_contract::vocabulary::{Operation, Outcome, ReplicaId, Request, RequestId};
 use holdfast_search::walk::Random;
+use holdfast_space::random::swarm::{Class, Pace, Swarm, System};
 
 use crate::case::RESTORE;
 use crate::cluster::{Action, CLIENTS, Cluster, Options};
@@ -25,6 +26,9 @@ const LENGTHS: [usize; 4] = [40, 100, 200, 400];
 
 /// The amounts by which clocks advance. The long ones reach the deadlines of nodes.
 const TICKS: [u64; 7] = [1, 1, 1, 2, 199, 999, 1_000];
+
+/// Clients wait while this many messages are in flight.
+const CROWD: usize = 8;
 
 /// The source of the random runs of one protocol.
 #[derive(Debug)]
@@ -77,10 +81,10 @@ impl<'a> Runs<'a> {
                 break (configuration, machine);
             }
         };
-        let mut scheduler = Scheduler::new(self.specification, &machine, section, random);
-        let length = *pick(&LENGTHS, &mut scheduler.random);
-        let actions = (0..length).filter_map(|_| scheduler.advance()).collect();
-        Run { configuration, actions, cluster: scheduler.cluster }
+        let mut run = Driven::new(self.specification, &machine, section, &mut random);
+        let (length, pace) = (random.pick(&LENGTHS), random.pick(&[Pace::Patient, Pace::Stormy]));
+        Swarm::new(random, pace, machine.replicas()).run(&mut run, length);
+        Run { configuration, actions: run.actions, cluster: run.cluster }
     }
 
     /// A configuration that may or may not be valid: one or two examples, and some of the settings that the page describes.
@@ -111,157 +115,155 @@ fn pick<'a, T>(items: &'a [T], random: &mut Random) -> &'a T {
     &items[random.below(items.len())]
 }
 
-/// The kinds of things that a scheduler does.
-#[derive(Clone, Copy)]
-enum Move {
-    DeliverOldest,
-    DeliverAny,
-    Duplicate,
-    Lose,
-    Isolate,
-    Request,
-    Repeat,
-    Fire(Purpose),
-    Sync,
-    Crash,
-    Restore,
-    Tick,
-}
-
-/// Each move with the weights that a run may draw for it.
-const WEIGHTS: [(Move, &[usize]); 13] = [
-    (Move::DeliverOldest, &[30, 80, 160]),
-    (Move::DeliverAny, &[0, 10, 40]),
-    (Move::Duplicate, &[0, 2, 12]),
-    (Move::Lose, &[0, 3, 15]),
-    (Move::Isolate, &[0, 2, 5]),
-    (Move::Request, &[8, 16, 30]),
-    (Move::Repeat, &[0, 2, 8]),
-    (Move::Fire(Purpose::Progress), &[3, 10, 20]),
-    (Move::Fire(Purpose::Suspicion), &[0, 4, 10, 20]),
-    (Move::Sync, &[5, 30]),
-    (Move::Crash, &[0, 0, 1, 4]),
-    (Move::Restore, &[0, 1, 3]),
-    (Move::Tick, &[0, 3, 10]),
-];
-
-struct Scheduler {
+/// A run that the random runner drives.
+struct Driven {
     cluster: Cluster,
-    random: Random,
-    /// Each move, as often as its weight.
-    moves: Vec<Move>,
+    actions: Vec<Action>,
     /// The operations of this run, by variant.
     operations: Vec<Vec<Operation>>,
     /// The options that some of its requests have.
     options: Options,
-    /// The indices of the messages that were neither delivered nor lost, and the number of messages that were looked at.
-    in_flight: VecDeque<usize>,
-    seen: usize,
-    /// The replica whose messages are lost for now.
-    isolated: Option<ReplicaId>,
+    /// Whether disks are restored from copies.
+    is_restored: bool,
+    /// The indices of the messages that were neither delivered nor lost.
+    in_flight: Vec<usize>,
+    possible: Vec<(Class, Choice)>,
 }
 
-impl Scheduler {
+#[derive(Clone)]
+enum Choice {
+    /// The message with this index arrives, or is lost.
+    Message(usize),
+    Local(ReplicaId, Event),
+    /// A step that is drawn only when its class is chosen.
+    Open,
+}
+
+impl System for Driven {
+    fn is_over(&self, _: &Swarm) -> bool {
+        self.cluster.has_ended
+    }
+
+    fn classes(&mut self, swarm: &mut Swarm) -> Vec<Class> {
+        let Self { cluster, possible, .. } = self;
+        possible.clear();
+        for at in &self.in_flight {
+            let (from, to) = cluster.sent[*at].link;
+            let classes = match swarm.stalls(from, to) {
+                true => [Class::Stalled, Class::Drop],
+                false => [Class::Work, Class::Loss],
+            };
+            possible.extend(classes.map(|class| (class, Choice::Message(*at))));
+        }
+        for (id, replica) in (0..).map(ReplicaId).zip(&cluster.replicas) {
+            for timer in &replica.timers {
+                let class = match cluster.machine.purpose(timer) {
+                    Purpose::Progress => Class::Repeat,
+                    Purpose::Suspicion => Class::Suspicion,
+                };
+                possible
+                    .push((class, Choice::Local(id, Event::Input(Input::Timeout(timer.clone())))));
+            }
+            let sync = if swarm.stalls(id, id) { Class::Stalled } else { Class::Work };
+            possible
+                .extend(replica.is_unsynced().then_some((sync, Choice::Local(id, Event::Sync))));
+            possible.push((Class::Crash, Choice::Local(id, Event::Crash)));
+        }
+        // These are always possible. If they were always offered, they would crowd out the timers.
+        let open = [
+            (Class::Request, 2),
+            (Class::Retry, 4),
+            (Class::Duplicate, 3),
+            (Class::PutBack, 1),
+            (Class::Tick, 1),
+        ];
+        let open = open.into_iter().filter(|(_, rarity)| swarm.random.one_in(*rarity));
+        possible.extend(open.map(|(class, _)| (class, Choice::Open)));
+        possible.retain(|(class, _)| {
+            (*class != Class::PutBack || self.is_restored)
+                && (*class != Class::Request || self.in_flight.len() < CROWD)
+        });
+        possible.iter().map(|(class, _)| *class).collect()
+    }
+
+    fn take(&mut self, class: Class, swarm: &mut Swarm) {
+        self.possible.retain(|(it, _)| *it == class);
+        let (first, any) = (swarm.random.one_in(2), swarm.random.below(self.possible.len()));
+        let is_oldest = first && class == Class::Work;
+        let action = match self.possible.swap_remove(if is_oldest { 0 } else { any }).1 {
+            Choice::Message(at) => {
+                self.in_flight.retain(|it| *it != at);
+                matches!(class, Class::Work | Class::Stalled).then(|| self.cluster.delivery(at))
+            }
+            Choice::Local(replica, event) => Some(Action::Local(replica, event)),
+            Choice::Open => self.draw(class, swarm),
+        };
+        let (Some(action), sent) = (action, self.cluster.sent.len()) else { return };
+        self.cluster.take(&action);
+        self.in_flight.extend(sent..self.cluster.sent.len());
+        if self.cluster.steps.last().is_some_and(|it| {
+            it.observed.reply.iter().any(|(_, it)| !matches!(it.outcome, Outcome::Refused(_)))
+        }) {
+            swarm.served_by(self.cluster.leader);
+        }
+        self.actions.push(action);
+    }
+}
+
+impl Driven {
     fn new(
         specification: &Specification,
         machine: &Rc<dyn Machine>,
         section: usize,
-        mut random: Random,
+        random: &mut Random,
     ) -> Self {
         let restores = specification.section_of_word(RESTORE);
-        let mut moves = Vec::new();
-        for (it, weights) in WEIGHTS {
-            let weight = match it {
-                Move::Restore if restores > section => 0,
-                Move::Restore if restores == section => 1 + random.below(3),
-                _ => *pick(weights, &mut random),
-            };
-            moves.extend(std::iter::repeat_n(it, weight));
-        }
-        let quorum =
-            |random: &mut Random| (random.below(6) == 0).then(|| 1 + random.below(3) as u8);
+        let is_restored = restores == section || restores < section && random.one_in(2);
+        let quorum = |random: &mut Random| random.one_in(6).then(|| 1 + random.below(3) as u8);
         let options = Options {
-            has_token: random.below(2) == 0,
-            has_context: random.below(4) == 0,
-            write_quorum: quorum(&mut random),
-            read_quorum: quorum(&mut random),
+            has_token: random.one_in(2),
+            has_context: random.one_in(4),
+            write_quorum: quorum(random),
+            read_quorum: quorum(random),
         };
-        let operations = some_operations(specification, &**machine, section, &mut random);
+        let cluster = Cluster::new(machine);
         Self {
-            cluster: Cluster::new(machine),
-            random,
-            moves,
-            operations,
+            operations: some_operations(specification, &**machine, section, random),
             options,
-            in_flight: VecDeque::new(),
-            seen: 0,
-            isolated: None,
+            is_restored,
+            in_flight: (0..cluster.sent.len()).collect(),
+            cluster,
+            actions: Vec::new(),
+            possible: Vec::new(),
         }
     }
 
-    /// Makes one move. Returns its action, if it has one.
-    fn advance(&mut self) -> Option<Action> {
-        let is_connected = |at: &usize| {
-            let (from, to) = self.cluster.sent[*at].link;
-            self.isolated.is_none_or(|it| it != from && it != to)
-        };
-        self.in_flight.extend((self.seen..self.cluster.sent.len()).filter(is_connected));
-        self.seen = self.cluster.sent.len();
-        // Some moves are impossible in most states, and should not use up the run.
-        let action = (0..8).find_map(|_| self.draw())?;
-        self.cluster.take(&action);
-        Some(action)
-    }
-
-    fn draw(&mut self) -> Option<Action> {
-        let Self { cluster, random, in_flight, .. } = self;
-        let at = random.below(cluster.replicas.len());
-        let (id, replica, client) =
-            (ReplicaId(at as u8), &cluster.replicas[at], random.below(CLIENTS));
-        let (to, any) =
-            (if random.below(3) == 0 { id } else { cluster.leader }, random.next() as usize);
-        match *pick(&self.moves, random) {
-            Move::DeliverOldest => Some(cluster.delivery(in_flight.pop_front()?)),
-            Move::DeliverAny => {
-                Some(cluster.delivery(in_flight.remove(any.checked_rem(in_flight.len())?)?))
-            }
-            Move::Duplicate => Some(cluster.delivery(any.checked_rem(cluster.sent.len())?)),
-            Move::Lose => in_flight.remove(any.checked_rem(in_flight.len())?).and(None),
-            Move::Isolate => {
-                self.isolated = self.isolated.is_none().then_some(id);
-                None
-            }
-            Move::Request => {
+    /// A random action for an open choice, unless none is possible.
+    fn draw(&self, class: Class, swarm: &mut Swarm) -> Option<Action> {
+        let (cluster, replica) = (&self.cluster, swarm.any_replica());
+        let (to, random) =
+            (if swarm.stays() { cluster.leader } else { replica }, &mut swarm.random);
+        let client = random.below(CLIENTS);
+        Some(match class {
+            Class::Request => {
                 let variant: &Vec<_> = pick(&self.operations, random);
                 let operation = pick(variant, random).clone();
-                let has_options = random.below(3) > 0
-                    && cluster.machine.supports(&probe(&operation, self.options));
-                let options = if has_options || random.below(30) == 0 {
-                    self.options
-                } else {
-                    Options::default()
-                };
-                Some(Action::Request { client, to, operation, options })
+                let is_supported = cluster.machine.supports(&probe(&operation, self.options));
+                let has_options = is_supported && !random.one_in(3) || random.one_in(30);
+                let options = if has_options { self.options } else { Options::default() };
+                Action::Request { client, to, operation, options }
             }
-            Move::Repeat => {
-                Some(Action::Repeat { client, to, age: usize::from(random.below(4) == 0) })
+            Class::Retry => Action::Repeat { client, to, age: random.one_in(4).into() },
+            Class::Duplicate => {
+                cluster.delivery((random.next() as usize).checked_rem(cluster.sent.len())?)
             }
-            Move::Fire(purpose) => {
-                let timer = replica.timers.get(any.checked_rem(replica.timers.len())?)?;
-                (cluster.machine.purpose(timer) == purpose)
-                    .then(|| Action::Local(id, Event::Input(Input::Timeout(timer.clone()))))
-            }
-            Move::Sync => replica.is_unsynced().then_some(Action::Local(id, Event::Sync)),
-            Move::Crash => Some(Action::Local(id, Event::Crash)),
-            Move::Restore => Some(Action::Restore {
-                replica: id,
-                age: *pick(&[0, 3, 10, 1_000], random),
-                is_detected: random.below(5) > 0,
-            }),
-            Move::Tick => {
-                Some(Action::Tick((random.below(2) == 0).then_some(id), *pick(&TICKS, random)))
-            }
-        }
+            Class::PutBack => Action::Restore {
+                replica,
+                age: random.pick(&[0, 3, 10, 1_000]),
+                is_detected: !random.one_in(5),
+            },
+            _ => Action::Tick(random.one_in(2).then_some(replica), random.pick(&TICKS)),
+        })
     }
 }
 

@@ -1,6 +1,8 @@
-//! Shortens a random run into a small test case, by delta debugging (Zeller and Hildebrandt, 2002).
+//! Gives the shrinker a random run, and turns the result into a small test case.
 
 use std::rc::Rc;
+
+use holdfast_space::shrinker::delta::{self, Failing};
 
 use crate::case::Case;
 use crate::cluster::{Action, Cluster, Options};
@@ -28,12 +30,7 @@ pub(crate) fn shrunk(specification: &Specification, run: Run, find: Find<'_>) ->
     let (last, machine) = (find(&cluster)?, Rc::clone(&cluster.machine));
     let mut shrinker = Shrinker { specification, find, configuration, machine, actions };
     shrinker.cut_after(last);
-    // Settings go first, because an action may only be needed for the sake of one.
-    shrinker.drop_settings();
-    shrinker.drop_actions();
-    shrinker.drop_settings();
-    shrinker.simplify_actions();
-    shrinker.drop_actions();
+    delta::shrink(&mut shrinker);
     let cluster = Cluster::after(&shrinker.machine, &shrinker.actions);
     Some(cluster.case(specification, shrinker.configuration, find(&cluster)?))
 }
@@ -44,6 +41,26 @@ struct Shrinker<'a> {
     configuration: Configuration,
     machine: Rc<dyn Machine>,
     actions: Vec<Action>,
+}
+
+impl Failing for Shrinker<'_> {
+    fn steps(&self) -> usize {
+        self.actions.len()
+    }
+
+    fn remove(&mut self, is_removed: &dyn Fn(usize) -> bool) {
+        let kept = self.actions.iter().enumerate().filter(|(at, _)| !is_removed(*at));
+        let kept: Vec<_> = kept.map(|(_, action)| action).collect();
+        if kept.len() < self.actions.len() && self.is_of_interest(&self.machine, kept.clone()) {
+            self.actions = kept.into_iter().cloned().collect();
+        }
+    }
+
+    /// Settings go first, because an action may only be needed for the sake of one.
+    fn simplify(&mut self) {
+        self.drop_settings();
+        self.simplify_actions();
+    }
 }
 
 impl Shrinker<'_> {
@@ -75,28 +92,6 @@ impl Shrinker<'_> {
             if let Some(machine) = machine.filter(|it| self.is_of_interest(it, &self.actions)) {
                 (self.configuration, self.machine) = (configuration, machine);
             }
-        }
-    }
-
-    /// Leaves out ever smaller ranges of actions, until no single one can be left out.
-    fn drop_actions(&mut self) {
-        let mut size = self.actions.len().div_ceil(2).max(1);
-        loop {
-            let (before, mut end) = (self.actions.len(), self.actions.len());
-            while end > 0 {
-                let start = end.saturating_sub(size);
-                if self.is_of_interest(
-                    &self.machine,
-                    self.actions[..start].iter().chain(&self.actions[end..]),
-                ) {
-                    self.actions.drain(start..end);
-                }
-                end = start;
-            }
-            if size == 1 && self.actions.len() == before {
-                return;
-            }
-            size = size.div_ceil(2);
         }
     }
 

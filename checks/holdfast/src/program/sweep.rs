@@ -20,6 +20,9 @@ use super::workload::Workload;
 /// The work for each second of a sweep: steps of random runs, and states of searches with and without a digest.
 const STEPS_A_SECOND: f64 = 4_000.0;
 const STATES_A_SECOND: [f64; 2] = [10_000.0, 1_000.0];
+/// The lengths of the runs, in turn. A short run has short logs and therefore cheap steps, but some bugs need a long one.
+const LENGTHS: [usize; 8] =
+    [300, 300, 300, 300, 300, 300, Options::USUAL.steps, Options::USUAL.steps];
 /// What it costs to set up a run or a search, in steps or states.
 const SETUP: usize = 50;
 /// One search may use at most `1 / SHARES` of the budget of states.
@@ -68,8 +71,10 @@ fn run<P: Checked>(steps: usize) -> Result<String, String> {
     let (mut count, mut taken, mut answers) = (0, 0, 0);
     while taken + count * SETUP < steps {
         let seeds = Vec::from_iter((count as u64..).take(THREADS));
+        let options =
+            |seed| Options { steps: LENGTHS[seed as usize % LENGTHS.len()], ..Options::USUAL };
         let batch =
-            on_threads(&seeds, THREADS, |seed| (*seed, runs(*seed).run(*seed, Options::USUAL)));
+            on_threads(&seeds, THREADS, |seed| (*seed, runs(*seed).run(*seed, options(*seed))));
         if let Some((failure, seed)) =
             batch.iter().filter_map(|(seed, run)| Some((run.failure?, *seed))).min()
         {

@@ -19,7 +19,7 @@ use crate::report::differences::differences;
 use crate::report::html::trace::Exhibit;
 use crate::report::locate::Locate;
 use crate::report::random::{Tried, undecided};
-use crate::report::{Length, Remarks, in_full, width};
+use crate::report::{Remarks, in_full, width};
 use crate::schedule::cores;
 use crate::suggest::unknown;
 use crate::units::{seconds, thousands};
@@ -77,13 +77,7 @@ impl Simulate {
             let locator = sources.as_ref().map(|sources| Locator::new(sources, families));
             let locator: &dyn Locate = locator.as_ref().map_or(&(), |it| it);
             writeln!(out, "✗ {}.", gravest.gravity.heading())?;
-            in_full(
-                gravest,
-                0,
-                &Remarks { locator, row: &|_| None },
-                (width(), Length::Whole),
-                out,
-            )?;
+            in_full(gravest, 0, &Remarks { locator, row: &|_| None }, width(), out)?;
         }
         summarise(&tried, out)?;
         match violation.filter(|_| self.explore) {

@@ -36,6 +36,8 @@ pub(crate) struct Notes {
     pub(crate) violation: Option<String>,
     /// The request whose answer the reference does not allow.
     pub(crate) wrong_answer: Option<OperationId>,
+    /// Two replicas that together violate the property.
+    pub(crate) pair: Option<[ReplicaId; 2]>,
     /// The steps that the cluster took.
     pub(crate) steps: Vec<StepReport>,
     /// The last probe, after the probes that led to it.

@@ -6,6 +6,7 @@ use std::cell::Cell;
 use std::sync::atomic::Ordering;
 
 use crate::erased::{Erased, KeptPlace, Places};
+use crate::inspection::notes;
 use crate::model::handled::{Handled, Trial};
 use crate::{Client, Cluster, Disk, Environment, FaultBudget, Place, State, Step};
 use holdfast_contract::consistency::History;
@@ -170,7 +171,11 @@ impl<'a, P: Protocol> View<'a, P> {
                 self.reads.recall(hold as usize, [one, other], &|reads| {
                     let view = View { scene: self.scene, reads };
                     let both = view.replica(one).zip(view.replica(other));
-                    both.is_none_or(|(one, other)| hold(one, other))
+                    let holds = both.is_none_or(|(one, other)| hold(one, other));
+                    if !holds {
+                        notes::note(|it| it.pair = Some([one, other]));
+                    }
+                    holds
                 })
             })
         })

@@ -8,8 +8,8 @@ use crate::traces::rows::{columns, heard, or_nothing, rows};
 use crate::traces::titles::with_titles;
 use crate::traces::trace::moment;
 use crate::{
-    Action, Address, Cluster, Judge, Moment, Narrate, Past, Property, Row, State, View, Violation,
-    preparation,
+    Action, Address, Cluster, Field, Judge, Moment, Narrate, Past, Property, Row, State, View,
+    Violation, preparation,
 };
 use holdfast_contract::consistency::{History, OperationId, Record};
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Value};
@@ -55,22 +55,21 @@ pub fn violation<P: Narrate>(
                 .or_else(|| P::violation_after(property.name, &past))
         }
     };
-    let told = told.or_else(|| {
-        let cluster = Cluster { properties: vec![*property], ..cluster.clone() };
-        let what = notes::collected(|| _ = cluster.judge_end(0, state)).violation?;
-        Some(Violation { what, why: None })
-    });
+    if told.is_some() {
+        return told;
+    }
+    let alone = Cluster { properties: vec![*property], ..cluster.clone() };
+    let Notes { violation, pair, .. } = notes::collected(|| _ = alone.judge_end(0, state));
     let by_rule = || {
         let facts = if matches!(property.judge, Judge::Guarantee(_)) {
             describe_clients(state)
         } else {
-            last_change(cluster, path)
+            last_change(cluster, path, pair)
         };
         let step = past.first + path.len() - 1;
-        let what = format!("Broken rule: {} After step {step}, {facts}", property.sentence);
-        Violation { what, why: None }
+        format!("Broken rule: {} After step {step}, {facts}", property.sentence)
     };
-    Some(told.unwrap_or_else(by_rule))
+    Some(Violation { what: violation.unwrap_or_else(by_rule), why: None })
 }
 
 /// The guard that the last step of `path` violates, or what its replica then says without reason.
@@ -145,29 +144,72 @@ fn stuck<P: Narrate>(
     let open = Some(open.collect::<Vec<_>>().join(", and ")).filter(|told| !told.is_empty());
     let when = if is_cycle && open.is_none() { "Again and again" } else { "For ever" };
     let rows = rows(cluster, state);
+    let place =
+        open.is_none().then(|| first_difference(&rows, false)).flatten().unwrap_or_default();
     let stays = open.unwrap_or_else(|| describe_replicas(&rows, &differing(&rows)));
     let after = cause.as_ref().map_or_else(String::new, |cause| format!(", because {cause}"));
-    Violation { what: format!("{when}: {stays}{after}"), why: cause }
+    Violation { what: format!("{when}: {stays}{after}{place}"), why: cause }
 }
 
 /// The fields that the last step has changed, at all replicas. If it has changed none, what clients have heard, and the
-/// fields in which the replicas differ.
-fn last_change<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> String {
+/// fields in which the replicas differ. If a `pair` of replicas disagrees, the others are left out.
+fn last_change<P: Narrate>(
+    cluster: &Cluster<P>,
+    path: &Steps<P>,
+    pair: Option<[ReplicaId; 2]>,
+) -> String {
+    let is_told = |id: &ReplicaId| !cluster.is_peer(*id) && pair.is_none_or(|it| it.contains(id));
     let state = &path[path.len() - 1].0;
     let [before, after] = [&path[path.len().saturating_sub(2)].0, state].map(|state| {
         let rows = cluster.replicas().zip(rows(cluster, state));
-        rows.filter(|(id, _)| !cluster.is_peer(*id)).map(|(_, row)| row).collect::<Vec<_>>()
+        rows.filter(|(id, _)| is_told(id)).map(|(_, row)| row).collect::<Vec<_>>()
     });
     let mut changed = columns(&after);
     changed.retain(|name| {
         let mut both = before.iter().zip(&after);
         both.any(|(was, is)| !is.is_down && was.description.get(name) != is.description.get(name))
     });
-    if changed.is_empty() {
+    // Two replicas may violate a property that is not about their lists. Then only a conflict is worth telling.
+    let place = first_difference(&after, !changed.is_empty())
+        .filter(|_| pair.is_some() || changed.is_empty());
+    let told = if changed.is_empty() {
         format!("{}; {}", describe_clients(state), describe_replicas(&after, &differing(&after)))
     } else {
         describe_replicas(&after, &changed)
-    }
+    };
+    told + &place.unwrap_or_default()
+}
+
+/// A further sentence on the first item in which two running replicas' logs or stores differ, unless these have only one. With
+/// `needs_conflict`, both replicas must have an item there.
+fn first_difference(rows: &[Row], needs_conflict: bool) -> Option<String> {
+    let running = Vec::from_iter(rows.iter().filter(|it| !it.is_down));
+    let pairs = (0..running.len()).flat_map(|at| running[at + 1..].iter().map(move |it| (at, *it)));
+    let differences = pairs.flat_map(|(at, other)| {
+        let one = running[at];
+        one.description.fields().filter_map(move |(name, field)| {
+            let (Field::Items(own), Field::Items(theirs)) = (field, other.description.get(name)?)
+            else {
+                return None;
+            };
+            let same = own.iter().zip(theirs).take_while(|(a, b)| a.label() == b.label()).count();
+            let items = [own, theirs].map(|it| it.get(same));
+            // The items of logs that were compacted differently do not correspond.
+            let is_shifted = items.iter().flatten().any(|it| it.text.starts_with("snapshot"));
+            let is_worth_telling = items.iter().flatten().count() > usize::from(needs_conflict)
+                && own.len().max(theirs.len()) > 1;
+            (is_worth_telling && !is_shifted).then_some((same + 1, name, [one, other], items))
+        })
+    });
+    // A conflict says more than a replica that lags behind.
+    let (number, name, rows, items) =
+        differences.min_by_key(|(number, .., items)| (items.contains(&None), *number))?;
+    let [one, other] = [0, 1].map(|at| {
+        let item =
+            items[at].map_or("nothing".to_owned(), |it| Field::Items(vec![it.clone()]).to_string());
+        format!("{} has {item}", rows[at].name().to_lowercase())
+    });
+    Some(format!(". They first differ in item {number} of {name}: {one}, and {other}"))
 }
 
 /// The fields in which replicas differ, or else all.

@@ -2,7 +2,9 @@
 
 use super::predicates::{cells, effective, outlives};
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, NO_ACKNOWLEDGED_UPDATE_IS_LOST};
-use crate::{Cell, Durable, Hint, Leaderless, Message, Piece, Register, Replica, Stage, Timer};
+use crate::{
+    Cell, Durable, Hint, Leaderless, Message, Piece, Register, Replica, Stage, Timer, Versions,
+};
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::{
     Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds, named,
@@ -139,7 +141,13 @@ impl Narrate for Leaderless {
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
-        let Some(before) = before else { return Vec::new() };
+        let Some(before) = before else {
+            let count = after.durable.incarnation;
+            let told = format!(
+                "its versions now end in .{count}, and win a tie against those of a replica with fewer restarts"
+            );
+            return Vec::from_iter((count > 0 && self.versions == Versions::Query).then_some(told));
+        };
         let mut told = Vec::new();
         let (was, is) = (&before.durable, &after.durable);
         let registers = || was.registers.differences(&is.registers);

@@ -26,6 +26,9 @@ pub(super) struct Mismatch<'a> {
     pub(super) record: Option<usize>,
 }
 
+/// The number of facts that a report lists in place of a missing one.
+const MOST_INSTEAD: usize = 4;
+
 pub(super) enum Cause<'a> {
     /// The guard of an action is false. `lacking` is a fact that would make it true, if there is one.
     FalseGuard { action: &'a Action, lacking: Option<&'a Relation> },
@@ -132,8 +135,13 @@ impl<'a> Local<'a> {
             let step = self.sentence(action, &values);
             let (needs, facts): (Vec<_>, Vec<_>) =
                 self.needs(action.guard, &mut values).into_iter().unzip();
+            let is_unknown = !facts.is_empty() && facts.iter().all(Option::is_some);
             let (needs, lacking) = (needs.join(", or that "), facts.into_iter().flatten().next());
-            let clause = format!("{step}, but the guard of \"{}\" needs that {needs}", action.name);
+            let mut clause =
+                format!("{step}, but the guard of \"{}\" needs that {needs}", action.name);
+            if is_unknown {
+                clause += ". That may be so, but nothing in the replica's state or input shows it";
+            }
             return Err((clause, Cause::FalseGuard { action, lacking }));
         }
         let after = action.updates.iter().map(|(id, slots, holds)| {
@@ -203,11 +211,21 @@ impl<'a> Local<'a> {
                     return vec![(format!("it is false that {words}"), None)];
                 }
                 let mut relations = self.refinement.relations.iter();
-                vec![(words, relations.find(|it| it.id == *relation && !it.is_own))]
+                let unknown = relations.find(|it| it.id == *relation && !it.is_own);
+                let last = arguments
+                    .last()
+                    .filter(|it| unknown.is_none() && *relation != EQUAL && it.1.is_none());
+                let instead = last.and_then(|(slot, _)| self.instead(node, *slot, values.clone()));
+                vec![(words + &instead.unwrap_or_default(), unknown)]
             }
+            // What is wrong with the replica's own state comes before what it merely does not know about others.
             Node::Join { all: true, parts } => {
-                let first = parts.iter().find(|part| !evaluation.is_true(**part, values));
-                first.map_or_else(Vec::new, |part| self.needs(*part, values))
+                let wrong =
+                    Vec::from_iter(parts.iter().filter(|it| !evaluation.is_true(**it, values)));
+                let needs = wrong.into_iter().map(|part| self.needs(*part, values));
+                needs
+                    .min_by_key(|it| it.iter().any(|(_, unknown)| unknown.is_some()))
+                    .unwrap_or_default()
             }
             Node::Join { all: false, parts } => {
                 parts.iter().flat_map(|part| self.needs(*part, values)).collect()
@@ -221,6 +239,18 @@ impl<'a> Local<'a> {
                 vec![(format!("a fitting {} exists", sort.to_lowercase()), None)]
             }
         }
+    }
+
+    /// A clause that lists the values of `slot` for which the false fact `node` is true, if there are a few.
+    fn instead(&self, node: NodeId, slot: Slot, mut values: Vec<usize>) -> Option<String> {
+        let all = 0..self.structure.sizes[self.refinement.vocabulary.variables[slot].1];
+        let names = Vec::from_iter(all.filter_map(|value| {
+            values[slot] = value;
+            self.evaluation().is_true(node, &mut values).then(|| self.name(slot, &values))
+        }));
+        (1..=MOST_INSTEAD)
+            .contains(&names.len())
+            .then(|| format!(" (which is true only of {})", names.join(" and ")))
     }
 
     fn name(&self, slot: Slot, values: &[usize]) -> String {

@@ -68,19 +68,13 @@ fn environment(scenario: Environment, random: &mut Random) -> Environment {
     if *ticks > 0 {
         *ticks = FaultBudget::UNLIMITED - 1;
     }
-    // An unordered network may also keep the order, and it need not deliver anything.
-    let lossy: &[_] = match scenario.network {
-        NetworkKind::Datagram => {
-            &[NetworkKind::Fifo, NetworkKind::AtMostOnce, NetworkKind::Datagram]
-        }
-        NetworkKind::AtMostOnce => &[NetworkKind::Fifo, NetworkKind::AtMostOnce],
-        NetworkKind::Fifo => return environment,
-    };
     // Only a run without further losses can check the invariants of a quiescent cluster.
-    if random.one_in(5) {
+    if scenario.network == NetworkKind::Fifo || random.one_in(5) {
         return environment;
     }
-    Environment { network: random.pick(lossy), ..environment.with_losses(FaultBudget::UNLIMITED) }
+    // An unordered network need not deliver anything, and a datagram need not arrive twice.
+    let network = if random.one_in(3) { scenario.network } else { NetworkKind::AtMostOnce };
+    Environment { network, ..environment.with_losses(FaultBudget::UNLIMITED) }
 }
 
 /// Returns copies of `clients` that repeat their requests until the new values run out. The scripts are leaked, and take about 20

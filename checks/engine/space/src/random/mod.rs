@@ -1,14 +1,16 @@
 //! Takes one long random run through a cluster, and checks its properties.
 //!
 //! The run takes the steps of the same cluster model as every search. It does not use the search's tables, because a long run hardly
-//! ever meets a state twice. `schedule` chooses the steps, and `shrink` turns a failed run into a short counterexample.
+//! ever meets a state twice. [`swarm`] is the runner, which also serves the generation of test vectors. `driven` connects it to the cluster
+//! model.
 
+mod driven;
 mod extended;
 mod own;
-mod schedule;
-mod shrink;
+pub mod swarm;
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_cluster::answers::{ANSWERS_ARE_ALLOWED, noting_undecided};
@@ -22,9 +24,10 @@ use holdfast_search::silence::{message, silently};
 use crate::action::next_state;
 use crate::any::AnyCluster;
 use crate::model::{Action, Cluster, Property, State};
+pub use crate::shrinker::Counterexample;
+use crate::shrinker::{self, BUDGET, Goal};
 pub use own::LongRun;
-use schedule::{Pace, Schedule};
-pub use shrink::Counterexample;
+use swarm::Pace;
 
 /// Checking the invariants costs as much as dozens of steps, and a violation usually lasts. So they are checked at this interval.
 const INVARIANT_INTERVAL: usize = 64;
@@ -37,9 +40,6 @@ const FINAL_READS_INTERVAL: usize = 80;
 /// The interval, in steps, at which a copy of the run restores a disk from an older backup. The run itself can do so only a few times
 /// within the guarantees. The fault comes right after a peer has received a message that depends on data which the disk could lose.
 const PUT_BACK_INTERVAL: usize = 24;
-
-/// The number of steps that shrinking one run may take.
-const SHRINKING: usize = 300_000;
 
 /// A finished run.
 #[derive(Clone, Debug)]
@@ -90,6 +90,17 @@ impl Failure {
         self.rank.0
     }
 
+    /// Shrinks the `steps` that lead to this failure. `None` if they do not fail again.
+    fn shrunk(
+        self,
+        cluster: &Cluster,
+        steps: Vec<Action>,
+        budget: &mut usize,
+    ) -> Option<Counterexample> {
+        let property = cluster.properties.iter().position(|it| Some(it.name) == self.property);
+        shrinker::counterexample(cluster, steps, Goal { property, is_violated }, budget)
+    }
+
     const fn panic(steps: usize) -> Self {
         Self { rank: (None, false, false), property: None, steps }
     }
@@ -108,7 +119,7 @@ impl AnyCluster {
     #[must_use]
     pub fn run(&self, seed: u64, longest: usize) -> Run {
         let ((run, _), is_undecided) =
-            quietly(seed, || noting_undecided(|| take(&self.0, seed, longest, &mut |_, _| ())));
+            quietly(seed, || noting_undecided(|| take(&self.0, seed, longest)));
         Run { is_undecided, ..run }
     }
 
@@ -120,26 +131,38 @@ impl AnyCluster {
         observe: &mut dyn FnMut(&Input<Erased>, Readings),
     ) {
         let cluster = Cluster { properties: Vec::new(), ..self.0.clone() };
-        take(&cluster, seed, longest, &mut |state, action| {
-            let input = match action {
-                Action::Deliver(envelope) => envelope.input(),
-                Action::Fire { replica, timer } => Some((*replica, Input::Timeout(*timer))),
+        let mut before = cluster.initial_state();
+        driven::run(&cluster, (seed, Pace::Patient), longest, &mut |state, steps| {
+            let input = match steps.last() {
+                Some(Action::Deliver(envelope)) => envelope.input(),
+                Some(Action::Fire { replica, timer }) => Some((*replica, Input::Timeout(*timer))),
                 _ => None,
             };
             if let Some((replica, input)) =
-                input.filter(|(it, _)| state.place(*it).process.is_some())
+                input.filter(|(it, _)| before.place(*it).process.is_some())
             {
-                observe(&input, cluster.readings(replica, state.place(replica)));
+                observe(&input, cluster.readings(replica, before.place(replica)));
             }
+            before = state.clone();
+            ControlFlow::Continue(())
         });
+    }
+
+    /// Takes a few random steps, so that the checks of steps run.
+    pub fn exercise(&self) {
+        const STEPS: usize = 40;
+        let run = || {
+            driven::run(&self.0, (0, Pace::Stormy), STEPS, &mut |_, _| ControlFlow::Continue(()))
+        };
+        _ = silently(|| catch_unwind(AssertUnwindSafe(run)));
     }
 
     /// Repeats the run of `seed`, and shrinks its failure if it has one.
     #[must_use]
     pub fn counterexample(&self, seed: u64, longest: usize) -> Option<Counterexample> {
         quietly(seed, || {
-            let (run, actions) = take(&self.0, seed, longest, &mut |_, _| ());
-            shrink::shrink(&self.0, &actions, run.failure?, SHRINKING)
+            let (run, actions) = take(&self.0, seed, longest);
+            run.failure?.shrunk(&self.0, actions, &mut { BUDGET })
         })
     }
 }
@@ -153,26 +176,13 @@ fn quietly<T>(seed: u64, work: impl FnOnce() -> T) -> T {
 
 /// Takes the run of `seed`, and also returns the steps to its failure. The run continues after a violation, because a wrong step may harm
 /// clients only later.
-fn take(
-    cluster: &Cluster,
-    seed: u64,
-    longest: usize,
-    observe: &mut dyn FnMut(&State, &Action),
-) -> (Run, Vec<Action>) {
-    let (mut schedule, mut state) =
-        (Schedule::new(cluster, seed, Pace::Patient), cluster.initial_state());
-    let (mut actions, mut checks) =
-        (Vec::new(), Checks { cluster, worst: None, copies: 0, copied_at: 0 });
-    checks.after_step(&state, &actions);
-    for _ in 0..longest {
-        let Some(action) = schedule.next(&state) else { break };
-        if let Some(next) = next_state(cluster, &state, &action) {
-            observe(&state, &action);
-            state = next;
-            actions.push(action);
-            checks.after_step(&state, &actions);
-        }
-    }
+fn take(cluster: &Cluster, seed: u64, longest: usize) -> (Run, Vec<Action>) {
+    let mut checks = Checks { cluster, worst: None, copies: 0, copied_at: 0 };
+    let (state, actions) =
+        driven::run(cluster, (seed, Pace::Patient), longest, &mut |state, steps| {
+            checks.after_step(state, steps);
+            ControlFlow::Continue(())
+        });
     checks.check(&state, &actions, |_| true);
     let (failure, failing) = checks.worst.unzip();
     (Run::of(&state, &actions, failure), failing.unwrap_or_default())

@@ -3,31 +3,27 @@
 //! A user's package is built with little optimisation and has few invariants. So its run checks them after each step, and ends at the
 //! first violation.
 
+use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use holdfast_cluster::{View, Watch};
 use holdfast_search::walk::Random;
 
 use super::extended::extended;
-use super::schedule::{Pace, Schedule};
-use super::shrink::shrink;
-use super::{Counterexample, Failure, Run, is_violated, quietly};
-use crate::action::next_state;
+use super::swarm::Pace;
+use super::{Counterexample, Failure, Run, driven, is_violated, quietly};
 use crate::any::AnyCluster;
 use crate::model::{Action, State};
 
 /// A wrong answer stays in the history, and checking a long history is slow. So it is checked at this interval.
 const HISTORY_INTERVAL: usize = 100;
 
-/// How many steps a run may try for each that it takes. Some change nothing.
-const ATTEMPTS: usize = 4;
+/// The number of steps that shrinking may replay. A user's package takes several thousand in a second.
+const BUDGET: usize = 30_000;
 
-/// The number of steps that shrinking may take.
-const SHRINKING: usize = 20_000;
-
-/// The length of a run that shrinks well. If a failure took more steps, `SHORT_RUNS` such runs try to reproduce it.
-const SHORT: usize = 250;
-const SHORT_RUNS: usize = 40;
+/// A longer trace is tried again, with runs of `SHORT_RUN` steps.
+const SHORT_TRACE: usize = 40;
+const SHORT_RUN: usize = 300;
 
 /// A long run that extends a scenario.
 #[derive(Debug)]
@@ -50,57 +46,40 @@ impl LongRun {
     /// Takes up to `longest` steps.
     #[must_use]
     pub fn take(&self, longest: usize) -> Run {
-        quietly(self.seed, || self.steps(longest)).0
+        quietly(self.seed, || self.steps(self.seed, longest)).0
     }
 
     /// Repeats the steps of [`Self::take`], and shrinks their failure if they have one.
     #[must_use]
     pub fn counterexample(&self, longest: usize) -> Option<Counterexample> {
         quietly(self.seed, || {
-            let (run, actions) = self.steps(longest);
-            let failure = run.failure?;
-            shrink(&self.cluster.0, &self.shorter(actions, failure), failure, SHRINKING)
+            let (run, steps) = self.steps(self.seed, longest);
+            let (failure, cluster) = (run.failure?, &self.cluster.0);
+            let (mut budget, mut seeds) = (BUDGET, Random(self.seed));
+            let mut best = failure.shrunk(cluster, steps, &mut budget)?;
+            // No step can be removed from some long traces. Another run may reach the same failure in a simpler way.
+            while best.trace.steps() > SHORT_TRACE && budget > 0 {
+                let (run, steps) = self.steps(seeds.next(), SHORT_RUN);
+                budget = budget.saturating_sub(run.steps + 1);
+                let same = run.failure.filter(|it| it.property == failure.property);
+                let other = same.and_then(|it| it.shrunk(cluster, steps, &mut budget));
+                best = other.filter(|it| it.trace.steps() < best.trace.steps()).unwrap_or(best);
+            }
+            Some(best)
         })
     }
 
-    /// The steps of the shortest run with the same `failure` among a few others, or else `actions`. Removing steps from a long run
-    /// changes its later elections, so a new run often gets further.
-    fn shorter(&self, mut actions: Vec<Action>, failure: Failure) -> Vec<Action> {
-        let mut other =
-            Self { cluster: self.cluster.clone(), properties: Vec::new(), seed: self.seed };
-        other.cluster.0.properties.retain(|it| Some(it.name) == failure.property);
-        for _ in 0..SHORT_RUNS {
-            if actions.len() <= SHORT {
-                break;
-            }
-            other.seed = Random(other.seed).next();
-            let (run, steps) = other.steps(SHORT);
-            if run.failure.is_some_and(|it| it.property == failure.property) {
-                actions = steps;
-            }
-        }
-        actions
-    }
-
-    fn steps(&self, longest: usize) -> (Run, Vec<Action>) {
+    fn steps(&self, seed: u64, longest: usize) -> (Run, Vec<Action>) {
         let cluster = &self.cluster.0;
-        let mut schedule = Schedule::new(cluster, self.seed, Pace::Ticking);
-        let (mut state, mut actions) = (cluster.initial_state(), Vec::new());
-        let mut is_slow = vec![false; cluster.properties.len()];
-        let mut failure = self.failure(&state, 0, &mut is_slow);
-        for _ in 0..longest * ATTEMPTS {
-            if failure.is_some() || actions.len() == longest {
-                break;
-            }
-            let Some(action) = schedule.next(&state) else { break };
-            let Some(next) = next_state(cluster, &state, &action) else { continue };
-            state = next;
-            actions.push(action);
-            if actions.len().is_multiple_of(HISTORY_INTERVAL) {
-                is_slow.fill(false);
-            }
-            failure = self.failure(&state, actions.len(), &mut is_slow);
-        }
+        let (mut is_slow, mut failure) = (vec![false; cluster.properties.len()], None);
+        let (state, actions) =
+            driven::run(cluster, (seed, Pace::Stormy), longest, &mut |state, steps| {
+                if steps.len().is_multiple_of(HISTORY_INTERVAL) {
+                    is_slow.fill(false);
+                }
+                failure = self.failure(state, steps.len(), &mut is_slow);
+                if failure.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            });
         is_slow.fill(false);
         let failure = failure.or_else(|| self.failure(&state, actions.len(), &mut is_slow));
         (Run::of(&state, &actions, failure), actions)
