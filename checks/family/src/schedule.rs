@@ -16,7 +16,7 @@ use crate::explore::{
 };
 use crate::guided;
 use crate::progress::Progress;
-use crate::verdict::{Finding, Judgement, Kind, Statement, Status};
+use crate::verdict::{Judgement, Kind, Statement, Status};
 
 const REFRESH: Duration = Duration::from_millis(100);
 
@@ -289,16 +289,7 @@ impl Round<'_> {
         if may_stop && matches!(found.end, End::Satisfied) {
             found.end = End::Truncated(Cause::Failure);
         }
-        let mut judgement = Judgement::new(found, job.claims.iter().copied());
-        // The end of a search that has met a panic does not show that it was cut short.
-        if judgement.status() == Status::Panicked && (may_stop || ticket.is_stopped()) {
-            judgement
-                .judged
-                .iter_mut()
-                .filter(|it| it.trace.is_none())
-                .for_each(|it| it.finding = Finding::Undecided);
-        }
-        judgement
+        Judgement::new(found, job.claims.iter().copied())
     }
 
     /// The number of threads for each job.

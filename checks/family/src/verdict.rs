@@ -89,9 +89,9 @@ impl Finding {
     pub fn new(kind: Kind, trace: Option<&Trace>, end: &End) -> Self {
         let steps = trace.map(|trace| u16::try_from(trace.steps()).unwrap_or(u16::MAX));
         let exhausted = match end {
-            // A panic ends only its own path; all others were explored.
-            End::Exhausted | End::Panicked { trace: Some(_), .. } => true,
-            End::Satisfied | End::Truncated(_) | End::Panicked { trace: None, .. } => false,
+            End::Exhausted => true,
+            // Nothing was explored beyond a panic.
+            End::Satisfied | End::Truncated(_) | End::Panicked { .. } => false,
         };
         let is_witness = match kind {
             Kind::Witness => true,

@@ -75,6 +75,7 @@
 //! ```
 
 pub mod actor;
+mod assertion;
 #[cfg(feature = "nodes")]
 pub mod nodes;
 pub mod program;

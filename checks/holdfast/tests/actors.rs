@@ -17,7 +17,7 @@ use holdfast::catalog::Family;
 use holdfast::prelude::*;
 use holdfast_check::limits::check_own;
 use holdfast_family::explore::End;
-use holdfast_family::verdict::{Judgement, Status};
+use holdfast_family::verdict::{Finding, Judgement, Status};
 use stateright::actor::register::{RegisterActorState, RegisterMsg};
 use stateright::actor::{Actor, Id, Out, model_timeout};
 use stateright::{Checker, Model, StateRecorder};
@@ -30,8 +30,57 @@ fn checked<S: System>() -> (Vec<Judgement>, Status) {
 
 #[test]
 fn the_example_keeps_its_storage_across_a_crash_and_passes_its_long_runs() {
-    let (judgements, status) = checked::<setup::Setup>();
-    assert_eq!(status, Status::Fine, "{judgements:#?}");
+    holdfast::actor::assert_scenarios::<setup::Setup>();
+}
+
+/// The example, with or without `IGNORED_MESSAGES_STAY`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
+struct Ignoring<const STAY: bool> {
+    saves: bool,
+}
+
+const RETRIED: Environment = Environment::CALM.at_most_once().with_crashes(1).with_retries(2);
+const WRITE_AND_READ: &[Client] = &[client(&[write("x", "A", 0), read("x", 1)])];
+
+impl<const STAY: bool> System for Ignoring<STAY> {
+    type Actor = mirror::Mirror;
+    type Clients = Register;
+    const NAME: &str = "ignoring";
+    const IGNORED_MESSAGES_STAY: bool = STAY;
+    const SCENARIOS: Section<Actors<Self>> = scenarios! { "All";
+        "saving" "" Actors::new(Self { saves: true }), RETRIED, WRITE_AND_READ;
+            holds Property::guarantee(Guarantee::Linearizable);
+        "forgetful" "" Actors::new(Self { saves: false }), RETRIED, WRITE_AND_READ;
+            violated Property::guarantee(Guarantee::Linearizable) 9;
+        "quiescent" "" Actors::new(Self { saves: true }), RETRIED, WRITE_AND_READ;
+            holds Property::invariant("rests", "It may rest.", |view| view.is_quiescent() || view.running().count() < 3);
+        "live" "" Actors::new(Self { saves: true }), RETRIED, WRITE_AND_READ;
+            holds Property::eventually("runs", "An actor runs.", |view| view.running().count() > 0);
+    };
+
+    fn count(&self) -> u8 {
+        2
+    }
+
+    fn actor(&self, _: Id) -> mirror::Mirror {
+        mirror::Mirror { saves: self.saves }
+    }
+}
+
+#[test]
+fn ignored_messages_that_stay_save_states_and_are_only_allowed_for_safety() {
+    let (usual, staying) = (checked::<Ignoring<false>>().0, checked::<Ignoring<true>>().0);
+    assert!(
+        usual[..4].iter().chain(&staying[..2]).all(|it| it.status() == Status::Fine),
+        "{usual:#?}"
+    );
+    assert!(staying[0].exploration.states < usual[0].exploration.states);
+    assert!(
+        matches!(&staying[2].exploration.end, End::Panicked { message, .. } if message.contains("quiescent"))
+    );
+    let family = Family::of::<Actors<Ignoring<true>>>();
+    let problems = Vec::from_iter(family.entries().filter_map(|it| it.problem.clone()));
+    assert!(matches!(&problems[..], [only] if only.contains("could hide a stall")), "{problems:?}");
 }
 
 #[test]
@@ -148,6 +197,10 @@ fn what_is_not_supported_is_refused_by_name() {
     {
         assert!(
             matches!(&judgement.exploration.end, End::Panicked { message, .. } if message.contains(name)),
+            "{judgement:#?}"
+        );
+        assert!(
+            judgement.judged.iter().all(|it| it.finding != Finding::Decided(Holds)),
             "{judgement:#?}"
         );
     }

@@ -141,6 +141,13 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         None
     }
 
+    /// Whether the model leaves a message in flight if its receiver ignores it, on a network that delivers at most once. Only the
+    /// adapter for Stateright's actors offers this.
+    #[doc(hidden)]
+    fn ignored_messages_stay(&self) -> bool {
+        false
+    }
+
     /// Handles one input: updates `replica`, and adds what the driver has to do to `effects`.
     ///
     /// The step must be deterministic, and must accept every input in every state. A stale input, such as an outdated message,

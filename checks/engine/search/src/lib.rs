@@ -15,6 +15,7 @@
 //! | `symmetry/` | explores only one of the states that differ by a renaming of replicas or clients |
 //! | `merge/` | explores only one state for all states that differ in their messages in flight |
 //! | `liveness/` | finds cycles that violate liveness, after the search has finished |
+//! | [`graph`] | searches a model that computes its own successors, such as a Stateright `ActorModel` |
 //! | [`walk`] | random walks |
 //! | [`team`], `scale_out/` | shares one search among several processes |
 
@@ -26,6 +27,7 @@ mod merge;
 mod search;
 pub mod error;
 pub mod found;
+pub mod graph;
 pub mod interrupt;
 #[cfg(feature = "scale-out")]
 mod scale_out;
@@ -46,6 +48,8 @@ pub use search::checkpoint::may_resume;
 pub use search::{search, search_merging};
 pub use space::{NewSpace, Space};
 pub use step::expand::TICK;
+#[doc(hidden)]
+pub use store::cache::Cache;
 pub use store::intern::{Answers, Interner};
 pub use symmetry::audit::WRONG as NO_SYMMETRY;
 pub use symmetry::orbit::{Orbits, Representatives};

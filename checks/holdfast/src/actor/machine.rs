@@ -150,6 +150,10 @@ impl<S: System> Protocol for Actors<S> {
         S::purpose(timer)
     }
 
+    fn ignored_messages_stay(&self) -> bool {
+        S::IGNORED_MESSAGES_STAY
+    }
+
     fn start(
         &self,
         me: ReplicaId,

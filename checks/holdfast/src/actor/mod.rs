@@ -12,6 +12,7 @@ use std::process::ExitCode;
 
 use holdfast_cluster::Section;
 use holdfast_contract::protocol::Purpose;
+use holdfast_family::catalog::Family;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stateright::actor::{Actor, Id};
@@ -91,6 +92,9 @@ pub trait System:
     /// Whether an actor handles a message to itself in the step that sends it. Stateright may also delay or lose such a message, which
     /// Holdfast cannot. So Holdfast refuses these messages unless you accept the difference here.
     const DELIVERS_TO_SELF_AT_ONCE: bool = false;
+    /// Whether a message that its receiver ignores stays in flight, as in Stateright. With `.at_most_once()` this saves many states,
+    /// and changes no verdict about safety. It could hide a stall, so properties about liveness or quiescence are then refused.
+    const IGNORED_MESSAGES_STAY: bool = false;
 
     /// The number of actors. Their ids begin at 0, and those of clients follow.
     fn count(&self) -> u8;
@@ -104,6 +108,15 @@ pub trait System:
         let _ = timer;
         Purpose::Suspicion
     }
+}
+
+/// Explores the quick scenarios, extends them to long random runs, and prints their verdicts. Call it from a test.
+///
+/// # Panics
+/// If a result is not the claimed verdict. The message has the traces, and the commands that open them.
+#[track_caller]
+pub fn assert_scenarios<S: System>() {
+    crate::assertion::assert_as_claimed(&Family::of::<Actors<S>>());
 }
 
 /// The `main` function of an actor's package.

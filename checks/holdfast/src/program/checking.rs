@@ -3,12 +3,8 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use holdfast_check::limits::check_own;
-use holdfast_check::report::{Format, write};
-use holdfast_cluster::Tier;
 use holdfast_family::catalog::{Family, Section};
 use holdfast_family::generated::SEPARATOR;
-use holdfast_family::verdict::Status;
 
 use super::black_box::{BlackBox, Checked};
 use super::sweep::sweep;
@@ -20,33 +16,7 @@ use super::workload::{PREFIX, Workload};
 /// If there is no quick scenario, or a result is not the claimed verdict. The message has the traces, and the commands that open them.
 #[track_caller]
 pub fn assert_scenarios<P: Checked>() {
-    let family = Family::of::<BlackBox<P>>();
-    let entries: Vec<_> = family.entries().filter(|entry| entry.tier == Tier::Quick).collect();
-    assert!(!entries.is_empty(), "{} has no quick scenario", P::NAME);
-    for entry in &entries {
-        assert!(
-            entry.problem.is_none(),
-            "scenario {}: {}",
-            entry.name,
-            entry.problem.as_deref().unwrap_or_default()
-        );
-    }
-    let (outcomes, status) = check_own(&family, &entries);
-    let mut table = Vec::new();
-    write(&outcomes, Format::Table, &mut table).expect("a vector takes everything");
-    let mut told = anstream::adapter::strip_str(&String::from_utf8_lossy(&table)).to_string();
-    for outcome in &outcomes {
-        for judged in
-            outcome.judgement.judged.iter().filter(|it| it.is_wrong() && it.trace.is_some())
-        {
-            told += &format!(
-                "  cargo run -- explore {} {}\n",
-                outcome.entry.name, judged.statement.name
-            );
-        }
-    }
-    assert!(status == Status::Fine, "{told}");
-    println!("{told}");
+    crate::assertion::assert_as_claimed(&Family::of::<BlackBox<P>>());
 }
 
 /// Tries to violate [`Checked::PROMISES`], first in long random runs and then in exhaustive searches of growing size. Prints what was

@@ -36,6 +36,7 @@ pub(super) trait Machine: Send + Sync {
     fn half_saved(&self, earlier: &AnyValue, later: &AnyValue) -> Option<AnyValue>;
     fn is_obsolete(&self, message: &AnyMessage, from: ReplicaId, receiver: &AnyValue) -> bool;
     fn synced(&self, durable: &AnyValue) -> Option<AnyMessage>;
+    fn ignored_messages_stay(&self) -> bool;
 
     /// Whether property `index` is true of a state.
     fn holds(&self, index: usize, view: &View<'_, Erased>) -> bool;
@@ -135,6 +136,10 @@ impl<P: Narrate> Machine for Typed<P> {
 
     fn synced(&self, durable: &AnyValue) -> Option<AnyMessage> {
         self.protocol.synced(durable.typed()).map(AnyMessage::of::<P>)
+    }
+
+    fn ignored_messages_stay(&self) -> bool {
+        self.protocol.ignored_messages_stay()
     }
 
     fn holds(&self, index: usize, view: &View<'_, Erased>) -> bool {

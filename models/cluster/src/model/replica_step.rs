@@ -161,7 +161,8 @@ impl<P: Protocol> Cluster<P> {
     fn step(&self, state: &mut State<P>, me: ReplicaId, input: Input<P>, extent: Extent) -> bool {
         let (place, is_whole) = (state.place(me), matches!(extent, Extent::Whole));
         let Some(process) = &place.process else { return is_whole };
-        let begun = self.begin(place, Some(&input));
+        let (begun, is_timeout) =
+            (self.begin(place, Some(&input)), matches!(input, Input::Timeout(_)));
         let (handled, report) = self.handle(place, me, &process.replica, input);
         if let Some(report) = report {
             notes::note(|notes| notes.steps.push(report));
@@ -181,7 +182,7 @@ impl<P: Protocol> Cluster<P> {
         let changed = replica != *process.replica;
         if !changed && effects.is_empty() {
             self.end(state, me, begun.filter(|_| is_whole).map(Begun::ignored));
-            return is_whole;
+            return is_whole && (is_timeout || !self.keeps_ignored_messages());
         }
         if changed && let Some(process) = &mut state.place_mut(me).process {
             process.replica = Shared::new(replica);
@@ -208,6 +209,11 @@ impl<P: Protocol> Cluster<P> {
                 interrupted
             }
         }
+    }
+
+    /// See [`Protocol::ignored_messages_stay`].
+    fn keeps_ignored_messages(&self) -> bool {
+        self.environment.network == NetworkKind::AtMostOnce && self.protocol.ignored_messages_stay()
     }
 
     /// Leaves the disk as an interrupted saving of `persist` does. Returns whether that differs from an earlier or

@@ -337,6 +337,10 @@ impl<'a, P: Protocol> View<'a, P> {
     /// Quiescence: whether only faults could change anything.
     #[must_use]
     pub fn is_quiescent(&self) -> bool {
+        assert!(
+            !self.protocol().ignored_messages_stay(),
+            "with IGNORED_MESSAGES_STAY, no property may ask whether the cluster is quiescent"
+        );
         self.reads.look(|seen| seen.quiescence = true);
         match self.reads.watch {
             Some(watch) => watch.quiescent,

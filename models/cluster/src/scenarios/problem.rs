@@ -1,6 +1,6 @@
 //! Detects scenarios that are not worth exploring, for example because their search could never end.
 
-use crate::{At, Cluster, Directive, FaultBudget, NetworkKind, Stage, Step};
+use crate::{At, Cluster, Directive, FaultBudget, NetworkKind, Property, Stage, Step};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaSet;
 
@@ -12,6 +12,13 @@ impl<P: Protocol> Cluster<P> {
         if !(1..=ReplicaSet::CAPACITY).contains(&replicas) {
             let most = ReplicaSet::CAPACITY;
             return Some(format!("it has {replicas} replicas, and a cluster has 1 to {most}"));
+        }
+        if self.protocol.ignored_messages_stay()
+            && let Some(Property { name, .. }) = self.properties.iter().find(|it| it.is_liveness())
+        {
+            return Some(format!(
+                "{name} is about liveness, and IGNORED_MESSAGES_STAY could hide a stall"
+            ));
         }
         self.repeats_copies().or_else(|| {
             let clients = self.clients.iter().enumerate();

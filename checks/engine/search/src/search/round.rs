@@ -1,7 +1,7 @@
 //! One round of a search. All threads together expand a few thousand states and evaluate the properties in them, in chunks of a few
 //! hundred. The successors are added in the order of their parents, so the result does not depend on the number of threads.
 
-use super::worker::{Findings, Worker};
+use super::worker::{Expand, Worker};
 use crate::store::batch::Batch;
 use crate::store::visited::Visited;
 use crate::supervisor::Ticket;
@@ -13,15 +13,15 @@ pub(crate) const ROUND: usize = 1 << 12;
 const SHARED_ROUND: usize = 1 << 14;
 
 /// The workers of a search, and the work of one round.
-pub(crate) struct Round<'a> {
-    pub(crate) workers: Vec<Worker<'a>>,
+pub(crate) struct Round<'a, W = Worker<'a>> {
+    pub(crate) workers: Vec<W>,
     pub(crate) threads: Threads,
     pub(crate) ticket: &'a Ticket,
     /// The successors.
     pub(crate) batch: Batch,
 }
 
-impl Round<'_> {
+impl<W: Expand> Round<'_, W> {
     /// The number of states in a round.
     pub(crate) const fn size(&self) -> usize {
         if self.threads.count() == 1 { ROUND } else { SHARED_ROUND }
@@ -35,7 +35,7 @@ impl Round<'_> {
         first: usize,
         end: usize,
         open: u32,
-    ) -> Option<Vec<Findings>> {
+    ) -> Option<Vec<W::Findings>> {
         let ticket = self.ticket;
         ticket.or_stop(visited.open(first..end))?;
         let alone = Threads::new(1);
@@ -51,13 +51,15 @@ impl Round<'_> {
         let mut findings = Vec::new();
         for (index, (batch, found)) in chunks.into_iter().enumerate() {
             self.batch.append(&batch);
-            self.workers[index % threads.count()].spare.push(batch);
+            self.workers[index % threads.count()].recycle(batch);
             findings.push(found);
         }
         ticket.or_stop(visited.add(&self.batch, threads))?;
         Some(findings)
     }
+}
 
+impl Round<'_> {
     /// Adds the steps since the last call to `counts`, by kind.
     pub(crate) fn count(&mut self, counts: &mut [usize]) {
         for worker in &mut self.workers {

@@ -14,6 +14,22 @@ use crate::symmetry::audit::ThreadAudit;
 use crate::symmetry::orbit::Representatives;
 use crate::symmetry::renamed::Symmetry;
 
+/// The work of one thread in a round.
+pub(crate) trait Expand: Send {
+    type Findings: Send;
+
+    /// Expands `states`, and checks the properties `open`, given as bits. Returns successors that may be new. States have to come in order.
+    fn expand(
+        &mut self,
+        visited: &Visited,
+        states: Range<usize>,
+        open: u32,
+    ) -> (Batch, Self::Findings);
+
+    /// Takes a batch back for reuse, since the system clears new memory first.
+    fn recycle(&mut self, batch: Batch);
+}
+
 /// A worker that expands and checks states.
 pub(crate) struct Worker<'a> {
     parts: Parts<'a>,
@@ -27,8 +43,7 @@ pub(crate) struct Worker<'a> {
     judged: Cache<u32>,
     /// With symmetry reduction, the helpers that choose representatives and audit the symmetry.
     symmetry: Option<(Representatives<'a>, ThreadAudit<'a>)>,
-    /// Batches for reuse, since the system clears new memory first.
-    pub(crate) spare: Vec<Batch>,
+    spare: Vec<Batch>,
 }
 
 /// The index for "no property", when a wrong symmetry is the cause.
@@ -71,13 +86,32 @@ impl<'a> Worker<'a> {
         }
     }
 
-    /// Expands `states`, and checks the properties `open`, given as bits. Returns successors that may be new. States have to come in order.
-    pub(crate) fn expand(
-        &mut self,
-        visited: &Visited,
-        states: Range<usize>,
-        open: u32,
-    ) -> (Batch, Findings) {
+    /// Checks expanded states, and verifies the symmetry.
+    fn judge_all(&mut self, states: Range<usize>, open: u32, findings: &mut Findings) {
+        let mut still_open = open;
+        let rows = self.rows.chunks_exact(self.parts.columns());
+        for ((state, row), expanded) in states.zip(rows).zip(&self.expanded) {
+            if let Some((representatives, doubt)) = &mut self.symmetry
+                && let Some(wrong) = doubt.find(state, row, representatives)
+            {
+                findings.misjudged.get_or_insert((state, NO_PROPERTY, wrong));
+            }
+            // After a panic there is no state to check.
+            if expanded.has_panicked {
+                findings.panicked.get_or_insert(state);
+            } else if still_open != 0 {
+                let judged =
+                    self.judges.judge_cached(row, *expanded, open, still_open, &mut self.judged);
+                findings.note(state, judged, &mut still_open);
+            }
+        }
+    }
+}
+
+impl Expand for Worker<'_> {
+    type Findings = Findings;
+
+    fn expand(&mut self, visited: &Visited, states: Range<usize>, open: u32) -> (Batch, Findings) {
         let columns = self.parts.columns();
         let mut batch = self.spare.pop().unwrap_or_else(|| Batch::new(columns));
         let mut findings = Findings::default();
@@ -108,25 +142,8 @@ impl<'a> Worker<'a> {
         (batch, findings)
     }
 
-    /// Checks expanded states, and verifies the symmetry.
-    fn judge_all(&mut self, states: Range<usize>, open: u32, findings: &mut Findings) {
-        let mut still_open = open;
-        let rows = self.rows.chunks_exact(self.parts.columns());
-        for ((state, row), expanded) in states.zip(rows).zip(&self.expanded) {
-            if let Some((representatives, doubt)) = &mut self.symmetry
-                && let Some(wrong) = doubt.find(state, row, representatives)
-            {
-                findings.misjudged.get_or_insert((state, NO_PROPERTY, wrong));
-            }
-            // After a panic there is no state to check.
-            if expanded.has_panicked {
-                findings.panicked.get_or_insert(state);
-            } else if still_open != 0 {
-                let judged =
-                    self.judges.judge_cached(row, *expanded, open, still_open, &mut self.judged);
-                findings.note(state, judged, &mut still_open);
-            }
-        }
+    fn recycle(&mut self, batch: Batch) {
+        self.spare.push(batch);
     }
 }
 
@@ -138,7 +155,7 @@ pub(crate) struct Recent {
 }
 
 /// The number of rows in it: as many as fit into a processor cache.
-const RECENT: usize = 1 << 14;
+pub(crate) const RECENT: usize = 1 << 14;
 
 impl Recent {
     /// A cache with room for `size` rows.
@@ -156,11 +173,21 @@ impl Recent {
         batch.complete::<N>(|_, row, digest| self.note::<N>(digest, row).then_some(digest));
     }
 
+    /// Whether `row` is there.
+    pub(crate) fn has(&self, digest: u64, row: &[u32]) -> bool {
+        are_same(&self.rows[self.place(digest) * self.columns..][..self.columns], row)
+    }
+
+    #[inline(always)]
+    const fn place(&self, digest: u64) -> usize {
+        (((digest >> 32) * self.size as u64) >> 32) as usize
+    }
+
     /// Adds `row`. Returns false if it was there.
     #[inline(always)]
     pub(crate) fn note<const N: usize>(&mut self, digest: u64, row: &[u32]) -> bool {
         let columns = width::<N>(self.columns);
-        let place = (((digest >> 32) * self.size as u64) >> 32) as usize * columns;
+        let place = self.place(digest) * columns;
         let kept = &mut self.rows[place..][..columns];
         if are_same(kept, row) {
             return false;

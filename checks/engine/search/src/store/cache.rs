@@ -1,7 +1,7 @@
 //! A cache that belongs to one thread, in front of the tables that all threads share.
 
 /// A direct-mapped cache of answers. It starts small, since most searches are.
-pub(crate) struct Cache<V> {
+pub struct Cache<V> {
     entries: Box<[(Question, V)]>,
     /// The number of entries that it may grow to.
     most: usize,
@@ -19,7 +19,7 @@ const FEWEST: usize = 1 << 10;
 
 impl<V: Copy + Default> Cache<V> {
     /// A cache with up to `most` entries.
-    pub(crate) fn new(most: usize) -> Self {
+    pub fn new(most: usize) -> Self {
         Self { entries: Self::empty(most.min(FEWEST)), most, puts: 0 }
     }
 
@@ -27,13 +27,15 @@ impl<V: Copy + Default> Cache<V> {
         vec![(NOTHING, V::default()); size].into()
     }
 
+    /// The answer to `question`, if it is cached.
     #[inline]
-    pub(crate) fn get(&self, question: Question) -> Option<V> {
+    pub fn get(&self, question: Question) -> Option<V> {
         let (asked, answer) = self.entries[self.place(question)];
         (asked == question).then_some(answer)
     }
 
-    pub(crate) fn put(&mut self, question: Question, answer: V) {
+    /// Caches an answer, in place of another one.
+    pub fn put(&mut self, question: Question, answer: V) {
         self.puts += 1;
         if self.puts > self.entries.len() / 2 && self.entries.len() < self.most {
             self.entries = Self::empty(self.most.min(8 * self.entries.len()));
@@ -44,7 +46,7 @@ impl<V: Copy + Default> Cache<V> {
 
     /// The answer to `question`. If it is not cached, `ask` computes it.
     #[inline]
-    pub(crate) fn get_or(&mut self, question: Question, ask: impl FnOnce() -> V) -> V {
+    pub fn get_or(&mut self, question: Question, ask: impl FnOnce() -> V) -> V {
         if let Some(answer) = self.get(question) {
             return answer;
         }

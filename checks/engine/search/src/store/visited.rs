@@ -64,10 +64,23 @@ impl Visited {
 
     /// The id of a state, if none are on disk.
     pub(crate) fn find(&self, row: &[u32]) -> Option<u32> {
+        self.find_by(digest(row), row)
+    }
+
+    /// The same for a row whose digest is known.
+    pub(crate) fn find_by(&self, digest: u64, row: &[u32]) -> Option<u32> {
         assert!(self.archive.is_none(), "on disk nothing is found by its row");
-        let digest = digest(row);
         let table = &self.tables[table_of(self.tables.len(), digest)];
         table.find(digest, |index| self.rows.is(index as usize, row))
+    }
+
+    /// Loads what finding these digests will read, so that the cache misses overlap.
+    pub(crate) fn prefetch(&self, digests: impl Iterator<Item = u64> + Clone) {
+        let table = |digest| &self.tables[table_of(self.tables.len(), digest)];
+        digests.clone().for_each(|digest| _ = black_box(table(digest).first(digest)));
+        digests
+            .filter_map(|digest| table(digest).candidate(digest))
+            .for_each(|it| self.rows.fetch(it));
     }
 
     /// Adds the new rows of `batch`. Their parents are the states after the last one that had children.

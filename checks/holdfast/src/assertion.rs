@@ -1,0 +1,38 @@
+//! The assertion with which a user's test checks scenarios.
+
+use holdfast_check::limits::check_own;
+use holdfast_check::report::{Format, write};
+use holdfast_cluster::Tier;
+use holdfast_family::catalog::Family;
+use holdfast_family::verdict::Status;
+
+/// Panics unless the quick scenarios and the random runs of `family` are as claimed.
+#[track_caller]
+pub(crate) fn assert_as_claimed(family: &Family) {
+    let entries: Vec<_> = family.entries().filter(|entry| entry.tier == Tier::Quick).collect();
+    assert!(!entries.is_empty(), "{} has no quick scenario", family.name);
+    for entry in &entries {
+        assert!(
+            entry.problem.is_none(),
+            "scenario {}: {}",
+            entry.name,
+            entry.problem.as_deref().unwrap_or_default()
+        );
+    }
+    let (outcomes, status) = check_own(family, &entries);
+    let mut table = Vec::new();
+    write(&outcomes, Format::Table, &mut table).expect("a vector takes everything");
+    let mut told = anstream::adapter::strip_str(&String::from_utf8_lossy(&table)).to_string();
+    for outcome in &outcomes {
+        for judged in
+            outcome.judgement.judged.iter().filter(|it| it.is_wrong() && it.trace.is_some())
+        {
+            told += &format!(
+                "  cargo run -- explore {} {}\n",
+                outcome.entry.name, judged.statement.name
+            );
+        }
+    }
+    assert!(status == Status::Fine, "{told}");
+    println!("{told}");
+}
