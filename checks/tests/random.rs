@@ -79,7 +79,6 @@ fn long_runs_find_ten_missing_safeguards_with_traces_of_at_most_forty_steps() {
             found.insert(safeguard, counterexample.trace.steps());
         }
     }
-    println!("{found:?}");
     assert!(found.len() == 10 && found.values().all(|steps| *steps <= 40), "{found:?}");
 }
 
