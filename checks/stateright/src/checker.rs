@@ -84,7 +84,9 @@ impl<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory> HoldfastChecker
         for (name, path) in discoveries {
             println!("{name}: http://{address}/#/steps/{}", path.encode(self.model()));
         }
-        println!("The Explorer's own search has not started, so it marks no property. Ctrl-C ends it.");
+        println!(
+            "The Explorer's own search has not started, so it marks no property. Ctrl-C ends it."
+        );
         Arc::into_inner(self.model).expect("the search has ended").checker().serve(address);
     }
 

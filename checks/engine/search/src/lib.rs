@@ -15,7 +15,7 @@
 //! | `symmetry/` | explores only one of the states that differ by a renaming of replicas or clients |
 //! | `merge/` | explores only one state for all states that differ in their messages in flight |
 //! | `liveness/` | finds cycles that violate liveness, after the search has finished |
-//! | [`graph`] | searches a model that computes its own successors, such as a Stateright `ActorModel` |
+//! | `graph` | searches a model that computes its own successors, such as a Stateright `ActorModel` |
 //! | [`walk`] | random walks |
 //! | [`team`], `scale_out/` | shares one search among several processes |
 
@@ -27,6 +27,7 @@ mod merge;
 mod search;
 pub mod error;
 pub mod found;
+#[doc(hidden)]
 pub mod graph;
 pub mod interrupt;
 #[cfg(feature = "scale-out")]
