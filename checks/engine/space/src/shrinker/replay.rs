@@ -183,7 +183,7 @@ impl Replay {
                 let mut own = alike.filter(|it| it.by == name.sender);
                 own.clone().find(|it| it.envelope == *original).or_else(|| own.next())?
             }
-            Find::ByAge => alike.take(name.newer + 1).last()?,
+            Find::ByAge => alike.take(name.newer + 1).next_back()?,
         };
         let mut action = wanted.action.clone();
         if let Action::Deliver(it)
