@@ -122,15 +122,16 @@ fn the_report_does_not_depend_on_the_number_of_processes() {
     for (name, counts) in
         [("majority-elects", &[1, 2, 4][..]), ("old-leader-keeps-its-tail", &[3][..])]
     {
-        let expected = scenario(&check(&["run", name, "--full", "--format", "json"]), name);
+        let single = check(&["run", name, "--full", "--format", "json"]);
+        let expected = scenario(&single, name);
         for processes in counts {
             let (first, others) = together(name, *processes);
             assert_eq!(scenario(&first, name), expected, "{name} by {processes} processes");
-            assert_eq!((first.code, &*first.err), (0, ""), "{name}");
+            assert_eq!((first.code, &first.err), (0, &single.err), "{name}");
             for (other, number) in others.iter().zip(1..) {
                 let told = format!("process {number} of {processes}: ");
                 assert!(other.out.starts_with(&told), "{}{}", other.out, other.err);
-                assert_eq!((other.code, &*other.err), (0, ""), "{name}");
+                assert_eq!((other.code, &other.err), (0, &single.err), "{name}");
                 assert!(!other.out.contains(" 0 lessons"), "{}", other.out);
             }
         }
