@@ -1,4 +1,4 @@
-//! Shortens the report on a finding so that it fits on one screen. The trace and the wrong step are never shortened.
+//! Shortens a long report to its most serious finding. That finding keeps its whole trace, so the report can still be long.
 
 use std::io::{self, Write};
 

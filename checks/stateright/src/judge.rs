@@ -4,6 +4,7 @@
 //! the boundary. A condition with a hint is evaluated once for each value of the part that it reads.
 
 use holdfast_search::graph::Graph;
+use holdfast_search::ones;
 use stateright::Expectation;
 use stateright::actor::{ActorModel, ActorModelState};
 
@@ -146,11 +147,5 @@ pub(crate) fn findings<A: SharedActor, C, H: SharedHistory>(
         Some(it) => (it.condition)(model, state) == (it.expectation == Expectation::Sometimes),
         None => !(model.within_boundary)(&model.cfg, state),
     };
-    let (mut found, mut left) = (0, conditions);
-    while left != 0 {
-        let index = left.trailing_zeros() as usize;
-        found |= u32::from(is_found(index)) << index;
-        left &= left - 1;
-    }
-    found
+    ones(conditions.into()).filter(|index| is_found(*index)).map(|index| 1 << index).sum()
 }

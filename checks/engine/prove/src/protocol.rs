@@ -154,14 +154,14 @@ pub struct Described {
 #[macro_export]
 macro_rules! state {
     ($(#[$what:meta])* pub struct $name:ident { $(
-        #[doc = $words:literal]
+        $(#[doc = $words:literal])+
         $relation:ident($($argument:ident: $sort:ty),*)
     ),* $(,)? }) => {
         $(#[$what])*
         #[derive(Debug)]
         #[allow(unused_parens)]
         pub struct $name { $(
-            #[doc = $words]
+            $(#[doc = $words])+
             pub $relation: $crate::protocol::Relation<($($sort),*)>,
         )* }
 
@@ -175,7 +175,7 @@ macro_rules! state {
 
         #[allow(clippy::too_many_arguments)]
         impl $name { $(
-            #[doc = $words]
+            $(#[doc = $words])+
             #[must_use]
             #[inline(never)]
             pub fn $relation(&self, $($argument: $sort),*) -> $crate::formula::Formula {
@@ -194,7 +194,7 @@ macro_rules! state {
 
             fn relations(&self) -> Vec<$crate::protocol::Described> {
                 let mut all = Vec::new();
-                $(self.$relation.describe((stringify!($relation), $words), &[$(stringify!($argument)),*], &mut all);)*
+                $(self.$relation.describe((stringify!($relation), concat!($($words),+)), &[$(stringify!($argument)),*], &mut all);)*
                 all
             }
         }

@@ -49,9 +49,9 @@ pub use search::checkpoint::may_resume;
 pub use search::{search, search_merging};
 pub use space::{NewSpace, Space};
 pub use step::expand::TICK;
-#[doc(hidden)]
-pub use store::cache::Cache;
 pub use store::intern::{Answers, Interner};
+#[doc(hidden)]
+pub use store::{bits::ones, cache::Cache};
 pub use symmetry::audit::WRONG as NO_SYMMETRY;
 pub use symmetry::orbit::{Orbits, Representatives};
 pub use together::search_together;

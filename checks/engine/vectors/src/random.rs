@@ -90,12 +90,12 @@ impl<'a> Runs<'a> {
     /// A configuration that may or may not be valid: one or two examples, and some of the settings that the page describes.
     fn configuration(&self, section: usize, random: &mut Random) -> Configuration {
         let mut configuration =
-            Configuration { replicas: *pick(&SIZES, random), settings: BTreeMap::new() };
+            Configuration { replicas: random.pick(&SIZES), settings: BTreeMap::new() };
         let others = self.specification.sections.len() - 2;
         if section >= others && !self.examples[section].is_empty() {
-            configuration = pick(&self.examples[section], random).clone();
+            configuration = random.choose(&self.examples[section]).clone();
             if !self.examples[others].is_empty() && random.below(3) == 0 {
-                let second = pick(&self.examples[others], random).settings.clone();
+                let second = random.choose(&self.examples[others]).settings.clone();
                 configuration.settings = second.into_iter().chain(configuration.settings).collect();
             }
         }
@@ -109,10 +109,6 @@ impl<'a> Runs<'a> {
         }
         configuration
     }
-}
-
-fn pick<'a, T>(items: &'a [T], random: &mut Random) -> &'a T {
-    &items[random.below(items.len())]
 }
 
 /// A run that the random runner drives.
@@ -246,8 +242,8 @@ impl Driven {
         let client = random.below(CLIENTS);
         Some(match class {
             Class::Request => {
-                let variant: &Vec<_> = pick(&self.operations, random);
-                let operation = pick(variant, random).clone();
+                let variant: &Vec<_> = random.choose(&self.operations);
+                let operation = random.choose(variant).clone();
                 let is_supported = cluster.machine.supports(&probe(&operation, self.options));
                 let has_options = is_supported && !random.one_in(3) || random.one_in(30);
                 let options = if has_options { self.options } else { Options::default() };

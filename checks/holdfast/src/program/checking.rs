@@ -45,7 +45,7 @@ pub fn main<P: Checked>() -> ExitCode {
     holdfast_check::main_of(|| {
         let mut family = Family::of::<BlackBox<P>>();
         let entries: Vec<_> =
-            named_workloads::<P>().flatten().map(|world| world.entry::<P>()).collect();
+            named_workloads::<P>().flatten().map(|workload| workload.entry::<P>()).collect();
         family
             .sections
             .extend((!entries.is_empty()).then_some(Section { title: "Sweep", entries }));

@@ -114,23 +114,24 @@ impl Searches {
     fn by_size<P: Checked>(mut self, can_prepare: bool) -> Result<String, String> {
         let (mut too_large, mut told) = (Vec::<Workload>::new(), String::new());
         for size in 1..=LARGEST {
-            let begin =
-                |world: Workload| [Some(world.clone()), can_prepare.then(|| world.beginning(true))];
-            let worlds: Vec<_> =
+            let begin = |workload: Workload| {
+                [Some(workload.clone()), can_prepare.then(|| workload.beginning(true))]
+            };
+            let workloads: Vec<_> =
                 Workload::all::<P>(size).into_iter().flat_map(begin).flatten().collect();
             let (mut exhausted, mut states, mut first_open) = (0, 0, None);
-            for world in &worlds {
-                let is_skipped = self.left == 0 || too_large.iter().any(|it| world.includes(it));
-                if !is_skipped && let Some(count) = self.exhaust::<P>(world)? {
+            for workload in &workloads {
+                let is_skipped = self.left == 0 || too_large.iter().any(|it| workload.includes(it));
+                if !is_skipped && let Some(count) = self.exhaust::<P>(workload)? {
                     (exhausted, states) = (exhausted + 1, states + count);
                 } else {
-                    too_large.extend((!is_skipped).then(|| world.clone()));
-                    first_open.get_or_insert(world);
+                    too_large.extend((!is_skipped).then(|| workload.clone()));
+                    first_open.get_or_insert(workload);
                 }
             }
             P::USUAL.audit()?;
-            let (all, states) = (thousands(worlds.len()), thousands(states));
-            let open = first_open.map_or_else(String::new, |world| format!("; not {world}"));
+            let (all, states) = (thousands(workloads.len()), thousands(states));
+            let open = first_open.map_or_else(String::new, |workload| format!("; not {workload}"));
             told += &format!(
                 "Requests and faults: {size}. Exhausted {exhausted} of {all} scenarios, {states} states{open}\n"
             );
@@ -142,16 +143,16 @@ impl Searches {
     }
 
     fn failovers<P: Checked>(mut self, can_prepare: bool) -> Result<(), String> {
-        let mut worlds = (1..LARGEST - 1).flat_map(Workload::failovers::<P>);
-        while let Some(world) = worlds.next().filter(|_| self.left > 0) {
-            self.exhaust::<P>(&world.beginning(can_prepare))?;
+        let mut workloads = (1..LARGEST - 1).flat_map(Workload::failovers::<P>);
+        while let Some(workload) = workloads.next().filter(|_| self.left > 0) {
+            self.exhaust::<P>(&workload.beginning(can_prepare))?;
         }
         Ok(())
     }
 
-    /// Explores `world`, and returns its number of states if the search completes. On success, the caller must audit the digest.
-    fn exhaust<P: Checked>(&mut self, world: &Workload) -> Result<Option<usize>, String> {
-        let (entry, ticket) = (world.entry::<P>(), self.supervisor.watch(Duration::MAX));
+    /// Explores `workload`, and returns its number of states if the search completes. On success, the caller must audit the digest.
+    fn exhaust<P: Checked>(&mut self, workload: &Workload) -> Result<Option<usize>, String> {
+        let (entry, ticket) = (workload.entry::<P>(), self.supervisor.watch(Duration::MAX));
         let Some(cluster) = entry.cluster.any().filter(|_| entry.problem.is_none()) else {
             return Ok(None);
         };

@@ -45,25 +45,26 @@ pub(super) struct Workload {
 impl Workload {
     /// The scenarios with `size` requests and faults in all, of one or two clients. Duplicates count as one fault.
     pub(super) fn all<P: Checked>(size: usize) -> Vec<Self> {
-        let mut worlds = Vec::new();
+        let mut workloads = Vec::new();
         for requests in (1..=size).rev() {
             for (has_duplicates, faults) in faults(size - requests) {
-                let world = |scripts| Self { scripts, faults, has_duplicates, ..Self::default() };
-                worlds.extend(scripts(requests, P::REQUESTS.len()).into_iter().map(world));
+                let workload =
+                    |scripts| Self { scripts, faults, has_duplicates, ..Self::default() };
+                workloads.extend(scripts(requests, P::REQUESTS.len()).into_iter().map(workload));
             }
         }
-        worlds.retain(|it| !it.has_duplicates || P::NETWORK == NetworkKind::Datagram);
-        worlds
+        workloads.retain(|it| !it.has_duplicates || P::NETWORK == NetworkKind::Datagram);
+        workloads
     }
 
     /// Failover scenarios, in which one client sends `requests` requests, a link is cut, and a replica at one end of it times out. They
     /// have few states but long traces.
     pub(super) fn failovers<P: Checked>(requests: usize) -> Vec<Self> {
-        let (ids, mut worlds) = (0..P::USUAL.replicas(), Vec::new());
+        let (ids, mut workloads) = (0..P::USUAL.replicas(), Vec::new());
         let pairs = ids.clone().flat_map(|one| ids.clone().map(move |other| (one, other)));
         for (silent, suspecting) in pairs.filter(|(one, other)| one != other) {
             let alone = scripts(requests, P::REQUESTS.len()).into_iter().filter(|it| it.len() == 1);
-            worlds.extend(alone.map(|scripts| Self {
+            workloads.extend(alone.map(|scripts| Self {
                 is_prepared: false,
                 scripts,
                 faults: [1, 0, 0, 0],
@@ -73,7 +74,7 @@ impl Workload {
                 suspecting: Some(suspecting),
             }));
         }
-        worlds
+        workloads
     }
 
     /// Sets whether the search begins in the prepared state.
@@ -176,12 +177,13 @@ impl Workload {
 
     /// Parses the name of a generated scenario.
     pub(super) fn named<P: Checked>(name: &str) -> Result<Self, String> {
-        let mut world = Self::default();
+        let mut workload = Self::default();
         for part in name.split('+').skip(1) {
-            let problem = || format!("{name} is no world of a sweep: \"{part}\" is not understood");
-            world.read::<P>(part).ok_or_else(problem)?;
+            let problem =
+                || format!("{name} is no scenario of a sweep: \"{part}\" is not understood");
+            workload.read::<P>(part).ok_or_else(problem)?;
         }
-        Ok(world)
+        Ok(workload)
     }
 
     fn read<P: Checked>(&mut self, part: &str) -> Option<()> {

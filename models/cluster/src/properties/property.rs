@@ -218,11 +218,11 @@ impl<P: Protocol> Cluster<P> {
 #[macro_export]
 macro_rules! properties {
     (for $protocol:ty; $(
-        #[doc = $sentence:literal]
+        $(#[doc = $line:literal])+
         pub const $constant:ident = $judge:ident($name:literal, $is_true:expr);
     )*) => { $(
-        #[doc = $sentence]
+        $(#[doc = $line])+
         pub const $constant: $crate::Property<$protocol> =
-            $crate::Property::$judge($name, $sentence.trim_ascii(), $is_true);
+            $crate::Property::$judge($name, concat!($($line),+).trim_ascii(), $is_true);
     )* };
 }

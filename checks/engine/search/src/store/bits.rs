@@ -56,7 +56,7 @@ impl Bits {
 }
 
 /// The positions of the ones in `word`, in ascending order.
-pub(crate) fn ones(mut word: u64) -> impl Iterator<Item = usize> {
+pub fn ones(mut word: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let position = (word != 0).then_some(word.trailing_zeros() as usize)?;
         word &= word - 1;

@@ -17,7 +17,13 @@ impl Random {
 
     /// One of `items`, which is not empty.
     pub fn pick<T: Copy>(&mut self, items: &[T]) -> T {
-        items[self.below(items.len())]
+        *self.choose(items)
+    }
+
+    /// Like [`Self::pick`], for items that cannot be copied.
+    #[doc(hidden)]
+    pub fn choose<'a, T>(&mut self, items: &'a [T]) -> &'a T {
+        &items[self.below(items.len())]
     }
 
     /// An index, with a probability in proportion to its weight. `None` if all `weights` are 0.
