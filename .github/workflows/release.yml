@@ -25,7 +25,8 @@ jobs:
     runs-on: ${{ matrix.machine }}
     steps:
       - uses: actions/checkout@v4
-      # A program needs the C library that it was built with, or a later one. The Debian 12 container fixes that version, whatever the runner has.
+      # A program needs the C library that it was built with, or a later one. The Debian 12
+      # container fixes that version, whatever the runner has.
       - run: docker run --rm --volume "$PWD:/source" --workdir /source rust:1-bookworm .ci/archive
       - run: gh release upload "$GITHUB_REF_NAME" target/archive/*.tar.gz*
         env:

@@ -1,7 +1,9 @@
-//! Measures how soon the guided search finds deep bugs: `cargo bench -p holdfast-check --bench deep_bugs`.
+//! Measures how soon the guided search finds deep bugs:
+//! `cargo bench -p holdfast-check --bench deep_bugs`.
 //!
-//! It prints the processor seconds of each of five seeds. Arguments such as `Walks` or `Duels,RareStates` add a column with only these
-//! strategies, and any other argument selects a scenario.
+//! It prints the processor seconds of each of five seeds. Arguments such as `Walks` or
+//! `Duels,RareStates` add a column with only these strategies, and any other argument selects a
+//! scenario.
 
 mod loosened;
 

@@ -1,5 +1,6 @@
-//! Benchmarks Holdfast's search against Stateright's, in a release build. Run `cargo bench -p holdfast-check`, and add `speed`,
-//! `memory`, `quick` or `start` to take only that measurement.
+//! Benchmarks Holdfast's search against Stateright's, in a release build. Run
+//! `cargo bench -p holdfast-check`, and add `speed`, `memory`, `quick` or `start` to take only that
+//! measurement.
 //!
 //! `check bench` takes the same measurements with the present build, and has more options.
 

@@ -1,4 +1,5 @@
-//! The catalogue of all protocol families. A family is one protocol with its settings and scenarios.
+//! The catalogue of all protocol families. A family is one protocol with its settings and
+//! scenarios.
 
 use std::sync::OnceLock;
 
@@ -19,7 +20,8 @@ pub fn families() -> Vec<Family> {
     OWN.get().map_or_else(built_in, |own| own())
 }
 
-/// The command that starts this program: `check`, `holdfast`, or the name of a program outside this project.
+/// The command that starts this program: `check`, `holdfast`, or the name of a program outside this
+/// project.
 #[must_use]
 pub fn program() -> &'static str {
     PROGRAM.get().map_or("check", String::as_str)
@@ -36,8 +38,8 @@ pub(crate) fn has_nodes() -> bool {
     NODES.get().is_some()
 }
 
-/// Sets the protocols and the name of a program outside this project, for the life of the process. Only the first call has
-/// an effect.
+/// Sets the protocols and the name of a program outside this project, for the life of the process.
+/// Only the first call has an effect.
 pub(crate) fn own(families: fn() -> Vec<Family>, program: String) {
     OWN.get_or_init(|| families);
     PROGRAM.get_or_init(|| program);

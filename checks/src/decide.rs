@@ -1,6 +1,8 @@
-//! Earlier releases exported [`holdfast_ask::Decision`] from this module, so the module remains for compatibility.
+//! Earlier releases exported [`holdfast_ask::Decision`] from this module, so the module remains for
+//! compatibility.
 //!
-//! The type here is a wrapper and not a re-export, because cargo-semver-checks cannot follow a re-export from another package.
+//! The type here is a wrapper and not a re-export, because cargo-semver-checks cannot follow a
+//! re-export from another package.
 #![allow(deprecated, missing_docs, reason = "each method is documented where it leads")]
 
 use std::collections::BTreeSet;

@@ -1,8 +1,10 @@
-//! Finds the messages, timers and field values that a protocol can produce, but that were never delivered to a replica in one stage of
-//! `check run`. The stages are the single-replica check and the scenarios.
+//! Finds the messages, timers and field values that a protocol can produce, but that were never
+//! delivered to a replica in one stage of `check run`. The stages are the single-replica check and
+//! the scenarios.
 //!
-//! A check passes trivially for an input that it never sees. For example, if a change adds a field to heartbeats and the
-//! simulated peers always send 0 in it, the single-replica check says nothing about the code that reads the field.
+//! A check passes trivially for an input that it never sees. For example, if a change adds a field
+//! to heartbeats and the simulated peers always send 0 in it, the single-replica check says nothing
+//! about the code that reads the field.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,8 +54,8 @@ impl Deliveries {
     }
 }
 
-/// The forms that were not delivered, each with whether it was produced. A form that is missing or excused stands for all
-/// that lies inside it.
+/// The forms that were not delivered, each with whether it was produced. A form that is missing or
+/// excused stands for all that lies inside it.
 fn missing(
     produced: &Forms,
     delivered: &Forms,

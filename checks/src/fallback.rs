@@ -1,5 +1,6 @@
-//! Handles a scenario that is too large to finish. `check run` reduces the scenario's bounds, explores the largest version that it can
-//! finish, and takes random walks and the guided search through the original scenario. Each can find a violation, but none verifies the scenario.
+//! Handles a scenario that is too large to finish. `check run` reduces the scenario's bounds,
+//! explores the largest version that it can finish, and takes random walks and the guided search
+//! through the original scenario. Each can find a violation, but none verifies the scenario.
 
 use std::iter::successors;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -28,7 +29,8 @@ const TOTAL: Duration = Duration::from_mins(1);
 const GUIDED_STEPS: u64 = 5_000_000;
 const LONGEST_WALK: usize = 200;
 
-/// Partly checks the `outcomes` that ran out of time or memory. A violation becomes a finding of its scenario.
+/// Partly checks the `outcomes` that ran out of time or memory. A violation becomes a finding of
+/// its scenario.
 pub(crate) fn cover<'o, 'a: 'o>(
     outcomes: impl Iterator<Item = &'o mut Outcome<'a>>,
     limits: &Limits,
@@ -91,8 +93,8 @@ pub(crate) fn harm_of(walked: Walked) -> impl Iterator<Item = Harm> {
     violated.chain(walked.panicked.map(|(_, trace)| (None, trace)))
 }
 
-/// Explores the smaller versions of `entry` from the smallest up, until one is too large or fails. Returns the last one that finished or
-/// failed, with its failures.
+/// Explores the smaller versions of `entry` from the smallest up, until one is too large or fails.
+/// Returns the last one that finished or failed, with its failures.
 fn largest_finished(
     entry: &Entry,
     reductions: Reductions,
@@ -114,14 +116,16 @@ fn largest_finished(
         match smaller.judgement.exploration.end {
             End::Exhausted => largest = Some(smaller),
             End::Truncated(_) => break,
-            // For example, the preparation of the first state needs a fault that this version lacks.
+            // For example, the preparation of the first state needs a fault that this version
+            // lacks.
             End::Satisfied | End::Panicked { .. } => {}
         }
     }
     (largest, Vec::new())
 }
 
-/// The failures of `smaller` that also occur at the full bounds. A violation that needs an exhausted fault budget does not.
+/// The failures of `smaller` that also occur at the full bounds. A violation that needs an
+/// exhausted fault budget does not.
 fn confirmed<'a>(
     entry: &'a Entry,
     Smaller { bounds, judgement }: &'a Smaller,
@@ -139,7 +143,8 @@ fn confirmed<'a>(
 }
 
 fn walk(outcome: &Outcome<'_>, supervisor: &Supervisor, time: Duration) -> Walked {
-    // A walk checks these two wherever it ends, but the scenario claims them only for a quiescent cluster.
+    // A walk checks these two wherever it ends, but the scenario claims them only for a quiescent
+    // cluster.
     let is_sought = |it: &Judged| {
         is_promised(it) && ![MAKES_PROGRESS, REPLICAS_RECOVER].contains(&it.statement.name)
     };
@@ -148,7 +153,8 @@ fn walk(outcome: &Outcome<'_>, supervisor: &Supervisor, time: Duration) -> Walke
         judged.filter(|(_, it)| is_sought(it)).map(|(property, _)| property).collect();
     let walk =
         || outcome.entry.cluster.walk(0..u64::MAX, LONGEST_WALK, &sought, &supervisor.watch(time));
-    // Walks drop no obsolete message. If `is_obsolete` is wrong, the scenario cannot repeat a walk, and no walk is reported.
+    // Walks drop no obsolete message. If `is_obsolete` is wrong, the scenario cannot repeat a walk,
+    // and no walk is reported.
     silently(|| catch_unwind(AssertUnwindSafe(walk))).unwrap_or_default()
 }
 

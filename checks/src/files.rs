@@ -31,7 +31,8 @@ pub(crate) fn write_json(file: &Path, record: &impl Serialize) -> Result<(), Fai
     write(file, &(text + "\n"))
 }
 
-/// The nearest folder with a Cargo.lock, from this one upwards. `unfound` words the error for this folder.
+/// The nearest folder with a Cargo.lock, from this one upwards. `unfound` words the error for this
+/// folder.
 pub(crate) fn nearest_root(unfound: impl FnOnce(&Path) -> Failure) -> Result<PathBuf, Failure> {
     let here = std::env::current_dir().map_err(Failure::while_doing("finding this folder"))?;
     let root = here.ancestors().find(|folder| folder.join("Cargo.lock").is_file());

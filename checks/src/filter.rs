@@ -1,5 +1,5 @@
-//! Selects scenarios by a filter, which is a name, a technical term such as "split brain", or a database. `check list`, `check run` and
-//! the search box of the HTML report use it.
+//! Selects scenarios by a filter, which is a name, a technical term such as "split brain", or a
+//! database. `check list`, `check run` and the search box of the HTML report use it.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,8 @@ use crate::error::Failure;
 use crate::family::Setting;
 use crate::literature::sources;
 
-/// Terms of the field, each with properties that show it when violated or reached, or else with parts of names.
+/// Terms of the field, each with properties that show it when violated or reached, or else with
+/// parts of names.
 const MEANINGS: &[(&[&str], &[&str])] = &[
     (&["split brain", "dual primary", "two leaders"], &["two-replicas-lead-at-once"]),
     (
@@ -46,7 +47,8 @@ const MEANINGS: &[(&[&str], &[&str])] = &[
     (&["2pc", "two-phase commit", "xa"], &["multi-leader-locking"]),
 ];
 
-/// The field's terms for the three invariants. Each selects the scenarios that check its invariant, whatever their verdicts are.
+/// The field's terms for the three invariants. Each selects the scenarios that check its invariant,
+/// whatever their verdicts are.
 const TERMS: [(&[&str], &Invariant); 3] = [
     (&["no acknowledged write is lost"], &NO_ACKNOWLEDGED_WRITE_IS_LOST),
     (&["quorum intersection", "quorums intersect"], &QUORUMS_INTERSECT),
@@ -57,8 +59,9 @@ const TERMS: [(&[&str], &Invariant); 3] = [
 const TELLING: [&str; 8] =
     ["ack", "election", "register", "versions", "agreement", "snapshot", "certificate", "without"];
 
-/// Selects scenarios by `filter`. It is tried, in this order, as part of a name, as a technical term, as a family's alias, as words in a
-/// scenario's texts, and as the name of a published source. The first interpretation with any match is used.
+/// Selects scenarios by `filter`. It is tried, in this order, as part of a name, as a technical
+/// term, as a family's alias, as words in a scenario's texts, and as the name of a published
+/// source. The first interpretation with any match is used.
 ///
 /// # Errors
 /// If there are none.
@@ -87,7 +90,8 @@ pub fn search<'a>(families: &'a [Family], filter: Option<&str>) -> Result<Vec<&'
         .map_or(named, Ok)
 }
 
-/// A remark if `filter` is the whole name of one of the `selected` scenarios, and has selected others too.
+/// A remark if `filter` is the whole name of one of the `selected` scenarios, and has selected
+/// others too.
 pub(crate) fn namesakes(filter: Option<&str>, selected: &[&Entry]) -> Option<String> {
     let name = filter.filter(|name| selected.iter().any(|it| it.name == *name))?;
     let mut others = selected.iter().filter(|it| it.name != name);
@@ -126,7 +130,8 @@ pub fn meant(families: &[Family]) -> BTreeMap<&'static str, Vec<&'static str>> {
     meant
 }
 
-/// The distinguishing settings of the protocols that behave like `product`, with every configuration that is known of it.
+/// The distinguishing settings of the protocols that behave like `product`, with every
+/// configuration that is known of it.
 fn alike(families: &[Family], product: &'static Product) -> Vec<(&'static str, Vec<Setting>)> {
     let known = answers::all().filter(|known| known.product == product.name);
     let chosen = known.map(|known| known.settings).chain([&[][..], product.safest]);
@@ -148,7 +153,8 @@ fn telling(settings: &[Setting]) -> Vec<Setting> {
     settings.iter().filter(|setting| TELLING.contains(&setting.flag)).cloned().collect()
 }
 
-/// Whether `text` has all words of `part` as whole words. For example, "raft" must not match "overdraft".
+/// Whether `text` has all words of `part` as whole words. For example, "raft" must not match
+/// "overdraft".
 fn has_words(text: &str, part: &str) -> bool {
     part.split_whitespace().all(|word| text.split_whitespace().any(|other| other == word))
 }

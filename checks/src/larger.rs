@@ -1,9 +1,11 @@
 //! Looks for a known counterexample that has disappeared, with slightly larger bounds.
 //!
-//! A change often only moves a counterexample beyond the bounds of its scenario. For example, a stale read needs one more retransmission
-//! once a coordinator asks fewer replicas at first. Recording "holds" would then claim a guarantee that the protocol does not have.
+//! A change often only moves a counterexample beyond the bounds of its scenario. For example, a
+//! stale read needs one more retransmission once a coordinator asks fewer replicas at first.
+//! Recording "holds" would then claim a guarantee that the protocol does not have.
 //!
-//! A property of quiescent states also loses its counterexample if the replicas now exchange messages forever. No bound brings that back.
+//! A property of quiescent states also loses its counterexample if the replicas now exchange
+//! messages forever. No bound brings that back.
 
 use holdfast_cluster::{FaultBudget, Subject, Verdict};
 
@@ -81,9 +83,11 @@ fn ended_early(end: &End, ticket: &Ticket) -> bool {
     matches!(end, End::Truncated(_)) && ticket.states() <= MOST_STATES
 }
 
-/// The budgets to try: one more fault of one kind, one more of each kind, and then the same with two more.
+/// The budgets to try: one more fault of one kind, one more of each kind, and then the same with
+/// two more.
 ///
-/// A new kind of fault would ask a different question. Retransmissions are the exception, because every real cluster has them.
+/// A new kind of fault would ask a different question. Retransmissions are the exception, because
+/// every real cluster has them.
 fn larger(own: FaultBudget) -> Vec<FaultBudget> {
     let mut all = Vec::new();
     for more in [1, 2] {

@@ -1,4 +1,5 @@
-//! The program `check`. It explores the scenarios of all protocols, and compares each result with the result that the scenario claims.
+//! The program `check`. It explores the scenarios of all protocols, and compares each result with
+//! the result that the scenario claims.
 //!
 //! # What `cargo run --bin check` does
 //!
@@ -18,8 +19,8 @@
 //! | All results give one exit code and one headline, in every format | `report/run.rs` |
 //! | Differences are ranked, located and summarised | `report/differences.rs`, `change/locate.rs`, `report/summary.rs` |
 //!
-//! Each of the other commands has a module of its name in [`command`]. A package with a protocol of its own gets all the commands by
-//! calling [`main`].
+//! Each of the other commands has a module of its name in [`command`]. A package with a protocol of
+//! its own gets all the commands by calling [`main`].
 
 mod single_replica;
 #[cfg(feature = "documents")]
@@ -111,7 +112,8 @@ pub fn main_of(families: fn() -> Vec<Family>) -> ExitCode {
     main_with(families, command::own::without_nodes)
 }
 
-/// A function that runs the commands `demo` and `node`. It receives the program's name and the command-line arguments.
+/// A function that runs the commands `demo` and `node`. It receives the program's name and the
+/// command-line arguments.
 pub type Nodes = fn(&'static str, &[OsString]) -> ExitCode;
 
 /// Like [`main_of`], but also provides the commands `demo` and `node` through `nodes`.
@@ -140,8 +142,8 @@ fn main_with(families: fn() -> Vec<Family>, nodes: Nodes) -> ExitCode {
     run(words)
 }
 
-/// Runs a command line of `program`, which has the commands of `check` beside `node` and others. `adapt` adds these to the
-/// command that clap knows. Returns the exit code.
+/// Runs a command line of `program`, which has the commands of `check` beside `node` and others.
+/// `adapt` adds these to the command that clap knows. Returns the exit code.
 #[must_use]
 pub fn run_in(
     program: &str,

@@ -1,4 +1,5 @@
-//! Splits a run into disjoint parts for `--partition`, so that several machines can share the work without communicating.
+//! Splits a run into disjoint parts for `--partition`, so that several machines can share the work
+//! without communicating.
 
 use std::fmt;
 use std::str::FromStr;
@@ -12,7 +13,8 @@ pub(crate) struct Partition {
 }
 
 impl Partition {
-    /// Whether the scenario called `name` belongs to this part. The answer depends only on the name, so all builds agree.
+    /// Whether the scenario called `name` belongs to this part. The answer depends only on the
+    /// name, so all builds agree.
     pub(crate) fn has(self, name: &str) -> bool {
         crc32fast::hash(name.as_bytes()) % self.of + 1 == self.number
     }

@@ -36,19 +36,19 @@ impl Tiers {
 /// Limits on a search.
 #[derive(Args, Clone, Copy, Debug, Default)]
 pub struct Limits {
-    /// The number of threads [default: the number of cores]. Several scenarios run in parallel with one thread each, while a single
-    /// scenario uses all threads.
+    /// The number of threads [default: the number of cores]. Several scenarios run in parallel with
+    /// one thread each, while a single scenario uses all threads.
     #[arg(long, value_name = "N", value_parser = threads)]
     pub(crate) threads: Option<usize>,
-    /// The memory limit of the process. States that exceed it are written to disk [default: 6G, or 16G for thorough scenarios, but at
-    /// most three quarters of the machine's memory].
+    /// The memory limit of the process. States that exceed it are written to disk [default: 6G, or
+    /// 16G for thorough scenarios, but at most three quarters of the machine's memory].
     #[arg(long, value_name = "SIZE", value_parser = size)]
     pub(crate) memory: Option<u64>,
     /// The time limit of each scenario [default: 2m, or 1h for thorough scenarios].
     #[arg(long, value_name = "TIME", value_parser = duration)]
     pub(crate) time: Option<Duration>,
-    /// Turns off two reductions of the state space: symmetry reduction, and the merging of states that differ only in the messages in
-    /// flight.
+    /// Turns off two reductions of the state space: symmetry reduction, and the merging of states
+    /// that differ only in the messages in flight.
     #[arg(long)]
     pub(crate) full: bool,
 }
@@ -66,7 +66,8 @@ impl Limits {
         self.resources_of(12 << 30, false)
     }
 
-    /// The resources with a default of `usual` bytes of memory, which is reduced on a small machine.
+    /// The resources with a default of `usual` bytes of memory, which is reduced on a small
+    /// machine.
     fn resources_of(&self, usual: u64, fail_fast: bool) -> Resources {
         Resources {
             threads: self.threads.unwrap_or_else(cores),

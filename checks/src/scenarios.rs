@@ -18,8 +18,8 @@ use crate::schedule::{self, Allowance, Caller, Job, Observer, Resources};
 use crate::verdict::{Judgement, Kind, Status};
 use crate::{fallback, random};
 
-/// The scenarios that are explored again with every message get 15 seconds in total, or 5 after the first violation.
-/// `--time` replaces that with a limit for each.
+/// The scenarios that are explored again with every message get 15 seconds in total, or 5 after the
+/// first violation. `--time` replaces that with a limit for each.
 const RELAXED: Allowance =
     Allowance::Shared { time: Duration::from_secs(15), once_violated: Duration::from_secs(5) };
 
@@ -78,13 +78,15 @@ impl Caller for Batch<'_> {
     }
 }
 
-/// Explores scenarios within `limits`. With `fail_fast`, it stops at the first difference from a claim.
+/// Explores scenarios within `limits`. With `fail_fast`, it stops at the first difference from a
+/// claim.
 pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), fail_fast);
     outcomes(&entries, schedule::run(&jobs(&entries, limits), resources))
 }
 
-/// Takes the random runs of a user's `family`, and explores its `entries` as `run` does. Returns the outcomes and their worst status.
+/// Takes the random runs of a user's `family`, and explores its `entries` as `run` does. Returns
+/// the outcomes and their worst status.
 pub fn check_own<'a>(family: &Family, entries: &[&'a Entry]) -> (Vec<Outcome<'a>>, Status) {
     let limits = Limits::default();
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), false);
@@ -106,7 +108,8 @@ impl Exploring<'_> {
         self.run(entries, &jobs(entries, self.limits), observer)
     }
 
-    /// Explores scenarios that have exploded. The quick ones share their time, so that the run ends however many there are.
+    /// Explores scenarios that have exploded. The quick ones share their time, so that the run ends
+    /// however many there are.
     pub(crate) fn explore_exploded<'a>(
         &self,
         entries: &[&'a Entry],
@@ -132,8 +135,9 @@ impl Exploring<'_> {
         outcomes(entries, schedule::run_for(&batch, jobs, resources, observer))
     }
 
-    /// Looks for violations that a wrong `is_obsolete` has hidden: the scenarios among `explored` that dropped a message with an effect are
-    /// explored again with all messages, smallest first. Returns those that do not pass then.
+    /// Looks for violations that a wrong `is_obsolete` has hidden: the scenarios among `explored`
+    /// that dropped a message with an effect are explored again with all messages, smallest first.
+    /// Returns those that do not pass then.
     pub(crate) fn explore_relaxed<'a>(
         &self,
         explored: impl Iterator<Item = &'a Outcome<'a>>,

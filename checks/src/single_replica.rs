@@ -1,5 +1,5 @@
-//! Runs the single-replica check, which tests one replica against simulated peers. If it finds a violation, this
-//! module looks for a run of a whole cluster with the same violation.
+//! Runs the single-replica check, which tests one replica against simulated peers. If it finds a
+//! violation, this module looks for a run of a whole cluster with the same violation.
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
@@ -21,7 +21,8 @@ use crate::schedule::on_threads;
 use crate::verdict::{Judgement, Statement, Status};
 use crate::walks::{Gait, Place, walk};
 
-/// The number of random steps in each scenario that is too large to exhaust: in the quick tier, and in the thorough one.
+/// The number of random steps in each scenario that is too large to exhaust: in the quick tier, and
+/// in the thorough one.
 const RANDOM_STEPS: [(Tier, u64); 2] = [(Tier::Quick, 6_000), (Tier::Thorough, 300_000)];
 
 /// How long walks look for a run of a whole cluster, and the most steps of one.
@@ -32,7 +33,8 @@ const RUNS: u64 = 6;
 /// How long an exhaustive search then looks for a shorter one.
 const SHORTENING: Duration = Duration::from_secs(3);
 
-/// Runs the single-replica scenarios of `family` in order, until one has a serious failure or ends early. `None` if `tiers` has none.
+/// Runs the single-replica scenarios of `family` in order, until one has a serious failure or ends
+/// early. `None` if `tiers` has none.
 pub(crate) fn explore(
     family: &Family,
     tiers: Tiers,
@@ -102,7 +104,8 @@ fn ends_the_check(world: &Entry, judgement: &Judgement) -> bool {
     judgement.truncated().is_some() || has_harm(world, judgement)
 }
 
-/// Takes `steps` random steps in each of `worlds`, and adds the results to `isolated`. The runs can fail, but they verify nothing.
+/// Takes `steps` random steps in each of `worlds`, and adds the results to `isolated`. The runs can
+/// fail, but they verify nothing.
 fn try_at_random(
     worlds: &[Entry],
     steps: u64,
@@ -129,7 +132,8 @@ fn try_at_random(
     }
 }
 
-/// Explores `world`. A search ends at its first violation, so if that is only changed behaviour, [`Entry::relaxed`] is explored too.
+/// Explores `world`. A search ends at its first violation, so if that is only changed behaviour,
+/// [`Entry::relaxed`] is explored too.
 fn explore_one(world: &Entry, search: impl Fn(&Entry) -> Judgement) -> Vec<(Entry, Judgement)> {
     let judgement = search(world);
     let gravity = Difference::gravest(world, &judgement).map(|it| it.gravity);
@@ -141,7 +145,8 @@ fn explore_one(world: &Entry, search: impl Fn(&Entry) -> Judgement) -> Vec<(Entr
     [(world.clone(), judgement)].into_iter().chain(relaxed).collect()
 }
 
-/// Looks for a short run of a whole cluster in which the property of `difference` fails, or in which a handler panics.
+/// Looks for a short run of a whole cluster in which the property of `difference` fails, or in
+/// which a handler panics.
 pub(crate) fn in_a_whole_cluster(
     family: &Family,
     difference: &Difference<'_>,
@@ -185,7 +190,8 @@ pub(crate) fn in_a_whole_cluster(
     WholeRun { failed: difference.entry.name, walks: count, found }
 }
 
-/// The shortest trace to a violation of `property` with only the requests and faults that `trace` uses, if it is found in time.
+/// The shortest trace to a violation of `property` with only the requests and faults that `trace`
+/// uses, if it is found in time.
 fn shortest(
     place: Place<'_>,
     property: usize,

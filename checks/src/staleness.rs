@@ -1,7 +1,9 @@
-//! Computes how often reads are stale when read and write quorums do not overlap, and compares that with measurements.
+//! Computes how often reads are stale when read and write quorums do not overlap, and compares that
+//! with measurements.
 //!
-//! `cargo bench -p holdfast-node --bench nodes -- staleness --write` measures real nodes, and writes the counts to a file. The expected
-//! rates of stale reads are not stored in that file, but computed each time.
+//! `cargo bench -p holdfast-node --bench nodes -- staleness --write` measures real nodes, and
+//! writes the counts to a file. The expected rates of stale reads are not stored in that file, but
+//! computed each time.
 
 use std::iter::once;
 use std::path::Path;
@@ -40,10 +42,11 @@ pub struct Counted {
     pub write: u8,
     /// The read quorum: r.
     pub read: u8,
-    /// The number of reads that missed the last update, the last two and so on, if each request reaches exactly as
-    /// many replicas as it needs.
+    /// The number of reads that missed the last update, the last two and so on, if each request
+    /// reaches exactly as many replicas as it needs.
     pub missed: Vec<u32>,
-    /// For each time in `since`, the number of reads that missed the update, if all replicas are asked.
+    /// For each time in `since`, the number of reads that missed the update, if all replicas are
+    /// asked.
     pub stale: Vec<u32>,
 }
 

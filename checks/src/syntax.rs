@@ -132,8 +132,8 @@ impl Function {
 /// How the heading of a rule begins if the specification lists that rule on its first page.
 pub(crate) const CORE_RULE: &str = "# Core rule ";
 
-/// The number and the title in a line such as `# Rule 2.5: On request` or `# Core rule 2.5: On request`. A heading without a colon has
-/// an empty title.
+/// The number and the title in a line such as `# Rule 2.5: On request` or
+/// `# Core rule 2.5: On request`. A heading without a colon has an empty title.
 pub(crate) fn rule_heading(line: &str) -> Option<(&str, &str)> {
     let heading = line.strip_prefix("# Rule ").or_else(|| line.strip_prefix(CORE_RULE))?;
     Some(heading.split_once(": ").unwrap_or((heading, "")))

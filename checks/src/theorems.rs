@@ -14,7 +14,8 @@ use crate::report::theorems::Attempt;
 /// A theorem with the name of its family.
 pub(crate) type Stated = (&'static str, &'static Theorem);
 
-/// The theorems of `families` that a run relies on: all of those that it checks as a `whole`, and those that its `scenarios` cite.
+/// The theorems of `families` that a run relies on: all of those that it checks as a `whole`, and
+/// those that its `scenarios` cite.
 pub(crate) fn relied_on(
     families: &[&Family],
     whole: &[&Family],
@@ -29,7 +30,8 @@ pub(crate) fn relied_on(
     .collect()
 }
 
-/// Proves the `theorems`, or those in `partition`. After Ctrl-C, or if `is_over`, the rest stay undecided.
+/// Proves the `theorems`, or those in `partition`. After Ctrl-C, or if `is_over`, the rest stay
+/// undecided.
 pub(crate) fn prove(
     theorems: Vec<Stated>,
     partition: Option<Partition>,

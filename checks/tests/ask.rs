@@ -2,7 +2,8 @@
 
 use crate::support::binary::{Ran, check as run};
 
-/// Runs `check ask` for all properties, only in the smallest worlds. `ask_all_clears` covers larger ones.
+/// Runs `check ask` for all properties, only in the smallest worlds. `ask_all_clears` covers larger
+/// ones.
 fn check(arguments: &[&str]) -> Ran {
     let is_refused = arguments.len() < 2 || arguments.contains(&"--help");
     run(&[arguments, if is_refused { &[] } else { &["--only-small", "--all", "--no-advice"] }]
@@ -42,7 +43,8 @@ fn one_follower_of_four_meets_every_majority() {
 
 #[test]
 fn one_follower_of_five_misses_a_majority_and_an_update_is_lost() {
-    // The leader reaches one follower, and the next leader the others: a small cluster, so the search can finish.
+    // The leader reaches one follower, and the next leader the others: a small cluster, so the
+    // search can finish.
     let parted = ["--replicas", "5", "--cut", "0-2,0-3,0-4", "--suspecting", "4"];
     let asked = one_follower_acknowledges(&parted);
     assert_eq!((asked.code, asked.err.as_str()), (1, ""), "{}", asked.out);
@@ -87,7 +89,8 @@ fn what_nothing_could_have_broken_is_not_said_to_hold() {
 
 #[test]
 fn a_promise_counts_where_it_was_put_to_the_test() {
-    // A follower refuses reads, so without a failover only the three worlds count in which a client reads at the leader.
+    // A follower refuses reads, so without a failover only the three worlds count in which a client
+    // reads at the leader.
     let asked = check(&["ask", "single-leader", "--replicas", "2", "--suspicions", "0"]);
     assert_eq!(asked.code, 0, "{}", asked.out);
     assert!(asked.out.contains("Not reached in it: a-read-is-answered."), "{}", asked.out);

@@ -1,4 +1,5 @@
-//! False all-clears and false alarms of `check ask`: earlier mistakes, and the table of scenarios in both directions.
+//! False all-clears and false alarms of `check ask`: earlier mistakes, and the table of scenarios
+//! in both directions.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -184,7 +185,8 @@ fn most_known_ways_have_a_current_trace() {
     assert!(current * 10 >= all * 9, "{current} of {all} lead to the violation: {command}");
 }
 
-/// A walk repeats messages a few times only: where that ends, a replica may have missed the last one.
+/// A walk repeats messages a few times only: where that ends, a replica may have missed the last
+/// one.
 #[test]
 fn random_walks_do_not_judge_a_cluster_at_rest() {
     for family in families() {
@@ -260,7 +262,8 @@ fn additions_count_twice_where_requests_are_not_recognised() {
     assert_eq!(verdict("leaderless --n 2 --w 1 --r 1", "exactly-once"), "violated");
 }
 
-/// Includes the scenario's own environment, as `check ask` does for users. `check ask table --unseen` leaves it out.
+/// Includes the scenario's own environment, as `check ask` does for users.
+/// `check ask table --unseen` leaves it out.
 #[test]
 fn what_a_scenario_shows_is_not_contradicted() {
     let families = families();

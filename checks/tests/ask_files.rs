@@ -38,7 +38,8 @@ pub(crate) struct Answer {
     pub(crate) again: Option<Vec<String>>,
 }
 
-/// Several tests ask the same question about the samples, which never change, so they share its search.
+/// Several tests ask the same question about the samples, which never change, so they share its
+/// search.
 pub(crate) fn ask(folder: &Path, words: &[String]) -> Answer {
     static ANSWERS: Mutex<BTreeMap<Vec<String>, Arc<OnceLock<Answer>>>> =
         Mutex::new(BTreeMap::new());
@@ -70,7 +71,8 @@ pub(crate) fn split(line: &str) -> Vec<String> {
     shlex::split(line).expect(line)
 }
 
-/// The rows of `answers.tsv`: the first answer, the answer once the placeholders have usual values, and the arguments.
+/// The rows of `answers.tsv`: the first answer, the answer once the placeholders have usual values,
+/// and the arguments.
 fn samples() -> impl Iterator<Item = (&'static str, &'static str, Vec<String>)> {
     let rows = include_str!("configurations/answers.tsv").lines().skip(1);
     rows.map(|row| match row.split('\t').collect::<Vec<_>>()[..] {
@@ -137,8 +139,8 @@ enum Part {
     Flag(usize),
 }
 
-/// Deleting a line, a file or a flag gives a *yes* only if the answer had named that text, or it included what was named. Each
-/// question has all facts, so a *yes* is near.
+/// Deleting a line, a file or a flag gives a *yes* only if the answer had named that text, or it
+/// included what was named. Each question has all facts, so a *yes* is near.
 #[test]
 fn leaving_something_out_gives_no_yes() {
     let mut yeses = 0;

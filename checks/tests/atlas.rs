@@ -130,12 +130,14 @@ fn recorded_multi_leader_lines_equal_explored_ones() {
     }
 }
 
-/// The verdicts without their numbers of steps. Slow workloads are postponed, so the first violation found depends on the machine's speed.
+/// The verdicts without their numbers of steps. Slow workloads are postponed, so the first
+/// violation found depends on the machine's speed.
 fn verdicts(Marks(marks): &Marks) -> Vec<(&String, Discriminant<Mark>)> {
     marks.iter().map(|(property, mark)| (property, discriminant(mark))).collect()
 }
 
-/// No generated workload takes from a stock twice, so this violation has to come from a known counterexample.
+/// No generated workload takes from a stock twice, so this violation has to come from a known
+/// counterexample.
 #[test]
 fn a_stock_that_each_replica_checks_alone_is_overdrawn() {
     let mut rows = lines("counters");

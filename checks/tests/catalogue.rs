@@ -1,5 +1,5 @@
-//! Tests that the catalogue is complete and well formed: every safeguard, property, policy and known fact has a
-//! scenario, and no scenario is vacuous.
+//! Tests that the catalogue is complete and well formed: every safeguard, property, policy and
+//! known fact has a scenario, and no scenario is vacuous.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -61,8 +61,9 @@ fn known_rows(family: &str) -> BTreeSet<String> {
     }
 }
 
-/// Safeguards without a scenario that differs only in the safeguard. The table shows their purpose in the smallest
-/// environment, and the result with them in a larger or other one. `safeguards.rs` explores the exact counterparts.
+/// Safeguards without a scenario that differs only in the safeguard. The table shows their purpose
+/// in the smallest environment, and the result with them in a larger or other one. `safeguards.rs`
+/// explores the exact counterparts.
 const WITHOUT_TWIN: &[(&str, &str)] = &[
     ("single-leader", "one-vote-an-epoch"),
     ("single-leader", "behind-logs-refused"),
@@ -235,7 +236,8 @@ fn safeguards_have_twin_scenarios_that_differ_only_in_the_safeguard() {
     assert_empty(&problems);
 }
 
-/// Whether some property is violated without `safeguard`, and holds in a scenario that only differs by having it.
+/// Whether some property is violated without `safeguard`, and holds in a scenario that only differs
+/// by having it.
 fn has_twin(family: &Family, safeguard: &str) -> bool {
     let without = family.entries().filter(|entry| entry.without == [safeguard]);
     without.into_iter().any(|without| {

@@ -1,9 +1,10 @@
-//! Tests that the scripts in `.ci` run every test, and that the workflows run every job of these scripts.
+//! Tests that the scripts in `.ci` run every test, and that the workflows run every job of these
+//! scripts.
 
 use crate::support::files::{files, name, root, text};
 
-/// The beginnings of the names of ignored tests that no job can check: measurements, a tool for refactorings, and an example of a test that
-/// fails.
+/// The beginnings of the names of ignored tests that no job can check: measurements, a tool for
+/// refactorings, and an example of a test that fails.
 const BY_HAND: [&str; 3] =
     ["measure_", "a_refactoring_changes_no_definition", "the_promises_are_kept"];
 

@@ -192,7 +192,8 @@ fn the_junit_report_has_a_case_for_each_property_and_theorem() {
     assert_eq!(junit_counts(&properties("junit")), [expected, 0, 0]);
 }
 
-/// The number of cases, failures and errors in a JUnit report. Asserts that the totals in its root element agree.
+/// The number of cases, failures and errors in a JUnit report. Asserts that the totals in its root
+/// element agree.
 fn junit_counts(xml: &str) -> [usize; 3] {
     let report = roxmltree::Document::parse(xml).expect("the report is XML");
     [("tests", "testcase"), ("failures", "failure"), ("errors", "error")].map(|(total, name)| {

@@ -1,4 +1,5 @@
-//! Tests of `check document`: it reports sections that are out of date, and rewrites them on request.
+//! Tests of `check document`: it reports sections that are out of date, and rewrites them on
+//! request.
 
 use std::fs;
 use std::path::PathBuf;

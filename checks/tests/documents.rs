@@ -101,7 +101,8 @@ fn generated_sections_are_up_to_date() {
     );
 }
 
-/// `check document` refuses an input without a rule. This finds a section of rules that no page asks for.
+/// `check document` refuses an input without a rule. This finds a section of rules that no page
+/// asks for.
 #[test]
 fn every_rule_of_a_handler_is_in_its_specification() {
     let mut missing = Vec::new();
@@ -129,7 +130,8 @@ fn every_rule_of_a_handler_is_in_its_specification() {
 #[test]
 fn every_mentioned_scenario_and_property_exists() {
     let families = families();
-    // The foundation of every scenario, a meaning for the judge, features of packages, a program, and a file on disk.
+    // The foundation of every scenario, a meaning for the judge, features of packages, a program,
+    // and a file on disk.
     let others = [
         "if-absent",
         "no-handler-panics",

@@ -47,7 +47,8 @@ fn mentioned(text: &str, is_top: bool) -> Vec<String> {
         .collect()
 }
 
-/// For each module directly in `folder`, the neighbours that it names after `super::` or by their whole paths.
+/// For each module directly in `folder`, the neighbours that it names after `super::` or by their
+/// whole paths.
 fn neighbours(folder: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let below_src = name(folder).split_once("/src/").map(|(_, it)| it.replace('/', "::"));
     let own_path = format!("crate::{}::", below_src.unwrap_or_default());

@@ -238,7 +238,8 @@ fn has_example(text: &str) -> bool {
     fences.step_by(2).any(|language| !["text", "toml", "console"].contains(&language.trim()))
 }
 
-/// Each handwritten mutant replaces text that occurs once, and the mutants of a family have unique names.
+/// Each handwritten mutant replaces text that occurs once, and the mutants of a family have unique
+/// names.
 #[test]
 fn every_seeded_fault_matches_the_sources_once() {
     let (mut problems, mut count) = (Vec::new(), 0);

@@ -1,5 +1,5 @@
-//! All tests of the package in one program, so that dependencies are linked only once. Searches by several processes
-//! are tested with the feature `scale-out`.
+//! All tests of the package in one program, so that dependencies are linked only once. Searches by
+//! several processes are tested with the feature `scale-out`.
 
 mod advice;
 mod single_replica;

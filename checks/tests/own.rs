@@ -1,4 +1,5 @@
-//! Tests of protocols outside this project: packages with one dependency, built and run as by their authors.
+//! Tests of protocols outside this project: packages with one dependency, built and run as by their
+//! authors.
 
 mod changes;
 
@@ -48,7 +49,8 @@ fn example(name: &str) -> std::path::PathBuf {
     package
 }
 
-/// Locks the example `chain` for one test. A build with other features would replace the program from which its nodes restart.
+/// Locks the example `chain` for one test. A build with other features would replace the program
+/// from which its nodes restart.
 fn turn_with_chain() -> MutexGuard<'static, ()> {
     static CHAIN: Mutex<()> = Mutex::new(());
     CHAIN.lock().unwrap_or_else(PoisonError::into_inner)
@@ -155,7 +157,8 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let package = folder.path().join("suggested");
     assert_eq!(check(&["new", package.to_str().expect("a path in UTF-8")]).code, 0);
-    // Detecting these mutants takes one more write, one more replica, a crash, a request at a backup, and a lost message.
+    // Detecting these mutants takes one more write, one more replica, a crash, a request at a
+    // backup, and a lost message.
     let faults = [
         ("same-number", "replica.latest += 1;", ""),
         ("one-backup", "if !entry.missing.is_empty()", "if false"),
@@ -205,7 +208,8 @@ fn the_page_about_checking_an_implementation_can_be_followed() {
     follow("your-implementation.md", "wrapped", &["--wrap"], 4);
 }
 
-/// Follows the code blocks of a page in a new package called `name`. The page must have at least `blocks` of them.
+/// Follows the code blocks of a page in a new package called `name`. The page must have at least
+/// `blocks` of them.
 fn follow(page: &str, name: &str, flags: &[&str], blocks: usize) {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let package = folder.path().join(name);
@@ -226,7 +230,8 @@ fn follow(page: &str, name: &str, flags: &[&str], blocks: usize) {
     assert!(followed >= blocks, "{followed} blocks");
 }
 
-/// The first walk-through is about the single leader, which takes a minute to compile for each step. So it is only applied.
+/// The first walk-through is about the single leader, which takes a minute to compile for each
+/// step. So it is only applied.
 #[test]
 fn the_edits_of_the_change_to_raft_apply_to_the_sources() {
     let copy = tempfile::tempdir().expect("a temporary folder");
@@ -262,7 +267,8 @@ fn apply(package: &Path, edit: &str) {
         .expect("it can be changed");
 }
 
-/// Runs the command in the first line. It has to print the other lines, where `…` stands for anything.
+/// Runs the command in the first line. It has to print the other lines, where `…` stands for
+/// anything.
 fn type_in(package: &Path, typed: &str) {
     let (line, expected) = typed.split_once('\n').expect("it has a line");
     let told = match line.split(' ').collect::<Vec<_>>()[..] {

@@ -1,4 +1,5 @@
-//! Tests of protocols and properties that panic: the result is "panicked" with a trace, never a success.
+//! Tests of protocols and properties that panic: the result is "panicked" with a trace, never a
+//! success.
 
 use std::sync::Arc;
 

@@ -10,8 +10,8 @@ use holdfast_models::settings::Configured;
 use holdfast_models::sharded::Sharded;
 use holdfast_models::single_leader::SingleLeader;
 
-/// The beginnings of values where some contain numbers, and the rules for registers: ties are broken by arrival for one
-/// clock only.
+/// The beginnings of values where some contain numbers, and the rules for registers: ties are
+/// broken by arrival for one clock only.
 const LISTED: &[(&str, &str, &[&str])] = &[
     ("single-leader", "ack", &["async", "k=", "all", "in-sync=", "majority"]),
     ("single-leader", "read", &["leader", "lease=", "read-index", "follower", "token"]),

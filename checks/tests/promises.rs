@@ -1,4 +1,5 @@
-//! Tests that the guarantees of the protocols that nodes run are complete, and agree with their scenarios and with their warnings.
+//! Tests that the guarantees of the protocols that nodes run are complete, and agree with their
+//! scenarios and with their warnings.
 
 use holdfast_cluster::script::{client, delete, read, write};
 use holdfast_cluster::{Client, Conditions, Environment, Verdict};

@@ -55,7 +55,8 @@ fn configured(words: &str) -> Configuration {
     family.configured(settings).unwrap_or_else(|why| panic!("{why}"))
 }
 
-/// The properties that are violated in the generated workloads of `configuration`, within a second for each.
+/// The properties that are violated in the generated workloads of `configuration`, within a second
+/// for each.
 fn violated(configuration: &Configuration) -> BTreeSet<&'static str> {
     let supervisor = Supervisor::new(4 << 30);
     let mut violated = BTreeSet::new();

@@ -1,5 +1,5 @@
-//! Tests of quorums with `check ask leaderless`: the guarantees of w, r and n that are known from the literature on
-//! registers.
+//! Tests of quorums with `check ask leaderless`: the guarantees of w, r and n that are known from
+//! the literature on registers.
 
 use crate::support::binary::check;
 use crate::support::sample::some;
@@ -7,7 +7,8 @@ use crate::support::sample::some;
 /// Guarantees from strong to weak. Each implies the next.
 const STRENGTHS: [&str; 3] = ["linearizable", "regular", "safe"];
 
-/// The strongest guarantee of [`STRENGTHS`] that holds, if one does, and whether reads are monotonic.
+/// The strongest guarantee of [`STRENGTHS`] that holds, if one does, and whether reads are
+/// monotonic.
 fn strength(flags: &[&str]) -> (Option<&'static str>, bool) {
     let question = ["ask", "leaderless", "--n", "3", "--only-small", "--all", "--threads", "1"];
     let asked = check(&[&question, flags, &["--no-advice"]].concat());

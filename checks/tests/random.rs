@@ -17,7 +17,8 @@ use serde_json::Value;
 
 use crate::support::binary::check;
 
-/// The drawn faults and requests in a cluster that lacks `safeguard`, with the reference as the only property.
+/// The drawn faults and requests in a cluster that lacks `safeguard`, with the reference as the
+/// only property.
 fn clusters_without(safeguard: Safeguard) -> impl Iterator<Item = (u64, AnyCluster)> {
     let generated = family(&families(), "single-leader")
         .expect("it is built")
@@ -98,7 +99,8 @@ fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
     }
 }
 
-/// The list comes from the simulation of whole nodes, which fails if nodes give a shape that the list lacks.
+/// The list comes from the simulation of whole nodes, which fails if nodes give a shape that the
+/// list lacks.
 #[test]
 fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
     let list = include_str!("../../impl/tests/simulation/shapes.txt");
@@ -201,8 +203,8 @@ fn the_released_names_of_long_walks_still_work() {
     assert_eq!(walked.code, 0, "{}{}", walked.out, walked.err);
 }
 
-/// Each of these seeds found a bug or an overstated guarantee, in one of some ten thousand runs. They reach it only as long as runs are
-/// drawn in the same way, so the bugs also have unit tests.
+/// Each of these seeds found a bug or an overstated guarantee, in one of some ten thousand runs.
+/// They reach it only as long as runs are drawn in the same way, so the bugs also have unit tests.
 #[test]
 fn rare_runs_pass() {
     for name in [

@@ -1,4 +1,5 @@
-//! Database servers, where they are installed: their defaults, and what they lose. Where they are not, each test says so.
+//! Database servers, where they are installed: their defaults, and what they lose. Where they are
+//! not, each test says so.
 
 use std::fs;
 use std::path::Path;
@@ -7,8 +8,8 @@ use holdfast_servers::{installed::differences, names};
 
 use crate::support::binary::{check, command, ran};
 
-/// The products with a setting that loses something, and the last line that says so. A named property is searched for
-/// alone, so that a slow machine finds the same.
+/// The products with a setting that loses something, and the last line that says so. A named
+/// property is searched for alone, so that a slow machine finds the same.
 const LOSSES: [(&[&str], &str); 11] = [
     (
         &["postgresql", "synchronous_standby_names = 'FIRST 1 (a)'", "linearizable"],
@@ -117,7 +118,8 @@ const CURED: [&[&str]; 5] = [
     &["redis"],
 ];
 
-/// Runs the command that `check ask` prints below its recipe, with so many rounds. The error says what is not installed.
+/// Runs the command that `check ask` prints below its recipe, with so many rounds. The error says
+/// what is not installed.
 fn printed_cure_survives(question: &[&str], rounds: &str) -> Result<(), String> {
     let asked = check(&[&["ask"], question].concat()).out;
     let (_, cure) = asked.split_once("The recipe:\n").unwrap_or_else(|| panic!("{asked}"));
@@ -147,7 +149,8 @@ fn printed_cures_survive_each_fault() {
     }
 }
 
-/// Unlike the others, this test fails without a server: `.ci/weekly` installs them. `CURED` selects one product.
+/// Unlike the others, this test fails without a server: `.ci/weekly` installs them. `CURED` selects
+/// one product.
 #[test]
 #[ignore = "takes half an hour"]
 fn printed_cures_survive_fifty_rounds() {
@@ -177,7 +180,8 @@ fn redis_with_wait_loses_a_write_after_a_full_sync() {
     assert!(ran.code == 1 && ran.out.contains("Lost in round"), "{}{}", ran.out, ran.err);
 }
 
-/// Debian's own files, where they are installed and readable: nothing in them is left that is not understood.
+/// Debian's own files, where they are installed and readable: nothing in them is left that is not
+/// understood.
 #[test]
 fn stock_files_are_understood() {
     let clusters = fs::read_dir("/etc/postgresql").into_iter().flatten().flatten();

@@ -1,4 +1,5 @@
-//! `check judge --save`: a run of real nodes that loses a write becomes a scenario that loses it, too.
+//! `check judge --save`: a run of real nodes that loses a write becomes a scenario that loses it,
+//! too.
 
 use std::fmt::Write as _;
 use std::io::{Read as _, Write as _};

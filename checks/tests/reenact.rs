@@ -4,7 +4,8 @@ use std::path::Path;
 
 use crate::support::binary::{Ran, check};
 
-/// The flag that names the program `node`, if it was built with this one. Otherwise `check` builds it.
+/// The flag that names the program `node`, if it was built with this one. Otherwise `check` builds
+/// it.
 fn beside() -> Vec<String> {
     let node = Path::new(env!("CARGO_BIN_EXE_check")).with_file_name("node");
     if !node.is_file() {

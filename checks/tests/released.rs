@@ -118,7 +118,8 @@ fn helps() -> String {
     text
 }
 
-/// Run it before a refactoring, which writes the definitions to the folder, and after it, which compares them:
+/// Run it before a refactoring, which writes the definitions to the folder, and after it, which
+/// compares them:
 /// `HOLDFAST_DEFINITIONS=/tmp/definitions cargo test -p holdfast-check a_refactoring -- --ignored`.
 #[test]
 #[ignore = "compares two versions of the sources"]

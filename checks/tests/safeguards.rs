@@ -1,4 +1,5 @@
-//! Tests that every safeguard is necessary: with it, the violations of scenarios without it disappear.
+//! Tests that every safeguard is necessary: with it, the violations of scenarios without it
+//! disappear.
 
 use std::fmt::Write as _;
 use std::time::Duration;

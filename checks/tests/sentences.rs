@@ -1,4 +1,5 @@
-//! Tests that properties cover all that their sentences say: a known bug violates them with other requests than its scenario has, too.
+//! Tests that properties cover all that their sentences say: a known bug violates them with other
+//! requests than its scenario has, too.
 
 use holdfast_check::explore::{Explorable, Sought};
 use holdfast_models::cluster::script::{Limited, add, call, client, delete, read, write};

@@ -1,4 +1,5 @@
-//! Tests that traces are the shortest and counts are exact, against an independent naive search with whole states.
+//! Tests that traces are the shortest and counts are exact, against an independent naive search
+//! with whole states.
 
 use std::collections::{HashMap, VecDeque};
 

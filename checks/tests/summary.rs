@@ -91,7 +91,8 @@ fn names_stay_whole_and_lines_fit_on_a_narrow_terminal() {
     }
 }
 
-/// The summary of the scenario with the shortest known violation of `property`, if its row claimed that the property holds.
+/// The summary of the scenario with the shortest known violation of `property`, if its row claimed
+/// that the property holds.
 fn surprised_by(property: &str) -> String {
     let families = families();
     let violating = entries(&families).filter_map(|entry| {

@@ -5,8 +5,8 @@ use holdfast_check::catalog::{Entry, families, find};
 use holdfast_check::explore::{Exploration, Sought};
 use holdfast_check::verdict::Judgement;
 
-/// Scenarios of several sections, with several kinds of faults and long traces. Most have more states than Stateright
-/// gives to one thread at a time.
+/// Scenarios of several sections, with several kinds of faults and long traces. Most have more
+/// states than Stateright gives to one thread at a time.
 const SCENARIOS: [&str; 6] = [
     "asynchronous-failover",
     "old-leader-keeps-its-tail",

@@ -163,7 +163,8 @@ fn the_first_page_passes_a_raft_that_syncs_early_and_fails_each_classic_bug() {
     }
 }
 
-/// A replica that recites the recorded outputs. With the argument `forgetful`, it never saves its vote for another replica.
+/// A replica that recites the recorded outputs. With the argument `forgetful`, it never saves its
+/// vote for another replica.
 const RECITER: &str = r#"
 import json, sys
 lines = open(sys.argv[1], encoding="utf-8")

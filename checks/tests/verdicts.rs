@@ -114,7 +114,8 @@ fn every_trace_can_be_retraced_and_is_minimal() {
         let again = outcome.entry.cluster.retrace(&trace.path, index);
         assert_eq!(again.as_ref(), Some(trace), "{}", told(outcome, judged));
         let cut_short = &trace.path[..trace.path.len() - 1];
-        // A path cannot show that the good state is unreachable, and a cycle may contain a smaller one.
+        // A path cannot show that the good state is unreachable, and a cycle may contain a smaller
+        // one.
         let is_told_by_its_end = match trace.then {
             Then::Found | Then::Nothing => true,
             Then::Again(_) | Then::NoWay => false,
@@ -160,7 +161,8 @@ const fn violated(steps: u16) -> Verdict {
     Verdict::Violated { steps }
 }
 
-/// Otherwise nothing would be explored that needs the leader's own acknowledgement after the last crash.
+/// Otherwise nothing would be explored that needs the leader's own acknowledgement after the last
+/// crash.
 #[test]
 fn a_disk_that_a_leader_waits_for_syncs_although_no_machine_can_crash_any_more() {
     let mut scenarios = SECTIONS.iter().flat_map(|section| section.scenarios);

@@ -2,7 +2,8 @@
 
 use ring::digest::{Context, SHA256};
 
-/// The first eight bytes of a SHA-256 over `domain` and `bytes`. Digests of different domains are independent.
+/// The first eight bytes of a SHA-256 over `domain` and `bytes`. Digests of different domains are
+/// independent.
 #[must_use]
 pub fn digest(domain: &[u8], bytes: &[u8]) -> u64 {
     let mut context = Context::new(&SHA256);

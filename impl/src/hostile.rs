@@ -1,7 +1,8 @@
 //! Properties that all decoders must have for arbitrary input.
 //!
-//! Both the fuzz targets in `impl/fuzz/` and the tests below check the decoders' properties. Where a checksum or authentication would
-//! reject nearly all random inputs, a second function bypasses that check to test the code behind it.
+//! Both the fuzz targets in `impl/fuzz/` and the tests below check the decoders' properties. Where
+//! a checksum or authentication would reject nearly all random inputs, a second function bypasses
+//! that check to test the code behind it.
 
 use std::fmt::Debug;
 use std::path::Path;
@@ -51,7 +52,8 @@ pub(crate) fn decoded<'a>(
     (commands, None)
 }
 
-/// Input of a Redis client. Its meaning does not depend on how it is split, and every command can be planned.
+/// Input of a Redis client. Its meaning does not depend on how it is split, and every command can
+/// be planned.
 pub fn resp(bytes: &[u8]) {
     let at_once = decoded(SMALL, [bytes]);
     for length in [1, 2, 7] {

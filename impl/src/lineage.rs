@@ -1,12 +1,14 @@
-//! The lineage of a disk: the replica's recent boots on it, each with the number of log records that were synced at that boot. If what a
-//! peer has seen from this replica does not fit the lineage, the disk has lost synced data.
+//! The lineage of a disk: the replica's recent boots on it, each with the number of log records
+//! that were synced at that boot. If what a peer has seen from this replica does not fit the
+//! lineage, the disk has lost synced data.
 //!
-//! Comparing only the number of synced records would not be enough, because a replica that runs on an older copy of its disk soon
-//! writes as many new records as it has lost.
+//! Comparing only the number of synced records would not be enough, because a replica that runs on
+//! an older copy of its disk soon writes as many new records as it has lost.
 
 use serde::{Deserialize, Serialize};
 
-/// The number of boots that are kept. For older boots, only the numbers of synced records are compared.
+/// The number of boots that are kept. For older boots, only the numbers of synced records are
+/// compared.
 pub(crate) const KEPT: usize = 1_024;
 
 /// One boot of a replica, with a number of synced records.
@@ -16,7 +18,8 @@ pub(crate) struct Start {
     pub(crate) count: u64,
     /// The salt of its datagrams.
     pub(crate) salt: u64,
-    /// In a lineage, the number of records when the boot began. In a peer's report, the highest number that the peer has seen.
+    /// In a lineage, the number of records when the boot began. In a peer's report, the highest
+    /// number that the peer has seen.
     pub(crate) synced: u64,
 }
 
@@ -25,8 +28,8 @@ pub(crate) struct Start {
 pub(crate) struct Lineage(Vec<Start>);
 
 impl Lineage {
-    /// The lineage of a disk that enters recovery at `start`. Nothing that peers have seen before that boot counts as evidence of a
-    /// further loss.
+    /// The lineage of a disk that enters recovery at `start`. Nothing that peers have seen before
+    /// that boot counts as evidence of a further loss.
     pub(crate) fn anew(start: Start) -> Self {
         Self(vec![Start { synced: u64::MAX, ..start }])
     }

@@ -1,4 +1,5 @@
-//! The type that the node's event loop uses for points in time. The time is real on a node, and simulated in tests.
+//! The type that the node's event loop uses for points in time. The time is real on a node, and
+//! simulated in tests.
 
 use std::ops::{Add, Sub};
 use std::time::Duration;

@@ -6,7 +6,8 @@ use std::io::{self, ErrorKind};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
-/// Makes a folder, unless it exists. Missing folders above it are made as usual. All survive a crash of the machine.
+/// Makes a folder, unless it exists. Missing folders above it are made as usual. All survive a
+/// crash of the machine.
 pub(crate) fn make_folder(path: &Path) -> io::Result<()> {
     let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();
     let missing: Vec<_> = path.ancestors().take_while(is_missing).collect();

@@ -1,5 +1,5 @@
-//! Logs connections that a node closes because of the data that the client has sent. The log messages are rate-limited, so that a
-//! client cannot flood the log.
+//! Logs connections that a node closes because of the data that the client has sent. The log
+//! messages are rate-limited, so that a client cannot flood the log.
 
 use std::fmt::Display;
 use std::net::SocketAddr;

@@ -5,7 +5,8 @@ use std::sync::Once;
 
 use socket2::SockRef;
 
-/// The size of the buffer in bytes. The usual one holds a hundred datagrams, and a thousand clients may send at once.
+/// The size of the buffer in bytes. The usual one holds a hundred datagrams, and a thousand clients
+/// may send at once.
 const ROOM: usize = 4 << 20;
 
 /// Requests a buffer of [`ROOM`] bytes from the system, and warns once if it gives less.

@@ -1,11 +1,13 @@
-//! Defines how requests pass from the code that talks to clients (a *gateway*) to the event loop that owns the state machine (the
-//! *driver*).
+//! Defines how requests pass from the code that talks to clients (a *gateway*) to the event loop
+//! that owns the state machine (the *driver*).
 //!
-//! A gateway submits a request together with a callback for the answer. The callback runs at most once, on the event loop's thread, and
-//! must not block. A state machine may never answer a request. The callback is then dropped without being called, which is why gateways
-//! have deadlines.
+//! A gateway submits a request together with a callback for the answer. The callback runs at most
+//! once, on the event loop's thread, and must not block. A state machine may never answer a
+//! request. The callback is then dropped without being called, which is why gateways have
+//! deadlines.
 //!
-//! Each client has at most one outstanding request. Submitting the same request again replaces its callback.
+//! Each client has at most one outstanding request. Submitting the same request again replaces its
+//! callback.
 
 use std::fmt;
 use std::net::SocketAddr;
@@ -25,8 +27,8 @@ const MOST_FORWARDED: usize = 10_000;
 /// A callback for the answer to one request.
 pub type Answer = Box<dyn FnOnce(Reply) + Send>;
 
-/// A callback for a copy of the local store. Copying takes constant time. It is dropped while a restarted replica
-/// catches up.
+/// A callback for a copy of the local store. Copying takes constant time. It is dropped while a
+/// restarted replica catches up.
 pub type Inspection = Box<dyn FnOnce(Contents) + Send>;
 
 /// Wakes the thread that waits for answers.
@@ -53,7 +55,8 @@ pub enum Submitted {
     Inspection(Inspection),
 }
 
-/// The node refuses the submission: its queue is full, or it is stopping. The request will have no effect.
+/// The node refuses the submission: its queue is full, or it is stopping. The request will have no
+/// effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Busy;
 
@@ -98,7 +101,8 @@ struct Shared {
     forwarded: Mutex<Vec<(ClientId, Reply)>>,
     directory: RwLock<Vec<Addresses>>,
     status: RwLock<Status>,
-    /// The peers that run an earlier release, whose answers may reach a later boot than the one that sent the request.
+    /// The peers that run an earlier release, whose answers may reach a later boot than the one
+    /// that sent the request.
     unbound: RwLock<ReplicaSet>,
     is_stopping: AtomicBool,
     /// Whether the replica could serve clients at the last report.
@@ -167,8 +171,8 @@ impl Submitter {
         self.put(Submitted::Request(submission)).inspect(|()| self.wake())
     }
 
-    /// Submits a request without waking the driver. After the last request, the caller has to call [`Self::wake`]: the driver then
-    /// handles all at once, with one sync.
+    /// Submits a request without waking the driver. After the last request, the caller has to call
+    /// [`Self::wake`]: the driver then handles all at once, with one sync.
     ///
     /// # Errors
     /// If the queue is full or the node is stopping: the request will have no effect.
@@ -184,8 +188,8 @@ impl Submitter {
         self.put(Submitted::Inspection(inspection)).inspect(|()| self.wake())
     }
 
-    /// Submits the reply of another replica to a client that may wait here. If there are too many, it is dropped: the
-    /// client asks again.
+    /// Submits the reply of another replica to a client that may wait here. If there are too many,
+    /// it is dropped: the client asks again.
     pub fn answer(&self, client: ClientId, reply: Reply) {
         let mut forwarded = self.shared.forwarded.lock().unwrap_or_else(PoisonError::into_inner);
         if forwarded.len() < MOST_FORWARDED {
@@ -202,29 +206,34 @@ impl Submitter {
         std::mem::take(&mut *forwarded.unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Sets the function that is called after answers of a driver that announces them. Later calls have no effect.
+    /// Sets the function that is called after answers of a driver that announces them. Later calls
+    /// have no effect.
     pub fn announce_by(&self, announcer: Announcer) {
         let _ = self.shared.announcer.set(announcer);
     }
 
-    /// Whether the driver announces its answers. Otherwise each has to wake the thread that waits for it.
+    /// Whether the driver announces its answers. Otherwise each has to wake the thread that waits
+    /// for it.
     #[must_use]
     pub fn is_announcing(&self) -> bool {
         self.shared.is_announcing.load(Ordering::Relaxed)
     }
 
-    /// Announces the answers that were given since the last call. Called by the driver, from its start on.
+    /// Announces the answers that were given since the last call. Called by the driver, from its
+    /// start on.
     pub fn announce(&self) {
         self.shared.is_announcing.store(true, Ordering::Relaxed);
         self.shared.announcer.get().into_iter().for_each(|announce| announce());
     }
 
-    /// Sets the forwarder for replies to clients that wait at another replica. Later calls have no effect.
+    /// Sets the forwarder for replies to clients that wait at another replica. Later calls have no
+    /// effect.
     pub fn forward_by(&self, forwarder: Forwarder) {
         let _ = self.shared.forwarder.set(forwarder);
     }
 
-    /// Forwards a reply to a client that waits at another replica. Without a gateway, it is dropped.
+    /// Forwards a reply to a client that waits at another replica. Without a gateway, it is
+    /// dropped.
     pub fn pass_on(&self, client: ClientId, reply: Reply) {
         if let Some(forwarder) = self.shared.forwarder.get() {
             forwarder(client, reply);

@@ -1,5 +1,5 @@
-//! The clocks that a node reads while it starts and when it serves clients. They are the machine's clocks, unless a simulation has
-//! replaced them for the current thread.
+//! The clocks that a node reads while it starts and when it serves clients. They are the machine's
+//! clocks, unless a simulation has replaced them for the current thread.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -19,7 +19,8 @@ pub(crate) fn of_day() -> Duration {
     SIMULATED.get().map_or_else(real, |(_, of_day)| of_day)
 }
 
-/// Stops both clocks of this thread at these readings, until the next call. Without readings, they are the machine's again.
+/// Stops both clocks of this thread at these readings, until the next call. Without readings, they
+/// are the machine's again.
 pub fn simulate(readings: Option<(Instant, Duration)>) {
     SIMULATED.set(readings);
 }

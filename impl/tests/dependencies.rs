@@ -20,7 +20,8 @@ fn dependencies(package: &str) -> Vec<String> {
     lines.iter().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
 }
 
-/// Otherwise `cargo test` compiles that library again, and all that `cargo run --bin check` has built on it.
+/// Otherwise `cargo test` compiles that library again, and all that `cargo run --bin check` has
+/// built on it.
 #[test]
 fn tests_need_no_other_features_of_a_library_than_programs() {
     let [programs, tests] = ["normal,build", "normal,build,dev"]

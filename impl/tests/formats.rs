@@ -1,4 +1,5 @@
-//! Tests that nodes understand the examples of `spec-docs/specification/formats.md` as it explains them.
+//! Tests that nodes understand the examples of `spec-docs/specification/formats.md` as it explains
+//! them.
 
 use std::path::Path;
 

@@ -1,5 +1,5 @@
-//! Traffic between replicas and writes to their disks under load, counted: three drivers on one thread, with simulated
-//! time.
+//! Traffic between replicas and writes to their disks under load, counted: three drivers on one
+//! thread, with simulated time.
 
 #![expect(clippy::disallowed_methods, reason = "tests look into replicas")]
 
@@ -19,7 +19,8 @@ use holdfast_node::moment::Moment;
 use holdfast_node::submission::Submission;
 use holdfast_node::wire::{Boot, Identity, Wire};
 
-/// In each round, every replica handles what has arrived, and commits once. So an update takes three.
+/// In each round, every replica handles what has arrived, and commits once. So an update takes
+/// three.
 const ROUND: Duration = Duration::from_millis(1);
 
 /// The duration of a round on a busy machine.

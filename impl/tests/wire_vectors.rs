@@ -1,4 +1,5 @@
-//! Generates `spec-docs/specification/vectors/wire.jsonl` from the code of nodes, and tests that the file is up to date.
+//! Generates `spec-docs/specification/vectors/wire.jsonl` from the code of nodes, and tests that
+//! the file is up to date.
 
 use std::path::Path;
 
@@ -21,7 +22,8 @@ const FILE: &str = "../spec-docs/specification/vectors/wire.jsonl";
 /// With this environment variable set, the test writes the file.
 const REWRITE: &str = "HOLDFAST_REWRITE_VECTORS";
 
-/// The wire version of the vectors. Later versions have the same handshake, and nodes have to keep these bytes for older peers.
+/// The wire version of the vectors. Later versions have the same handshake, and nodes have to keep
+/// these bytes for older peers.
 const PUBLISHED: u8 = 5;
 
 const SECRET: [u8; 32] = [1; 32];
@@ -99,7 +101,8 @@ fn hex_word(word: u64) -> String {
     hex(&word.to_le_bytes())
 }
 
-/// Nodes publish only the digest of their text, so an equal digest is what shows that this text is theirs.
+/// Nodes publish only the digest of their text, so an equal digest is what shows that this text is
+/// theirs.
 fn settings(protocol: &'static str, policies: &'static str, changes: &[Replacement]) -> Vector {
     let defaults = default_settings(protocol).to_owned();
     let text = changes.iter().fold(defaults, |text, (old, new)| text.replace(old, new));
@@ -178,7 +181,8 @@ fn next_datagram(wire: &mut Wire, to: ReplicaId) -> Vec<u8> {
     datagram
 }
 
-/// Passes the next datagram of `sender` to `receiver`, whose id is `to`, and tests that `message` arrives with it.
+/// Passes the next datagram of `sender` to `receiver`, whose id is `to`, and tests that `message`
+/// arrives with it.
 fn pass(
     sender: &mut Wire,
     receiver: &mut Wire,

@@ -6,7 +6,8 @@
 //! $ cargo run --example stateright -- asynchronous-failover explore   # Stateright's Explorer
 //! ```
 //!
-//! Stateright finds a liveness violation if the run gets stuck, but not if it loops forever. See [`Cluster`].
+//! Stateright finds a liveness violation if the run gets stuck, but not if it loops forever. See
+//! [`Cluster`].
 
 use holdfast_models::cluster::Cluster;
 use holdfast_models::single_leader::scenarios::SECTIONS;
@@ -29,8 +30,8 @@ fn main() -> Result<(), String> {
             if property.expectation == Expectation::Always
                 && checker.discovery(property.name).is_some()
             {
-                // Stateright overwrites a counterexample with every later one. So the shortest is the one
-                // that appears first as the depth limit rises.
+                // Stateright overwrites a counterexample with every later one. So the shortest is
+                // the one that appears first as the depth limit rises.
                 for depth in 1.. {
                     let shallow = cluster.clone().checker().target_max_depth(depth);
                     shallow.spawn_bfs().join().assert_no_discovery(property.name);

@@ -1,5 +1,5 @@
-//! Replication protocols as pure state machines, together with the consistency guarantees for their clients and the cluster model in
-//! which the protocols are explored.
+//! Replication protocols as pure state machines, together with the consistency guarantees for their
+//! clients and the cluster model in which the protocols are explored.
 //!
 //! Read the modules in this order:
 //!
@@ -7,14 +7,17 @@
 //! - [`vocabulary`] has the types that all protocols share, such as keys, requests and replies.
 //! - Each protocol then has a module of its own.
 //! - [`consistency`] checks the history that clients observed, independently of any protocol.
-//! - `cluster` is the Stateright model of a cluster, which works with any protocol. It needs the feature `model-checking`. That
-//!   feature also enables each protocol's invariants and its table of scenarios.
+//! - `cluster` is the Stateright model of a cluster, which works with any protocol. It needs the
+//!   feature `model-checking`. That feature also enables each protocol's invariants and its table
+//!   of scenarios.
 //!
-//! The protocols, the interface that they implement (the contract) and the cluster model are separate packages, so that an edit
-//! recompiles as little as possible. This package re-exports them all.
+//! The protocols, the interface that they implement (the contract) and the cluster model are
+//! separate packages, so that an edit recompiles as little as possible. This package re-exports
+//! them all.
 //!
-//! The protocols deliberately use no clocks, sockets, files, randomness, threads or unordered maps, so every step is deterministic. A
-//! step receives the time as an argument, and returns a value that describes the effects to carry out.
+//! The protocols deliberately use no clocks, sockets, files, randomness, threads or unordered maps,
+//! so every step is deterministic. A step receives the time as an argument, and returns a value
+//! that describes the effects to carry out.
 
 pub use holdfast_contract::{consistency, encoding, protocol, settings, vocabulary};
 pub use {
@@ -25,8 +28,8 @@ pub use {
 #[cfg(feature = "model-checking")]
 pub use {holdfast_cluster as cluster, holdfast_contract::renaming};
 
-/// Multi-leader replication: several replicas accept updates and exchange them. The protocols differ in how they
-/// order or merge concurrent updates. Document: `spec-docs/multi-leader.md`.
+/// Multi-leader replication: several replicas accept updates and exchange them. The protocols
+/// differ in how they order or merge concurrent updates. Document: `spec-docs/multi-leader.md`.
 pub mod multi_leader {
     pub use holdfast_certification as certification;
     pub use holdfast_convergent as convergent;

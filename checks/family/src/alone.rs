@@ -1,5 +1,5 @@
-//! Presents the single-replica check, which tests one replica against simulated peers, as ordinary scenarios, with names such as
-//! `single-leader:alone/votes-among-5`.
+//! Presents the single-replica check, which tests one replica against simulated peers, as ordinary
+//! scenarios, with names such as `single-leader:alone/votes-among-5`.
 
 use holdfast_cluster::{Alone, Conditions, Property, Scenario, Verdict, interned};
 
@@ -9,7 +9,8 @@ use crate::family::Protocols;
 /// The title of the section that lists the single-replica scenarios.
 pub const SECTION: &str = "Replicas alone";
 
-/// The suffix of a family's name that selects its single-replica check. One scenario is named `FAMILY:alone/NAME`.
+/// The suffix of a family's name that selects its single-replica check. One scenario is named
+/// `FAMILY:alone/NAME`.
 #[doc(hidden)]
 pub const ALONE: &str = ":alone";
 
@@ -40,7 +41,8 @@ pub(crate) fn worlds<P: Protocols>(wanted: Wanted<'_>) -> Vec<Entry> {
     P::alone().into_iter().filter_map(entry).collect()
 }
 
-/// Converts `world` into a scenario that claims that its properties hold. Omits those that its settings and faults do not guarantee.
+/// Converts `world` into a scenario that claims that its properties hold. Omits those that its
+/// settings and faults do not guarantee.
 fn scenario<P: Protocols>(name: &'static str, world: &Alone<P>) -> Scenario<P> {
     let conditions = Conditions::of(world.environment, &[]);
     let is_promised = |property: &&Property<P>| {

@@ -1,4 +1,5 @@
-//! The file format for recorded calls: the requests that clients sent to running nodes, and the responses that they received.
+//! The file format for recorded calls: the requests that clients sent to running nodes, and the
+//! responses that they received.
 
 use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal};

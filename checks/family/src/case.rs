@@ -16,7 +16,8 @@ use crate::walks::Place;
 pub struct Case {
     /// The name in reports and on the command line.
     pub name: &'static str,
-    /// The properties, in the cluster's order. The last checks the search's own assumption that obsolete messages are ignored.
+    /// The properties, in the cluster's order. The last checks the search's own assumption that
+    /// obsolete messages are ignored.
     pub statements: Vec<Statement>,
     /// The model to explore.
     pub cluster: Arc<dyn Explorable>,
@@ -37,7 +38,8 @@ impl Case {
         Place { name: self.name, statements: &self.statements, cluster: &*self.cluster }
     }
 
-    /// The job that explores this case, and expects the `claimed` verdict, if any, for every property.
+    /// The job that explores this case, and expects the `claimed` verdict, if any, for every
+    /// property.
     #[must_use]
     pub fn job(&self, claimed: Option<Verdict>, time: Allowance) -> Job<'_> {
         let claims = self.statements.iter().map(|statement| (*statement, claimed)).collect();

@@ -1,5 +1,6 @@
-//! The catalogue lists the protocol families, and groups the scenarios of each into sections. A family is one protocol with all its
-//! settings and scenarios. The catalogue hides the protocols' Rust types, so that one list can hold them all.
+//! The catalogue lists the protocol families, and groups the scenarios of each into sections. A
+//! family is one protocol with all its settings and scenarios. The catalogue hides the protocols'
+//! Rust types, so that one list can hold them all.
 
 mod by_flags;
 
@@ -50,7 +51,8 @@ pub struct Family {
     pub left_out: &'static [(&'static str, &'static str)],
     /// The theorems about the protocol, which hold for any number of replicas.
     pub theorems: &'static [&'static Theorem],
-    /// Evaluates a theorem's statements in the scenarios that it covers, in at most the given number of states of each.
+    /// Evaluates a theorem's statements in the scenarios that it covers, in at most the given
+    /// number of states of each.
     pub tried: fn(&Theorem, usize) -> Option<Trial>,
     /// Adds the flags of a configuration to a command.
     pub flags: fn(clap::Command) -> clap::Command,
@@ -112,7 +114,8 @@ impl Family {
         }
     }
 
-    /// The configuration with these settings, limits and faults, each with its value. All others have their defaults.
+    /// The configuration with these settings, limits and faults, each with its value. All others
+    /// have their defaults.
     ///
     /// # Errors
     /// If there is no such setting or value, or if they do not fit together.
@@ -126,8 +129,9 @@ impl Family {
         (self.chosen)(&settings.collect::<Vec<_>>())
     }
 
-    /// Reads the settings of a cluster file, scaled down for model checking. Returns `None` if the file is for another protocol. The values
-    /// in `instead` override the file's, where nodes accept them.
+    /// Reads the settings of a cluster file, scaled down for model checking. Returns `None` if the
+    /// file is for another protocol. The values in `instead` override the file's, where nodes
+    /// accept them.
     ///
     /// # Errors
     /// If nodes would reject the file's structure or policies.
@@ -139,7 +143,8 @@ impl Family {
         (self.in_file)(source, instead)
     }
 
-    /// The family's generated scenarios. `None` if the protocol does not describe how to generate them.
+    /// The family's generated scenarios. `None` if the protocol does not describe how to generate
+    /// them.
     #[must_use]
     pub fn generated(&self) -> Option<Generated> {
         (self.generated)()

@@ -1,13 +1,14 @@
-//! Converts the configuration in the nodes' cluster file into the model checker's settings for the same protocol, so that a deployment
-//! can be model-checked.
+//! Converts the configuration in the nodes' cluster file into the model checker's settings for the
+//! same protocol, so that a deployment can be model-checked.
 
 use holdfast_cluster::interned;
 use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 
 use crate::family::{Protocols, Setting};
 
-/// The settings that nodes run with the file `source`, scaled down for a model. Those of `instead` that nodes accept replace
-/// the file's, so that defaults follow them. `None` if the file is about another protocol.
+/// The settings that nodes run with the file `source`, scaled down for a model. Those of `instead`
+/// that nodes accept replace the file's, so that defaults follow them. `None` if the file is about
+/// another protocol.
 pub(crate) fn settings<P: Protocols>(
     source: &Source<'_>,
     instead: &[(&str, &str)],

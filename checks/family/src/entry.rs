@@ -1,4 +1,5 @@
-//! An entry in the catalogue of all scenarios. An entry wraps one scenario and hides the Rust type of its protocol.
+//! An entry in the catalogue of all scenarios. An entry wraps one scenario and hides the Rust type
+//! of its protocol.
 
 use std::sync::Arc;
 
@@ -48,7 +49,8 @@ pub struct Entry {
     pub clients: &'static [Client],
     /// Its properties that hold for any number of replicas.
     pub proved: Vec<Proved>,
-    /// The properties with their expected verdicts. The last checks the search's own assumption that obsolete messages are ignored.
+    /// The properties with their expected verdicts. The last checks the search's own assumption
+    /// that obsolete messages are ignored.
     pub claims: Vec<(Statement, Verdict)>,
     /// The subject of each property, in the order of `claims`.
     pub subjects: Vec<Subject>,
@@ -56,7 +58,8 @@ pub struct Entry {
     pub problem: Option<String>,
     /// The cluster to explore.
     pub cluster: Arc<dyn Explorable>,
-    /// The cluster with its disabled safeguard switched on again. `None` unless exactly one safeguard is off.
+    /// The cluster with its disabled safeguard switched on again. `None` unless exactly one
+    /// safeguard is off.
     pub safeguarded: Option<Safeguarded>,
 }
 
@@ -151,8 +154,9 @@ impl Entry {
 
     /// A copy of this scenario that claims only its guarantees and its proof.
     ///
-    /// A failed postcondition ends a path, and a message that is wrongly declared obsolete is never delivered. Both can hide
-    /// real harm, so this scenario skips postconditions and keeps every message.
+    /// A failed postcondition ends a path, and a message that is wrongly declared obsolete is never
+    /// delivered. Both can hide real harm, so this scenario skips postconditions and keeps every
+    /// message.
     #[doc(hidden)]
     #[must_use]
     pub fn relaxed(&self) -> Option<Self> {
@@ -177,8 +181,8 @@ impl Entry {
         })
     }
 
-    /// Whether `filter` is part of the name of the scenario, its family, section or rows, or of one of its
-    /// properties, or names an invariant that it checks.
+    /// Whether `filter` is part of the name of the scenario, its family, section or rows, or of one
+    /// of its properties, or names an invariant that it checks.
     #[must_use]
     pub fn matches(&self, filter: &str) -> bool {
         let filter = filter.to_lowercase();
@@ -204,7 +208,8 @@ impl Entry {
         names.position(|it| it == name)
     }
 
-    /// The index of the property called `name`, or of the one that checks the invariant of that name.
+    /// The index of the property called `name`, or of the one that checks the invariant of that
+    /// name.
     ///
     /// # Errors
     /// If the scenario checks no such property.
@@ -222,7 +227,8 @@ impl Entry {
         })
     }
 
-    /// The most interesting property: the first that is violated, else the first that is reached, else the first.
+    /// The most interesting property: the first that is violated, else the first that is reached,
+    /// else the first.
     #[must_use]
     pub fn most_telling(&self) -> usize {
         let first = |wanted: fn(Verdict) -> bool| {

@@ -1,5 +1,5 @@
-//! Defines the interface through which the command line uses a protocol family, which is one protocol with all its settings and
-//! scenarios.
+//! Defines the interface through which the command line uses a protocol family, which is one
+//! protocol with all its settings and scenarios.
 
 mod by_hand;
 mod command_line;
@@ -24,7 +24,8 @@ pub use by_hand::{Settings, read, safeguards};
 use command_line::flags;
 pub(crate) use command_line::question;
 
-/// The description of a protocol for the command line: its settings, scenarios, properties and theorems.
+/// The description of a protocol for the command line: its settings, scenarios, properties and
+/// theorems.
 pub trait Protocols: Narrate {
     /// A rule of the protocol that a scenario can switch off, to show why it is needed.
     type Safeguard: Copy + Debug + Send + Sync + 'static;
@@ -41,11 +42,12 @@ pub trait Protocols: Narrate {
     const NEVER_VIOLATED: &'static [(&'static str, &'static str)];
     /// Kinds of steps that no quick scenario has, with reasons.
     const NEVER_EXERCISED: &'static [(&'static str, &'static str)];
-    /// Messages, timers and field values that a stage of `check` need not deliver, with reasons. Each is written as the report
-    /// of a run names it, such as `single-replica: Confirm.asked_at is not 0`.
+    /// Messages, timers and field values that a stage of `check` need not deliver, with reasons.
+    /// Each is written as the report of a run names it, such as
+    /// `single-replica: Confirm.asked_at is not 0`.
     const NEVER_DELIVERED: &'static [(&'static str, &'static str)] = &[];
-    /// The names of the scenarios whose claims rely on their exact requests, or on their limits of timeouts and ticks. They get no long
-    /// random runs.
+    /// The names of the scenarios whose claims rely on their exact requests, or on their limits of
+    /// timeouts and ticks. They get no long random runs.
     const BOUNDED: &'static [&'static str] = &[];
     /// Known facts that no scenario shows, with reasons.
     const LEFT_OUT: &'static [(&'static str, &'static str)];
@@ -53,11 +55,13 @@ pub trait Protocols: Narrate {
     /// The theorems about the protocol, which hold for any number of replicas.
     const THEOREMS: &'static [&'static Theorem] = &[];
 
-    /// The mappings from cluster states to the theorems' relations, with which `prove --try` tests their statements.
+    /// The mappings from cluster states to the theorems' relations, with which `prove --try` tests
+    /// their statements.
     const SHOWN: &'static [Shown<Self>] = &[];
 
-    /// The theorem by which the property called `name` holds with this configuration in `environment`, whatever its size
-    /// and however often its faults happen. `None` if there is none.
+    /// The theorem by which the property called `name` holds with this configuration in
+    /// `environment`, whatever its size and however often its faults happen. `None` if there is
+    /// none.
     fn theorem(
         &self,
         _name: &str,
@@ -98,20 +102,22 @@ pub trait Protocols: Narrate {
         self
     }
 
-    /// The protocol's settings, including safeguards. A protocol that returns `None` implements [`Self::flags`], [`Self::settings`] and
-    /// [`Self::question`] itself.
+    /// The protocol's settings, including safeguards. A protocol that returns `None` implements
+    /// [`Self::flags`], [`Self::settings`] and [`Self::question`] itself.
     #[must_use]
     fn table() -> Option<Table<Self>> {
         None
     }
 
-    /// The settings and defaults with which nodes run this protocol, if nodes have defaults of their own.
+    /// The settings and defaults with which nodes run this protocol, if nodes have defaults of
+    /// their own.
     #[must_use]
     fn deployment() -> Option<Deployment<Self>> {
         None
     }
 
-    /// The events and values from which scenarios are generated. `None` disables generated scenarios.
+    /// The events and values from which scenarios are generated. `None` disables generated
+    /// scenarios.
     #[must_use]
     fn repertoire() -> Option<Repertoire<Self>> {
         None
@@ -149,23 +155,26 @@ pub trait Protocols: Narrate {
         Triggers::default()
     }
 
-    /// Whether a read-modify-write operation, such as an increment, runs as a separate read and write, so that other updates can come in
-    /// between.
+    /// Whether a read-modify-write operation, such as an increment, runs as a separate read and
+    /// write, so that other updates can come in between.
     fn modifies_in_steps(&self) -> bool {
         false
     }
 
-    /// Whether requests are deduplicated across replicas. If not, a write that a client retries at another replica counts as two writes.
+    /// Whether requests are deduplicated across replicas. If not, a write that a client retries at
+    /// another replica counts as two writes.
     fn recognises_requests(&self) -> bool {
         true
     }
 
-    /// A smaller number of replicas with which this configuration has the same guarantees, if there is one.
+    /// A smaller number of replicas with which this configuration has the same guarantees, if there
+    /// is one.
     fn enough_replicas(&self) -> Option<u8> {
         None
     }
 
-    /// Whether the protocol has registers. Without them `ask` only uses environments and clients of handwritten scenarios.
+    /// Whether the protocol has registers. Without them `ask` only uses environments and clients of
+    /// handwritten scenarios.
     #[must_use]
     fn has_registers() -> bool {
         true
@@ -174,7 +183,8 @@ pub trait Protocols: Narrate {
     /// The heading of the protocol's flags in `--help`.
     const HEADING: &'static str = "Policies";
 
-    /// The setting behind which `--tokens` is listed, if clients may send the token of what they have seen.
+    /// The setting behind which `--tokens` is listed, if clients may send the token of what they
+    /// have seen.
     const TOKENS_AFTER: Option<&'static str> = None;
 
     /// Adds the flags of a configuration to a command.
@@ -182,7 +192,8 @@ pub trait Protocols: Narrate {
         flags::<Self>(command)
     }
 
-    /// Selects the properties that `ask` checks for this configuration in `world`. By default it selects all.
+    /// Selects the properties that `ask` checks for this configuration in `world`. By default it
+    /// selects all.
     fn asked(self, world: &World) -> Question<Self> {
         let _ = world;
         let replicas = self.replicas();
@@ -230,7 +241,8 @@ pub(crate) fn differences<P: Protocols>(table: Option<&Table<P>>, of: &P) -> Vec
     table.differences(of).into_iter().flat_map(told).collect()
 }
 
-/// Adapts `table` to model checking: limits the number of replicas, and adds the setting that switches safeguards off.
+/// Adapts `table` to model checking: limits the number of replicas, and adds the setting that
+/// switches safeguards off.
 #[must_use]
 pub fn explored<P: Protocols>(mut table: Table<P>) -> Table<P> {
     for setting in &mut table.settings {
@@ -244,11 +256,12 @@ pub fn explored<P: Protocols>(mut table: Table<P>) -> Table<P> {
 /// The settings that count replicas.
 pub(crate) const SIZES: [&str; 4] = ["replicas", "n", "w", "r"];
 
-/// The largest clusters that can be asked about. More than seven replicas are too many to explore, but some guarantees are proved for any
-/// number.
+/// The largest clusters that can be asked about. More than seven replicas are too many to explore,
+/// but some guarantees are proved for any number.
 const MOST_REPLICAS: i64 = 16;
 
-/// Creates the setting that switches safeguards off. `usage` has its name and placeholder, as in `without <SAFEGUARD>`.
+/// Creates the setting that switches safeguards off. `usage` has its name and placeholder, as in
+/// `without <SAFEGUARD>`.
 #[must_use]
 pub fn without<P: Protocols>(usage: &'static str, about: &'static str) -> settings::Setting<P> {
     let get = |of: &P| Some(of.without().join(",")).filter(|off| !off.is_empty());
@@ -276,8 +289,8 @@ pub const ONLY_FAULTS: &str =
 
 /// Expands, inside an `impl` of [`Protocols`], to the items that all built-in protocols share.
 ///
-/// `Safeguard`, `Safeguards` and `scenarios` must be in scope. The argument names the constructor of the default configuration, and the
-/// field with the number of replicas:
+/// `Safeguard`, `Safeguards` and `scenarios` must be in scope. The argument names the constructor
+/// of the default configuration, and the field with the number of replicas:
 ///
 /// ```text
 /// holdfast_family::layout!(Leaderless::majority(copies));

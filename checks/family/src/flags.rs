@@ -1,5 +1,5 @@
-//! Converts between command-line flags and settings, so that other modules handle only pairs of a setting's name and value, and never
-//! flags.
+//! Converts between command-line flags and settings, so that other modules handle only pairs of a
+//! setting's name and value, and never flags.
 
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use clap::parser::ValueSource;

@@ -1,19 +1,21 @@
-//! Lets the guided search take turns with an exhaustive search that has become large. So a user learns of a deep bug in seconds, and
-//! not after the time limit.
+//! Lets the guided search take turns with an exhaustive search that has become large. So a user
+//! learns of a deep bug in seconds, and not after the time limit.
 
 use std::sync::mpsc::channel;
 
 use crate::explore::{Cause, End, Explorable, Exploration, Guided, Strategy, Ticket};
 
-/// The number of states at which the guided search begins. A smaller exhaustive search ends soon, and finds the shortest traces.
+/// The number of states at which the guided search begins. A smaller exhaustive search ends soon,
+/// and finds the shortest traces.
 const LARGE: usize = 20_000;
 
-/// The steps of the guided search for each explored state. After `EAGER_STEPS`, it gets only one step for every four states.
+/// The steps of the guided search for each explored state. After `EAGER_STEPS`, it gets only one
+/// step for every four states.
 const STEPS_A_STATE: usize = 10;
 const EAGER_STEPS: usize = 2_000_000;
 
-/// Runs `explore`, which searches `cluster` under `ticket`. If the guided search violates a `promised` property first, the result has
-/// its trace, and ends with [`Cause::Violation`].
+/// Runs `explore`, which searches `cluster` under `ticket`. If the guided search violates a
+/// `promised` property first, the result has its trace, and ends with [`Cause::Violation`].
 pub fn beside(
     cluster: &dyn Explorable,
     promised: Vec<usize>,

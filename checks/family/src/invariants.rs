@@ -1,7 +1,8 @@
 //! The three invariants of replication, and the properties by which each protocol checks them.
 //!
-//! Each invariant has one name, which is accepted wherever a command takes a property. What a replica *holds* differs between protocols, so
-//! the properties themselves are defined in each protocol's folder `check`: Raft's in `properties.rs` and `intersection.rs`.
+//! Each invariant has one name, which is accepted wherever a command takes a property. What a
+//! replica *holds* differs between protocols, so the properties themselves are defined in each
+//! protocol's folder `check`: Raft's in `properties.rs` and `intersection.rs`.
 
 use crate::error::Failure;
 use crate::suggest::unknown;
@@ -68,8 +69,9 @@ pub const QUORUMS_INTERSECT: Invariant = Invariant {
     ],
 };
 
-/// Convergence. The first property of each protocol lets messages be repeated until they arrive. `replicas-recover` follows a few
-/// fault-free schedules instead, as generated scenarios and random runs do.
+/// Convergence. The first property of each protocol lets messages be repeated until they arrive.
+/// `replicas-recover` follows a few fault-free schedules instead, as generated scenarios and random
+/// runs do.
 pub const REPLICAS_CONVERGE: Invariant = Invariant {
     name: "replicas-converge",
     sentence: "Once faults and requests end, all replicas of a key come to hold the same data.",
@@ -98,7 +100,8 @@ impl Invariant {
         INVARIANTS.into_iter().find(|it| it.name == name)
     }
 
-    /// The properties by which `family` checks it. A protocol of your own may use those of any family.
+    /// The properties by which `family` checks it. A protocol of your own may use those of any
+    /// family.
     pub fn properties(&self, family: &str) -> impl Iterator<Item = &'static str> {
         let is_built_in = self.protocols.iter().any(|(it, _)| *it == family);
         let own = self.protocols.iter().filter(move |(it, _)| !is_built_in || *it == family);
@@ -115,8 +118,8 @@ impl Invariant {
     }
 }
 
-/// The property among the `known` ones of `family` that `name` selects: the property of that name, or else the one that checks the
-/// invariant of that name.
+/// The property among the `known` ones of `family` that `name` selects: the property of that name,
+/// or else the one that checks the invariant of that name.
 pub fn selected(
     name: &str,
     family: &str,

@@ -1,9 +1,10 @@
-//! Describes protocols to the command line. A protocol *family* is one protocol with all its settings and scenarios. The code in this
-//! package works for any protocol.
+//! Describes protocols to the command line. A protocol *family* is one protocol with all its
+//! settings and scenarios. The code in this package works for any protocol.
 //!
-//! A family describes itself by implementing [`family::Protocols`]. A protocol outside this project can implement the shorter
-//! [`own::Own`] instead. [`catalog`] holds the same descriptions with the protocol's type erased, and [`configuration`] represents the
-//! configuration that a user asks about. [`ask`] explores configurations that have no handwritten scenario, [`schedule`] runs many
+//! A family describes itself by implementing [`family::Protocols`]. A protocol outside this project
+//! can implement the shorter [`own::Own`] instead. [`catalog`] holds the same descriptions with the
+//! protocol's type erased, and [`configuration`] represents the configuration that a user asks
+//! about. [`ask`] explores configurations that have no handwritten scenario, [`schedule`] runs many
 //! searches, and [`verdict`] compares the results with the expected verdicts.
 
 pub mod alone;

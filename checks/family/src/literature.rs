@@ -1,5 +1,5 @@
-//! Lists the published sources of known facts about replication. A scenario cites each fact that it confirms or refutes by a number,
-//! such as `A37`.
+//! Lists the published sources of known facts about replication. A scenario cites each fact that it
+//! confirms or refutes by a number, such as `A37`.
 
 /// Papers, manuals and reports, each with the facts that it shows.
 const SOURCES: &[(&str, &[&str])] = &[

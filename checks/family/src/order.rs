@@ -1,5 +1,5 @@
-//! Sorts the short lists of generic code. The standard library's sort takes 7 KB of machine code for each type and closure, and every
-//! protocol would compile its own copies.
+//! Sorts the short lists of generic code. The standard library's sort takes 7 KB of machine code
+//! for each type and closure, and every protocol would compile its own copies.
 
 /// A stable insertion sort.
 pub(crate) fn sort_few<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {

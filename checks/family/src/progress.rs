@@ -1,4 +1,5 @@
-//! Shows the progress of searches. On a terminal it draws progress bars, and otherwise it prints a line from time to time.
+//! Shows the progress of searches. On a terminal it draws progress bars, and otherwise it prints a
+//! line from time to time.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;

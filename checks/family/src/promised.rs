@@ -1,4 +1,5 @@
-//! Decides whether a property is guaranteed under the settings and faults of a scenario, for any protocol.
+//! Decides whether a property is guaranteed under the settings and faults of a scenario, for any
+//! protocol.
 
 use holdfast_cluster::{Client, Conditions, Environment, Judge, Property};
 use holdfast_contract::consistency::Guarantee;
@@ -19,7 +20,8 @@ pub enum Promised {
     Unknown,
 }
 
-/// Looks up whether `protocol` guarantees `property`, either directly or through a stronger guarantee.
+/// Looks up whether `protocol` guarantees `property`, either directly or through a stronger
+/// guarantee.
 pub(crate) fn promised<P: Protocols>(
     protocol: &P,
     property: &str,

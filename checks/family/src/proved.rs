@@ -1,8 +1,9 @@
-//! Finds the properties of a configuration that a theorem proves for any number of replicas. A theorem is cited only if it covers
-//! every network and fault that the user's flags allow.
+//! Finds the properties of a configuration that a theorem proves for any number of replicas. A
+//! theorem is cited only if it covers every network and fault that the user's flags allow.
 //!
-//! To be cited, a theorem has to cover every kind of network, and crashes, unless a flag rules them out. No theorem is cited if the
-//! configuration never acknowledges a write, or if losing one replica can lose a write.
+//! To be cited, a theorem has to cover every kind of network, and crashes, unless a flag rules them
+//! out. No theorem is cited if the configuration never acknowledges a write, or if losing one
+//! replica can lose a write.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -32,7 +33,8 @@ pub(crate) fn of_question<P: Protocols>(world: &World, question: &Question<P>) -
         Data::Counter => COUNTS,
         Data::Set | Data::Text => return Vec::new(),
     };
-    // If no write can be acknowledged, cite no theorem, so that the search reports the guarantee as never exercised.
+    // If no write can be acknowledged, cite no theorem, so that the search reports the guarantee as
+    // never exercised.
     let is_impaired = !said.down.is_empty() || !said.cut.is_empty();
     if is_impaired && !AnyCluster(question.cluster(said, &[]).erased()).can_serve() {
         return Vec::new();
@@ -43,7 +45,8 @@ pub(crate) fn of_question<P: Protocols>(world: &World, question: &Question<P>) -
     let names = guarantees.map(|guarantee| guarantee.name()).chain(names);
     let under =
         |said| those(&question.protocol, names.clone(), &environments(world, said), clients);
-    // If a lost replica can take a write with it, reads are correct only because none is answered any more.
+    // If a lost replica can take a write with it, reads are correct only because none is answered
+    // any more.
     let proved = under(said);
     if proved.len() < under(said.with_permanent_crashes(0)).len() {
         return Vec::new();
@@ -58,14 +61,16 @@ fn is_proved(theorem: &Theorem) -> bool {
     *known.entry(theorem.name).or_insert_with(|| theorem.prove(None, cores()).is_complete())
 }
 
-/// The environments that a theorem must cover: the one from the flags, and one with a crash unless a flag rules crashes out.
+/// The environments that a theorem must cover: the one from the flags, and one with a crash unless
+/// a flag rules crashes out.
 fn environments(world: &World, said: Environment) -> [Environment; 2] {
     let crashes = if world.is_given("crashes") { said.faults.crashes } else { 1 };
     let on = |usual| Environment { network: world.network.unwrap_or(usual), ..said };
     [on(NetworkKind::Datagram), on(NetworkKind::AtMostOnce).with_crashes(crashes)]
 }
 
-/// The properties of a scenario that are proved. No theorem covers preparations or repeated requests.
+/// The properties of a scenario that are proved. No theorem covers preparations or repeated
+/// requests.
 pub(crate) fn of_scenario<P: Protocols>(scenario: &Scenario<P>) -> Vec<Proved> {
     let mut steps = scenario.clients.iter().flat_map(|client| client.script);
     if steps.any(|step| step.directive().is_some()) {

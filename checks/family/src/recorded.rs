@@ -1,5 +1,5 @@
-//! Builds a scenario from a recorded run. The scenario has the same clients and requests as the run, and allows the same number of
-//! faults.
+//! Builds a scenario from a recorded run. The scenario has the same clients and requests as the
+//! run, and allows the same number of faults.
 
 use holdfast_cluster::{Client, Environment, NetworkKind, Property};
 use holdfast_contract::consistency::Guarantee;

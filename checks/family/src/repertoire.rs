@@ -1,10 +1,10 @@
-//! The information that a protocol gives to the generator of scenarios, such as which faults and requests apply to it, and which values
-//! to try for numeric settings.
+//! The information that a protocol gives to the generator of scenarios, such as which faults and
+//! requests apply to it, and which values to try for numeric settings.
 
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Request};
 
-/// The events of a protocol, and what its settings need in order to take effect. The settings themselves come from its
-/// [deployment](crate::family::Protocols::deployment).
+/// The events of a protocol, and what its settings need in order to take effect. The settings
+/// themselves come from its [deployment](crate::family::Protocols::deployment).
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Repertoire<P> {
@@ -12,18 +12,21 @@ pub struct Repertoire<P> {
     pub replicas: u8,
     /// The groups of events that apply to the protocol.
     pub events: Vec<Events>,
-    /// The values to try for settings that are not enumerations. A setting that is not listed is tried with 1 and 2.
+    /// The values to try for settings that are not enumerations. A setting that is not listed is
+    /// tried with 1 and 2.
     pub values: Vec<(&'static str, &'static [&'static str])>,
-    /// Features without which a setting, or one of its values, has no effect. For a setting that is not listed, the planner looks for such
-    /// an event.
+    /// Features without which a setting, or one of its values, has no effect. For a setting that is
+    /// not listed, the planner looks for such an event.
     pub needs: Vec<(&'static str, &'static [&'static str])>,
-    /// About the binary logarithm of the number of states in a scenario without features: one write, and no fault.
+    /// About the binary logarithm of the number of states in a scenario without features: one
+    /// write, and no fault.
     pub weight: i8,
     /// Whether the quick tier leaves its largest scenarios to the thorough one.
     pub has_small_quick_tier: bool,
     /// Overrides of the amount that a feature adds to `weight`. By default a setting adds nothing.
     pub weights: Vec<(&'static str, i8)>,
-    /// Combinations of features whose state spaces are infinite, since a counter grows with each copy of a message.
+    /// Combinations of features whose state spaces are infinite, since a counter grows with each
+    /// copy of a message.
     pub endless: Vec<&'static [&'static str]>,
     /// The timeouts with which a replica takes over, or stops waiting for another one.
     pub failover: fn(&P, Roles) -> Failover,
@@ -31,11 +34,14 @@ pub struct Repertoire<P> {
     pub has_controller: fn(&[(&str, &str)]) -> bool,
     /// The names of the timers with which the leader or coordinator detects that a member is lost.
     pub noticing: &'static [&'static str],
-    /// The settings that keep membership changes in the log, so that they are not compacted into a snapshot.
+    /// The settings that keep membership changes in the log, so that they are not compacted into a
+    /// snapshot.
     pub keeping_the_log: &'static [(&'static str, &'static str)],
-    /// Properties that search for an order of transactions, beside the guarantees that do. Random runs use the reference instead.
+    /// Properties that search for an order of transactions, beside the guarantees that do. Random
+    /// runs use the reference instead.
     pub of_transactions: &'static [&'static str],
-    /// Whether nodes with these settings pass a request on to their replica. Random runs send only such requests.
+    /// Whether nodes with these settings pass a request on to their replica. Random runs send only
+    /// such requests.
     pub supports: fn(&P, &Request) -> bool,
 }
 
@@ -66,7 +72,8 @@ impl<P> Repertoire<P> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Events {
-    /// Crashes, lost messages, partitions, retries; writes, reads and deletions; restarts and copies of disks.
+    /// Crashes, lost messages, partitions, retries; writes, reads and deletions; restarts and
+    /// copies of disks.
     Common,
     /// A third replica, for a protocol whose scenarios have two by default.
     ThirdReplica,
@@ -94,7 +101,8 @@ pub enum Events {
 pub struct Roles {
     /// The replica that takes over.
     pub successor: ReplicaId,
-    /// The other running members that the successor needs for a majority, as far as it can reach them.
+    /// The other running members that the successor needs for a majority, as far as it can reach
+    /// them.
     pub supporters: ReplicaSet,
 }
 
@@ -106,7 +114,8 @@ pub struct Failover {
 }
 
 impl Failover {
-    /// A failover in which all clocks advance by `ticks`, and then each replica in `suspecting` times out once.
+    /// A failover in which all clocks advance by `ticks`, and then each replica in `suspecting`
+    /// times out once.
     #[must_use]
     pub const fn by(suspecting: ReplicaSet, ticks: u8) -> Self {
         Self { suspecting, ticks }

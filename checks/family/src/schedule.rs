@@ -30,8 +30,8 @@ pub struct Job<'a> {
     pub claims: Vec<(Statement, Option<Verdict>)>,
     /// Its time limit.
     pub time: Allowance,
-    /// Whether the search ends as soon as every claim is decided. Otherwise all states are explored, also where only violations and
-    /// witnesses are claimed.
+    /// Whether the search ends as soon as every claim is decided. Otherwise all states are
+    /// explored, also where only violations and witnesses are claimed.
     pub ends_early: bool,
 }
 
@@ -40,7 +40,8 @@ pub struct Job<'a> {
 pub enum Allowance {
     /// A limit for this job alone.
     Own(Duration),
-    /// A share of the time that is left for all jobs. Time that one job does not need goes to later ones.
+    /// A share of the time that is left for all jobs. Time that one job does not need goes to later
+    /// ones.
     Shared {
         /// The time for all jobs.
         time: Duration,
@@ -95,7 +96,8 @@ enum Event {
 
 /// Receives the progress and results of jobs, which are identified by their index.
 pub trait Observer {
-    /// Called many times a second while a job runs, and once after it has ended. It can stop the job through `ticket`.
+    /// Called many times a second while a job runs, and once after it has ended. It can stop the
+    /// job through `ticket`.
     fn running(&mut self, job: usize, ticket: &Ticket) {
         let _ = (job, ticket);
     }
@@ -194,7 +196,8 @@ pub fn cores() -> usize {
     thread::available_parallelism().map_or(1, usize::from)
 }
 
-/// The result of `work` for each of `items`, in their order. Each thread takes the next item that is left.
+/// The result of `work` for each of `items`, in their order. Each thread takes the next item that
+/// is left.
 pub fn on_threads<T: Sync, R: Send>(
     items: &[T],
     threads: usize,
@@ -203,7 +206,8 @@ pub fn on_threads<T: Sync, R: Send>(
     on_threads_with(items, threads, || (), |(), item| work(item))
 }
 
-/// Like [`on_threads`], but each thread keeps a value of its own from one item to the next, which `new` makes.
+/// Like [`on_threads`], but each thread keeps a value of its own from one item to the next, which
+/// `new` makes.
 #[doc(hidden)]
 pub fn on_threads_with<T: Sync, W, R: Send>(
     items: &[T],

@@ -1,8 +1,9 @@
-//! Applies the environments and clients of a protocol's handwritten scenarios to other configurations.
+//! Applies the environments and clients of a protocol's handwritten scenarios to other
+//! configurations.
 //!
-//! A scenario consists of a configuration and a *situation*, which is an environment and clients with their scripts. If a scenario
-//! violates a property, its situation is known to put that property at risk. So a new configuration is explored in the situations of
-//! all scenarios.
+//! A scenario consists of a configuration and a *situation*, which is an environment and clients
+//! with their scripts. If a scenario violates a property, its situation is known to put that
+//! property at risk. So a new configuration is explored in the situations of all scenarios.
 
 mod mixtures;
 mod ways;
@@ -43,8 +44,8 @@ struct Situation<P: Protocols> {
     broken: BTreeSet<&'static str>,
 }
 
-/// The workloads for `question` in the situations of the handwritten scenarios, the most relevant first. A situation that only the scenario
-/// `except` has is omitted.
+/// The workloads for `question` in the situations of the handwritten scenarios, the most relevant
+/// first. A situation that only the scenario `except` has is omitted.
 ///
 /// # Errors
 /// If the flags name a replica that does not exist.
@@ -75,7 +76,8 @@ pub fn situations<P: Protocols>(
     Ok(found.into_iter().map(|situation| situation.workload(question)).collect())
 }
 
-/// The default workloads with more faults, as many as the configuration's policies need to have an effect.
+/// The default workloads with more faults, as many as the configuration's policies need to have an
+/// effect.
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
@@ -110,7 +112,8 @@ fn changes_members(clients: &[Client]) -> bool {
     asked.any(|ask| matches!(ask, Ask::AddReplica(_) | Ask::RemoveReplica(_)))
 }
 
-/// Adapts the scripts to the question's number of replicas. Clients send session tokens if the question says so.
+/// Adapts the scripts to the question's number of replicas. Clients send session tokens if the
+/// question says so.
 fn adapted<P: Protocols>(clients: &[Client], question: &Question<P>) -> Vec<Client> {
     let last = question.replicas - 1;
     let whom = |step: &Step| match step {
@@ -212,8 +215,8 @@ impl<P: Protocols> Situation<P> {
         ]
     }
 
-    /// Whether it is fair to check `property` here. No configuration can converge or stay live if messages are lost for good or the leader
-    /// is gone.
+    /// Whether it is fair to check `property` here. No configuration can converge or stay live if
+    /// messages are lost for good or the leader is gone.
     fn is_fair_to(&self, property: &Property<P>, question: &Question<P>) -> bool {
         let Environment { faults, cut, down, .. } = self.environment;
         // Without heartbeats, a follower may never hear what is committed.

@@ -1,4 +1,5 @@
-//! Prints a value as the Rust expression that constructs it, so that a scenario can be printed and pasted into a table of scenarios.
+//! Prints a value as the Rust expression that constructs it, so that a scenario can be printed and
+//! pasted into a table of scenarios.
 
 mod row;
 mod writer;
@@ -28,7 +29,8 @@ pub enum Source {
 }
 
 impl Source {
-    /// Omits the fields that equal those of `base`, with struct update syntax. `spelt` is the expression for `base`.
+    /// Omits the fields that equal those of `base`, with struct update syntax. `spelt` is the
+    /// expression for `base`.
     #[must_use]
     pub fn over(self, base: &Self, spelt: &str) -> Self {
         if self == *base {
@@ -61,8 +63,8 @@ impl Source {
         self
     }
 
-    /// The expression, broken into lines where it is too long. It begins `indent` columns to the right, and
-    /// `used` more are taken on its first line.
+    /// The expression, broken into lines where it is too long. It begins `indent` columns to the
+    /// right, and `used` more are taken on its first line.
     #[must_use]
     pub fn lines(&self, indent: usize, used: usize) -> String {
         let short = self.short();
@@ -188,7 +190,8 @@ fn plain(step: &Step) -> String {
     }
 }
 
-/// The expression for `protocol`, written as its differences from `base`. `spelt` is the expression for `base`.
+/// The expression for `protocol`, written as its differences from `base`. `spelt` is the expression
+/// for `base`.
 #[must_use]
 pub fn configuration<P: Serialize>(protocol: &P, base: &P, spelt: &str) -> Source {
     source(protocol).over(&source(base), spelt)

@@ -9,8 +9,8 @@ const MOST: usize = 3;
 /// The maximum number of names that are listed if none is similar.
 const MOST_LISTED: usize = 20;
 
-/// The error for an unknown name, with the most similar `names`. If none is similar, it lists all names, or says
-/// where to find them.
+/// The error for an unknown name, with the most similar `names`. If none is similar, it lists all
+/// names, or says where to find them.
 pub fn unknown<'a>(what: &str, asked: &str, names: impl IntoIterator<Item = &'a str>) -> String {
     let names: BTreeSet<_> = names.into_iter().collect();
     let near = nearest(asked, names.iter().copied());

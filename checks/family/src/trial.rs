@@ -1,9 +1,10 @@
-//! Evaluates the statements of a theorem in the reachable states of small clusters, to find false statements before a proof is
-//! attempted.
+//! Evaluates the statements of a theorem in the reachable states of small clusters, to find false
+//! statements before a proof is attempted.
 //!
-//! The main search cannot evaluate a theorem's statements, because they are data and it takes each property as a function pointer. So
-//! this module has a small search of its own, which visits up to 5,000 whole states of a scenario. If that misses too many false
-//! statements, consider adapting the main search.
+//! The main search cannot evaluate a theorem's statements, because they are data and it takes each
+//! property as a function pointer. So this module has a small search of its own, which visits up to
+//! 5,000 whole states of a scenario. If that misses too many false statements, consider adapting
+//! the main search.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
@@ -17,7 +18,8 @@ use holdfast_search::found::Then;
 
 use crate::explore::{AnyCluster, Trace};
 
-/// Maps the states of a protocol to the relations of a theorem. A statement that uses an unmapped relation cannot be evaluated.
+/// Maps the states of a protocol to the relations of a theorem. A statement that uses an unmapped
+/// relation cannot be evaluated.
 pub struct Shown<P: Protocol> {
     /// The theorem whose statements are evaluated.
     pub theorem: &'static Theorem,
@@ -30,7 +32,8 @@ pub struct Shown<P: Protocol> {
 /// The result of trying the statements of a theorem.
 #[derive(Clone, Debug, Default)]
 pub struct Trial {
-    /// For each scenario: its name, the number of visited states, and whether these were all its states.
+    /// For each scenario: its name, the number of visited states, and whether these were all its
+    /// states.
     pub explored: Vec<(&'static str, usize, bool)>,
     /// Each statement with its result, in the order of the theorem.
     pub statements: Vec<(&'static str, Fate)>,
@@ -54,7 +57,8 @@ pub enum Fate {
     Unseen(BTreeSet<&'static str>),
 }
 
-/// Evaluates the statements of `theorem` in up to `most` states of each scenario. `None` if `shown` has no mapping for the theorem.
+/// Evaluates the statements of `theorem` in up to `most` states of each scenario. `None` if `shown`
+/// has no mapping for the theorem.
 pub(crate) fn of<P: Narrate>(
     theorem: &Theorem,
     shown: &[Shown<P>],

@@ -19,7 +19,8 @@ pub enum Kind {
     Witness,
     /// A condition that must eventually become true.
     Liveness,
-    /// An assumption of the search itself: replicas ignore the messages that they declare obsolete. It is reported only if violated.
+    /// An assumption of the search itself: replicas ignore the messages that they declare obsolete.
+    /// It is reported only if violated.
     Foundation,
 }
 
@@ -175,13 +176,15 @@ pub struct Judged {
 }
 
 impl Judged {
-    /// Whether reports include this result. They omit the search's own assumption unless it is violated.
+    /// Whether reports include this result. They omit the search's own assumption unless it is
+    /// violated.
     #[must_use]
     pub fn is_worth_a_word(&self) -> bool {
         self.statement.kind != Kind::Foundation || self.is_wrong()
     }
 
-    /// Whether the result is as claimed. Without a claim, whether it is decided and not a violation.
+    /// Whether the result is as claimed. Without a claim, whether it is decided and not a
+    /// violation.
     #[must_use]
     pub fn is_fine(&self) -> bool {
         match (self.claimed, self.finding) {
@@ -229,7 +232,8 @@ impl Status {
 pub struct Judgement {
     /// The search, without its traces.
     pub exploration: Exploration,
-    /// The result for each property, in the order of the claims. The last is that of [`Statement::foundation`].
+    /// The result for each property, in the order of the claims. The last is that of
+    /// [`Statement::foundation`].
     pub judged: Vec<Judged>,
 }
 
@@ -255,7 +259,8 @@ impl Judgement {
         self.judged.iter().filter(|judged| judged.is_worth_a_word())
     }
 
-    /// The number of merges that the audit has tested, if the search relied on the digest of a black box.
+    /// The number of merges that the audit has tested, if the search relied on the digest of a
+    /// black box.
     #[must_use]
     pub fn merges_tested(&self) -> Option<usize> {
         self.exploration.merges_tested()
@@ -274,7 +279,8 @@ impl Judgement {
         }
     }
 
-    /// Whether every claim is decided. The assumption about obsolete messages does not count, since a trace is valid without it.
+    /// Whether every claim is decided. The assumption about obsolete messages does not count, since
+    /// a trace is valid without it.
     fn is_decided(&self) -> bool {
         let mut claims = self.judged.iter().filter(|one| one.statement.kind != Kind::Foundation);
         claims.clone().next().is_some()

@@ -1,4 +1,5 @@
-//! Takes random walks through the states of several scenarios, and switches between the scenarios in turn.
+//! Takes random walks through the states of several scenarios, and switches between the scenarios
+//! in turn.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -12,18 +13,20 @@ use crate::explore::{
 use crate::schedule::{cores, on_threads};
 use crate::verdict::Statement;
 
-/// About the number of steps that are taken in one cluster before the next, in the first round. It doubles with each round,
-/// up to this factor.
+/// About the number of steps that are taken in one cluster before the next, in the first round. It
+/// doubles with each round, up to this factor.
 const STEPS_IN_A_BATCH: usize = 5_000;
 const GROWTH: u64 = 16;
 
-/// The number of computed steps and judgements that all walks remember together: about two gigabytes.
+/// The number of computed steps and judgements that all walks remember together: about two
+/// gigabytes.
 const REMEMBERED: usize = 2_000_000;
 
 /// With a single cluster, the steps of the guided search for each step that one thread may walk.
 const GUIDED_STEPS: u64 = 8;
 
-/// The guided search has no depth limit, so it is skipped if walks are limited to fewer steps than this.
+/// The guided search has no depth limit, so it is skipped if walks are limited to fewer steps than
+/// this.
 const GUIDED_DEPTH: usize = 100;
 
 /// A cluster to walk through.
@@ -85,8 +88,9 @@ pub struct Walks {
 /// Whether a property of the place with this index is guaranteed there.
 pub type Promised<'a> = &'a (dyn Fn(usize, &Statement) -> bool + Sync);
 
-/// Walks through `places` in turn until the ticket is stopped, a handler panics, or all `sought` properties are
-/// violated. Only invariants and guarantees count: a walk cannot show that something never happens.
+/// Walks through `places` in turn until the ticket is stopped, a handler panics, or all `sought`
+/// properties are violated. Only invariants and guarantees count: a walk cannot show that something
+/// never happens.
 #[must_use]
 pub fn walk(
     places: &[Place<'_>],
@@ -185,7 +189,8 @@ pub fn walk_each_promised(
 }
 
 impl Walks {
-    /// The indices of the `sought` properties that a walk at the place `at` can violate, and whose violation would be a new finding.
+    /// The indices of the `sought` properties that a walk at the place `at` can violate, and whose
+    /// violation would be a new finding.
     fn open(
         &self,
         places: &[Place<'_>],

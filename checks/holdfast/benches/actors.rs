@@ -1,5 +1,5 @@
-//! Compares the time to a verdict on the example actor with both of Stateright's exhaustive checkers, each on one thread:
-//! `cargo bench -p holdfast`.
+//! Compares the time to a verdict on the example actor with both of Stateright's exhaustive
+//! checkers, each on one thread: `cargo bench -p holdfast`.
 
 #[expect(unreachable_pub, reason = "the example is a program")]
 #[path = "../../examples/actor/src/mirror.rs"]

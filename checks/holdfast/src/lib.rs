@@ -1,16 +1,18 @@
 //! A model checker for your own replication protocol.
 //!
-//! Write a replica as a state machine ([`Protocol`](protocol::Protocol)), and list its scenarios in [`Own`](own::Own). A *scenario* is a
-//! small cluster with clients, faults and the expected verdicts. [`main`] explores every scenario, compares the results with those
-//! verdicts, and explains each counterexample. `holdfast new DIR` creates such a package. With the feature `nodes`, its command `demo`
-//! also runs the protocol as real processes.
+//! Write a replica as a state machine ([`Protocol`](protocol::Protocol)), and list its scenarios in
+//! [`Own`](own::Own). A *scenario* is a small cluster with clients, faults and the expected
+//! verdicts. [`main`] explores every scenario, compares the results with those verdicts, and
+//! explains each counterexample. `holdfast new DIR` creates such a package. With the feature
+//! `nodes`, its command `demo` also runs the protocol as real processes.
 //!
-//! To check existing code that was not written for Holdfast, see [`program`], and start with `holdfast new --wrap DIR`. For an actor
-//! that was written for Stateright, see [`actor`].
+//! To check existing code that was not written for Holdfast, see [`program`], and start with
+//! `holdfast new --wrap DIR`. For an actor that was written for Stateright, see [`actor`].
 //!
 //! # Example
 //!
-//! These replicas never exchange their writes. The program therefore reports a counterexample to the claim of linearizability.
+//! These replicas never exchange their writes. The program therefore reports a counterexample to
+//! the claim of linearizability.
 //!
 //! ```no_run
 //! use holdfast::prelude::*;

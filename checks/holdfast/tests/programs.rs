@@ -1,4 +1,5 @@
-//! Tests of black boxes: against the native form of an example, and with programs that break the rules.
+//! Tests of black boxes: against the native form of an example, and with programs that break the
+//! rules.
 
 #[expect(unreachable_pub, reason = "the example is a program")]
 #[path = "../../examples/chain/src/protocol.rs"]
@@ -316,7 +317,8 @@ struct Tiring<const LIMIT: usize> {
     value: Option<Value>,
 }
 
-/// The numbers of events handled by programs that reach their `LIMIT`, and by programs that never do.
+/// The numbers of events handled by programs that reach their `LIMIT`, and by programs that never
+/// do.
 static HANDLED: [AtomicUsize; 2] = [const { AtomicUsize::new(0) }; 2];
 
 impl<const LIMIT: usize> Program for Tiring<LIMIT> {

@@ -1,13 +1,14 @@
-//! An atlas is a table of the guarantees that hold in every configuration of a protocol. Unlike a scenario, an atlas states no expected
-//! results, and only reports what the search finds.
+//! An atlas is a table of the guarantees that hold in every configuration of a protocol. Unlike a
+//! scenario, an atlas states no expected results, and only reports what the search finds.
 //!
-//! Each line or cell of an atlas asks which guarantees one configuration has. [`crate::decide`] answers in the same way as for
-//! `check ask`, and the atlas prints the command line for that question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies
-//! the rules for conflicts.
+//! Each line or cell of an atlas asks which guarantees one configuration has. [`crate::decide`]
+//! answers in the same way as for `check ask`, and the atlas prints the command line for that
+//! question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies the rules for conflicts.
 //!
-//! Each cell of an atlas is an ordinary `check ask` question, so that command can explain the cell. An atlas has one grid for each
-//! fault, and a cell's question excludes the faults of the other grids. An atlas has no expected results, so tests explore a part of it
-//! again to detect that its recorded results are outdated.
+//! Each cell of an atlas is an ordinary `check ask` question, so that command can explain the cell.
+//! An atlas has one grid for each fault, and a cell's question excludes the faults of the other
+//! grids. An atlas has no expected results, so tests explore a part of it again to detect that its
+//! recorded results are outdated.
 
 pub mod leaderless;
 pub mod multi_leader;
@@ -32,8 +33,8 @@ fn only<'a>(flags: &[&'a str]) -> Vec<&'a str> {
     flags.iter().copied().chain(others.flat_map(|flag| [flag, "0"])).collect()
 }
 
-/// Decides and grades the question of each list of flags, with the time limit `time` for each. It is about the
-/// properties `wanted`, or all.
+/// Decides and grades the question of each list of flags, with the time limit `time` for each. It
+/// is about the properties `wanted`, or all.
 fn graded<T>(
     family: &Family,
     questions: &[Vec<String>],
@@ -55,7 +56,8 @@ fn graded<T>(
     questions.iter().enumerate().map(decide).collect()
 }
 
-/// The question about those of the `wanted` properties that the clients and the network of `configuration` can test.
+/// The question about those of the `wanted` properties that the clients and the network of
+/// `configuration` can test.
 fn question(
     configuration: &Configuration,
     wanted: &[&'static str],

@@ -98,7 +98,8 @@ impl Bar {
         bars.into_iter().flatten().collect()
     }
 
-    /// Compares `found` with the target `bar`. `share` is the share of processor time, if the measurement depends on it.
+    /// Compares `found` with the target `bar`. `share` is the share of processor time, if the
+    /// measurement depends on it.
     fn new(
         found: Option<Sample>,
         side: Side,

@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use super::measurement::Measurement;
 use crate::files::size_field;
 
-/// Runs `work` and returns its result with its costs. If the system does not report processor time, that is the elapsed
-/// time.
+/// Runs `work` and returns its result with its costs. If the system does not report processor time,
+/// that is the elapsed time.
 pub(super) fn watched<T>(work: impl FnOnce() -> T) -> (T, Measurement) {
     let (before, computed_before, begun) = (resident(), computed(), Instant::now());
     let outcome = work();

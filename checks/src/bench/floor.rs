@@ -1,12 +1,13 @@
-//! Measures a lower bound on the cost of a search, by inserting random states into a hash set without computing any steps.
+//! Measures a lower bound on the cost of a search, by inserting random states into a hash set
+//! without computing any steps.
 
 use hashbrown::HashSet;
 use rustc_hash::FxBuildHasher;
 
 use crate::explore::Random;
 
-/// Inserts `steps` random rows of `columns` numbers into a hash set, chosen among `kinds` different ones. Returns the
-/// number of different rows.
+/// Inserts `steps` random rows of `columns` numbers into a hash set, chosen among `kinds` different
+/// ones. Returns the number of different rows.
 pub(super) fn fill_a_set(columns: usize, kinds: usize, steps: usize) -> usize {
     let mut seen: HashSet<Box<[u32]>, FxBuildHasher> = HashSet::default();
     let mut row = vec![0; columns];

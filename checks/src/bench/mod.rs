@@ -1,8 +1,10 @@
-//! Benchmarks Holdfast's search against Stateright's searches and against a lower bound, all on the same scenarios.
+//! Benchmarks Holdfast's search against Stateright's searches and against a lower bound, all on the
+//! same scenarios.
 //!
-//! Every measurement runs in its own process, so that it inherits no memory or caches from an earlier measurement. The repetitions of
-//! different measurements are interleaved, so that other load on the machine affects them equally. [`Task`] is one measurement, [`Plan`]
-//! is the order of the measurements, [`Report`] is the result, and [`Bar`] is a performance target.
+//! Every measurement runs in its own process, so that it inherits no memory or caches from an
+//! earlier measurement. The repetitions of different measurements are interleaved, so that other
+//! load on the machine affects them equally. [`Task`] is one measurement, [`Plan`] is the order of
+//! the measurements, [`Report`] is the result, and [`Bar`] is a performance target.
 
 mod bar;
 mod clock;

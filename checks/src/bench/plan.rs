@@ -35,7 +35,8 @@ impl Comparison {
         Self { scenario: scenario.to_owned(), searches: Search::IN_SPEED.into(), floor: true }
     }
 
-    /// All searches that are compared in memory, for a scenario that may be too large for Stateright.
+    /// All searches that are compared in memory, for a scenario that may be too large for
+    /// Stateright.
     #[must_use]
     pub fn in_memory(scenario: &str) -> Self {
         Self { scenario: scenario.to_owned(), searches: Search::IN_MEMORY.into(), floor: false }
@@ -60,8 +61,8 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// The default plan: speed with a large, a middle and a small scenario, memory with a very large one, the quick
-    /// tier, and the startup time.
+    /// The default plan: speed with a large, a middle and a small scenario, memory with a very
+    /// large one, the quick tier, and the startup time.
     #[must_use]
     pub fn usual() -> Self {
         let in_speed = [MILLION, MIDDLE, SMALL].map(Comparison::in_speed);

@@ -105,7 +105,8 @@ impl Verdicts {
     /// The time limit of each scenario. Even with it, Stateright needs minutes for the whole tier.
     pub const SECONDS_EACH: u64 = 10;
 
-    /// Stateright's time as a multiple of Holdfast's. It is a lower bound if Stateright did not finish all scenarios.
+    /// Stateright's time as a multiple of Holdfast's. It is a lower bound if Stateright did not
+    /// finish all scenarios.
     #[must_use]
     pub fn times(&self) -> f64 {
         self.by_stateright / self.seconds

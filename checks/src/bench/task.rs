@@ -38,8 +38,8 @@ pub enum Task {
         /// The search algorithm to measure.
         search: Search,
     },
-    /// The lower bound of a search: as many random rows as the search has steps, with as many different ones as it
-    /// has states, inserted into a hash set.
+    /// The lower bound of a search: as many random rows as the search has steps, with as many
+    /// different ones as it has states, inserted into a hash set.
     Floor {
         /// The length of a row.
         columns: usize,
@@ -173,7 +173,8 @@ impl Search {
     pub const IN_MEMORY: [Self; 3] =
         [Self::Engine { threads: 1 }, Self::Engine { threads: 2 }, Self::Compressed];
 
-    /// Explores until all verdicts are known, as `check run` does: with symmetry reduction and merging, if the search has them.
+    /// Explores until all verdicts are known, as `check run` does: with symmetry reduction and
+    /// merging, if the search has them.
     fn judge(self, entry: &Entry, ticket: &Arc<Ticket>) -> Exploration {
         match self {
             Self::Engine { threads } => entry.cluster.explore_with(

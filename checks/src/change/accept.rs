@@ -1,4 +1,5 @@
-//! Implements `--accept`, which rewrites the expected verdicts in the scenarios' source code to match the results that the run found.
+//! Implements `--accept`, which rewrites the expected verdicts in the scenarios' source code to
+//! match the results that the run found.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,8 +18,8 @@ use crate::verdict::{Finding, Kind, Status};
 /// New texts by file and range of bytes.
 type Edits<'a> = BTreeMap<&'a Path, BTreeMap<(usize, usize), String>>;
 
-/// Rewrites the lengths of counterexamples, and in the scenarios `named` all claims that differ. The outcomes get the new
-/// claims. Returns what was written, and what could not be, as lines.
+/// Rewrites the lengths of counterexamples, and in the scenarios `named` all claims that differ.
+/// The outcomes get the new claims. Returns what was written, and what could not be, as lines.
 pub(crate) fn accept(
     sources: &Sources,
     outcomes: &mut [Outcome<'_>],
@@ -101,8 +102,8 @@ fn claimed(entry: &Entry) -> Vec<Verdict> {
     claims.map(|(_, verdict)| *verdict).collect()
 }
 
-/// Adds the edit that gives a row these `verdicts`. A shared list is edited if all its rows change `alike`; otherwise the row
-/// gets a copy.
+/// Adds the edit that gives a row these `verdicts`. A shared list is edited if all its rows change
+/// `alike`; otherwise the row gets a copy.
 fn plan<'a>(
     sources: &'a Sources,
     entry: &Entry,

@@ -1,8 +1,10 @@
-//! The number of states that each scenario had when the results of a change were last accepted with `--accept`. `check run` uses these
-//! numbers to order its searches and to detect a state explosion. No verdict depends on them.
+//! The number of states that each scenario had when the results of a change were last accepted with
+//! `--accept`. `check run` uses these numbers to order its searches and to detect a state
+//! explosion. No verdict depends on them.
 //!
-//! The file with the state counts also records how many combinations of features the generated scenarios covered. Those scenarios are
-//! planned by running the protocol's handlers, so an edit to a handler can reduce the coverage.
+//! The file with the state counts also records how many combinations of features the generated
+//! scenarios covered. Those scenarios are planned by running the protocol's handlers, so an edit to
+//! a handler can reduce the coverage.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -27,7 +29,8 @@ const HEAD: &str = "# Scenario, states, deliveries of each kind of message, stat
 /// The prefix of a replica's title in the file.
 const STATES_OF: &str = "states of ";
 
-/// A search has *exploded* if it has more than `FACTOR` times its recorded states, and more than `FEW`.
+/// A search has *exploded* if it has more than `FACTOR` times its recorded states, and more than
+/// `FEW`.
 const FACTOR: usize = 10;
 const FEW: usize = 100_000;
 
@@ -41,7 +44,8 @@ type Numbers = BTreeMap<String, usize>;
 #[derive(Debug, Default)]
 pub(crate) struct Counts {
     recorded: BTreeMap<String, Count>,
-    /// By family and tier, such as `leaderless:pairs`: the covered combinations, and those with each feature.
+    /// By family and tier, such as `leaderless:pairs`: the covered combinations, and those with
+    /// each feature.
     plans: BTreeMap<String, (usize, Numbers)>,
     /// The states of each replica in this run.
     replicas: BTreeMap<&'static str, Numbers>,
@@ -81,7 +85,8 @@ impl Counts {
         Self { recorded, plans: plans.collect(), ..Self::default() }
     }
 
-    /// The features that `survey` covers in fewer combinations than recorded, the greatest loss first.
+    /// The features that `survey` covers in fewer combinations than recorded, the greatest loss
+    /// first.
     pub(crate) fn losses(&self, survey: &Surveyed) -> Vec<Loss> {
         let recorded = self.plans.get(&plan_name(survey)).into_iter().flat_map(|(_, of)| of);
         let losses = recorded.map(|(feature, before)| {
@@ -93,7 +98,8 @@ impl Counts {
         losses
     }
 
-    /// Records the coverage of `surveys` as the baseline for later runs. Returns the number of plans that differ.
+    /// Records the coverage of `surveys` as the baseline for later runs. Returns the number of
+    /// plans that differ.
     fn accept_plans(&mut self, surveys: &mut [Surveyed]) -> usize {
         let mut changed = 0;
         for survey in surveys {
@@ -105,7 +111,8 @@ impl Counts {
         changed
     }
 
-    /// Notes how many states a search and each of its replicas had. Of two searches, the larger one counts.
+    /// Notes how many states a search and each of its replicas had. Of two searches, the larger one
+    /// counts.
     pub(super) fn observe(&mut self, entry: &Entry, ticket: &Ticket) {
         let visited = self.visited.entry(entry.name).or_default();
         *visited = ticket.states().max(*visited);
@@ -123,12 +130,14 @@ impl Counts {
             _ => None,
         });
         let replicas = self.replicas.get(entry.name).cloned().unwrap_or_default();
-        // A merged search reports only its cores. Against that number, the same search would seem to explode in the next run.
+        // A merged search reports only its cores. Against that number, the same search would seem
+        // to explode in the next run.
         let visited = self.visited.get(entry.name).filter(|_| exploration.is_merged());
         Count { states: *visited.unwrap_or(states), deliveries: deliveries.collect(), replicas }
     }
 
-    /// The expected number of states. A new quick scenario counts as 0, so that its author gets the result first.
+    /// The expected number of states. A new quick scenario counts as 0, so that its author gets the
+    /// result first.
     pub(super) fn expected(&self, entry: &Entry) -> usize {
         let unknown = if entry.tier == Tier::Quick { 0 } else { usize::MAX };
         self.recorded.get(entry.name).map_or(unknown, |count| count.states)
@@ -140,7 +149,8 @@ impl Counts {
             .is_some_and(|count| states > FEW.max(count.states.saturating_mul(FACTOR)))
     }
 
-    /// If the search has exploded, describes the growth and names the replica and the kind of message that have grown most.
+    /// If the search has exploded, describes the growth and names the replica and the kind of
+    /// message that have grown most.
     pub(super) fn explosion(&self, entry: &Entry, judgement: &Judgement) -> Option<String> {
         let (before, now) = (self.recorded.get(entry.name)?, self.count(entry, judgement));
         let replica = most_multiplied(&before.replicas, &now.replicas)
@@ -173,8 +183,8 @@ impl Counts {
         largest.chain(others.map(|others| format!("So have {others} more scenarios."))).collect()
     }
 
-    /// Records the searches that were as claimed and the coverage of `surveys`, and removes the scenarios that are not among `all`. Returns
-    /// a line if that has changed the file.
+    /// Records the searches that were as claimed and the coverage of `surveys`, and removes the
+    /// scenarios that are not among `all`. Returns a line if that has changed the file.
     pub(crate) fn record(
         mut self,
         sources: &Sources,
@@ -234,7 +244,8 @@ fn is_plan(name: &str) -> bool {
     matches!(name.split_once(SEPARATOR), Some((_, "pairs" | "triples")))
 }
 
-/// The name whose number has grown by the largest factor, with the end of a sentence that describes the growth.
+/// The name whose number has grown by the largest factor, with the end of a sentence that describes
+/// the growth.
 fn most_multiplied<'a>(before: &Numbers, now: &'a Numbers) -> Option<(&'a str, String)> {
     let was = |name: &String| before.get(name).copied().unwrap_or_default();
     let factor = |(name, number): &(&String, &usize)| **number as f64 / was(name).max(1) as f64;

@@ -10,7 +10,8 @@ use std::process::Command;
 pub struct Changed(BTreeMap<PathBuf, Vec<RangeInclusive<usize>>>);
 
 impl Changed {
-    /// The lines below `folder` that differ from the last commit. Lines of new files only count once git tracks them.
+    /// The lines below `folder` that differ from the last commit. Lines of new files only count
+    /// once git tracks them.
     ///
     /// # Errors
     /// If git cannot be started, or the folder is in no repository.

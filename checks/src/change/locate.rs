@@ -1,4 +1,5 @@
-//! Finds where a protocol's source code defines a handler, a property, or the mapping from its steps to a theorem's actions.
+//! Finds where a protocol's source code defines a handler, a property, or the mapping from its
+//! steps to a theorem's actions.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -38,14 +39,16 @@ impl<'a> Locator<'a> {
         self.sources.package_of(self.families.iter().find(|it| it.name == family)?)
     }
 
-    /// A folder in the family's `src`, below the root. A small package has no folders, and then all of `src` is used.
+    /// A folder in the family's `src`, below the root. A small package has no folders, and then all
+    /// of `src` is used.
     fn folder(&self, family: &str, folder: &str) -> Option<PathBuf> {
         let src = self.package(family)?.join("src");
         let candidates = [src.join(folder), src.join(folder).with_extension("rs"), src];
         candidates.into_iter().find(|it| self.sources.root.join(it).exists())
     }
 
-    /// Parses a folder once. Sources that cannot be read or parsed count as empty. The report then lacks their locations.
+    /// Parses a folder once. Sources that cannot be read or parsed count as empty. The report then
+    /// lacks their locations.
     fn syntax(&self, family: &str, folder: &str) -> Rc<Syntax> {
         let Some(folder) = self.folder(family, folder) else { return Rc::default() };
         let read = |folder: &PathBuf| {
@@ -64,7 +67,8 @@ impl<'a> Locator<'a> {
         found
     }
 
-    /// A handler without a rule: the function that is named after `variant`, or else the arm that dispatches it.
+    /// A handler without a rule: the function that is named after `variant`, or else the arm that
+    /// dispatches it.
     fn by_name(&self, family: &str, variant: Option<&str>, otherwise: &[&str]) -> Option<Handler> {
         let syntax = self.syntax(family, MACHINE);
         let called = |name: &str| {
@@ -80,7 +84,8 @@ impl<'a> Locator<'a> {
         Some(handler(function, None, line))
     }
 
-    /// The families whose state machines `family` embeds, as certification embeds the single leader's log.
+    /// The families whose state machines `family` embeds, as certification embeds the single
+    /// leader's log.
     fn embedded(&self, family: &str) -> Vec<&'static str> {
         let manifest = self.package(family).map(|it| self.sources.root.join(it).join("Cargo.toml"));
         let manifest = manifest.and_then(|it| fs::read_to_string(it).ok()).unwrap_or_default();
@@ -159,7 +164,8 @@ impl Locate for Locator<'_> {
 
     fn function(&self, family: &str, folder: &str, name: &str) -> Option<String> {
         let syntax = self.syntax(family, folder);
-        // If several functions have the name, assume that the longest does the work and the others delegate to it.
+        // If several functions have the name, assume that the longest does the work and the others
+        // delegate to it.
         let found =
             syntax.functions.iter().filter(|it| it.name == name).max_by_key(|it| it.body.len())?;
         Some(format!("{}:{}", found.file.display(), found.line))

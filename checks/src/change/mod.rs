@@ -1,5 +1,5 @@
-//! Support for checking a change to a protocol. These are the parts of `check` that read and write the protocol's sources, and that
-//! compare a run with earlier results.
+//! Support for checking a change to a protocol. These are the parts of `check` that read and write
+//! the protocol's sources, and that compare a run with earlier results.
 
 mod accept;
 mod counts;

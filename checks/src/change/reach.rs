@@ -1,5 +1,5 @@
-//! Finds the scenarios that reach edited functions, using what `seed-faults --record` has recorded. This affects only the order in
-//! which `check run` explores the scenarios.
+//! Finds the scenarios that reach edited functions, using what `seed-faults --record` has recorded.
+//! This affects only the order in which `check run` explores the scenarios.
 
 use std::collections::BTreeSet;
 use std::path::Path;

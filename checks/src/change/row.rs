@@ -1,5 +1,5 @@
-//! Finds the entries (rows) of the macro `scenarios!` and the expected verdicts in the macro `claims!` in Rust source code, and writes
-//! new verdicts into them.
+//! Finds the entries (rows) of the macro `scenarios!` and the expected verdicts in the macro
+//! `claims!` in Rust source code, and writes new verdicts into them.
 
 use std::ops::Range;
 
@@ -80,7 +80,8 @@ impl Claims {
         written.eq(verdicts.iter().map(|verdict| spelt(*verdict)))
     }
 
-    /// Rewrites the claims with new `verdicts`. Keeps comments, and keeps line breaks where no keyword changes.
+    /// Rewrites the claims with new `verdicts`. Keeps comments, and keeps line breaks where no
+    /// keyword changes.
     pub(super) fn with(&self, text: &str, verdicts: &[Verdict]) -> String {
         let margin = margin(text, self.range.start);
         let mut written = String::new();
@@ -123,7 +124,8 @@ const fn spelt(verdict: Verdict) -> (&'static str, Option<u16>) {
     }
 }
 
-/// The tokens inside each use of the macro `name`, paired with the name of the last constant declared before it.
+/// The tokens inside each use of the macro `name`, paired with the name of the last constant
+/// declared before it.
 fn invocations(tokens: TokenStream, name: &str) -> Vec<(String, Vec<TokenTree>)> {
     let tokens: Vec<_> = tokens.into_iter().collect();
     let (mut found, mut constant) = (Vec::new(), String::new());

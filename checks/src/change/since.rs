@@ -1,5 +1,5 @@
-//! Implements `--since`: gets the results of another commit, and compares the current results with them. Both sets of results are in the
-//! JSON format of `check run`.
+//! Implements `--since`: gets the results of another commit, and compares the current results with
+//! them. Both sets of results are in the JSON format of `check run`.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -19,7 +19,8 @@ use crate::units::thousands;
 /// The number of rows of a table.
 const MOST_ROWS: usize = 20;
 
-/// Builds `commit` in a separate folder, and returns the results of `check run` with `arguments`. The results are cached.
+/// Builds `commit` in a separate folder, and returns the results of `check run` with `arguments`.
+/// The results are cached.
 pub(crate) fn results_of(
     sources: &Sources,
     commit: &str,
@@ -47,7 +48,8 @@ pub(crate) fn results_of(
     anstream::eprintln!("Building and exploring {commit}, once.");
     let tree = folder.join("tree");
     fs::create_dir_all(&tree).map_err(failed("making", &tree))?;
-    // With an index of its own, git leaves the checkout alone, and writes only files that differ: Cargo compiles no others.
+    // With an index of its own, git leaves the checkout alone, and writes only files that differ:
+    // Cargo compiles no others.
     let mut checkout = Command::new("git");
     checkout
         .arg("--git-dir")
@@ -78,7 +80,8 @@ fn git(command: &mut Command) -> Result<String, Failure> {
     }
 }
 
-/// Runs `check run` in `package`. `target` must differ from this build's target folder, or Cargo would confuse the two builds' packages.
+/// Runs `check run` in `package`. `target` must differ from this build's target folder, or Cargo
+/// would confuse the two builds' packages.
 fn explored(package: &Path, target: &Path, arguments: &[String]) -> Result<Option<Value>, Failure> {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     cargo.args(["run", "--quiet"]).args(if is_own() { &[][..] } else { &["--bin", "check"] });
@@ -139,7 +142,8 @@ pub(crate) fn compared(commit: &str, before: &Value, now: &Value, is_markdown: b
 /// A scenario's name, with its results before and now.
 type Both<'a> = [(&'a str, &'a Value, &'a Value)];
 
-/// The handwritten scenarios, by name. Those that are made on demand are only in the results if they failed.
+/// The handwritten scenarios, by name. Those that are made on demand are only in the results if
+/// they failed.
 pub(super) fn scenarios(results: &Value) -> BTreeMap<&str, &Value> {
     let mut all = named(&results["scenarios"], "scenario");
     all.retain(|name, _| !name.contains([SEPARATOR, '+']));

@@ -1,4 +1,5 @@
-//! Finds the source code of this program, which is available when the program runs inside its checkout or package.
+//! Finds the source code of this program, which is available when the program runs inside its
+//! checkout or package.
 
 use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
@@ -68,7 +69,8 @@ impl Sources {
         })
     }
 
-    /// Collects the files below `folder` that may have claims. Unreadable files are skipped, so their rows are reported as not found.
+    /// Collects the files below `folder` that may have claims. Unreadable files are skipped, so
+    /// their rows are reported as not found.
     fn gather(&self, folder: &Path, tables: &mut Vec<(PathBuf, String)>) {
         for found in fs::read_dir(self.root.join(folder)).into_iter().flatten().flatten() {
             let (name, path) = (found.file_name(), folder.join(found.file_name()));

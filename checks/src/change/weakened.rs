@@ -1,5 +1,6 @@
-//! For `--since`, finds the checks that demand less than they did at an earlier commit. A weaker check passes more easily, so a
-//! reviewer has to see such a check before reading any verdict. Both commits are described by the JSON output of `check run`.
+//! For `--since`, finds the checks that demand less than they did at an earlier commit. A weaker
+//! check passes more easily, so a reviewer has to see such a check before reading any verdict. Both
+//! commits are described by the JSON output of `check run`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -31,8 +32,9 @@ const CHECKS: [(&str, &str); 12] = [
     ("scenarios", "scenarios"),
 ];
 
-/// The report of what was removed or weakened between the results `before` and `now`. `None` if nothing was. Unless
-/// today's run `is_whole`, a scenario that is missing from it has not been removed.
+/// The report of what was removed or weakened between the results `before` and `now`. `None` if
+/// nothing was. Unless today's run `is_whole`, a scenario that is missing from it has not been
+/// removed.
 pub(crate) fn weakened(
     sources: &Sources,
     commit: &str,
@@ -176,7 +178,8 @@ fn of_stages(before: &Value, now: &Value) -> Vec<String> {
             format!("The generated scenarios of {family} cover {new} {what} instead of {old}.")
         }));
         for (property, old) in was["claims"].as_object().into_iter().flatten() {
-            // Any change to the handlers moves these numbers a little, since planning runs the handlers.
+            // Any change to the handlers moves these numbers a little, since planning runs the
+            // handlers.
             let (old, new) = (number(old), number(&is["claims"][property]));
             if new * 20 < old * 19 {
                 items.push(format!("{property} is claimed in {new} generated scenarios of {family} instead of {old}."));
@@ -189,7 +192,8 @@ fn of_stages(before: &Value, now: &Value) -> Vec<String> {
     items
 }
 
-/// The results cannot show whether an edit to the code of a check has weakened it, so every such edit is listed.
+/// The results cannot show whether an edit to the code of a check has weakened it, so every such
+/// edit is listed.
 fn of_sources<'a>(
     changed: impl Iterator<Item = &'a Path>,
     read: impl Fn(&Path) -> String,

@@ -91,7 +91,8 @@ impl Atlas {
         Ok(grades.iter().any(|grade| grade.letters().contains('?')))
     }
 
-    /// Explores the lines of all multi-leader charts, and prints their grids. Returns whether a search ended early.
+    /// Explores the lines of all multi-leader charts, and prints their grids. Returns whether a
+    /// search ended early.
     fn multi_leader(self, out: &mut dyn Write) -> Result<bool, Failure> {
         if self.from.is_some() || self.n.is_some() {
             let said = "--from and --n are of leaderless replication: the charts of multi-leader replication have their own sizes";

@@ -18,9 +18,11 @@ use crate::verdict::Status;
 /// Options of `check bench`.
 #[derive(Args, Debug)]
 pub struct Bench {
-    /// The names of the scenarios to measure [default: four scenarios from small to very large, and the whole quick tier].
+    /// The names of the scenarios to measure [default: four scenarios from small to very large, and
+    /// the whole quick tier].
     scenarios: Vec<String>,
-    /// How often each measurement is repeated. The measurements take turns, so that other load affects them equally.
+    /// How often each measurement is repeated. The measurements take turns, so that other load
+    /// affects them equally.
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..))]
     repetitions: u8,
     /// Writes the results as JSON.

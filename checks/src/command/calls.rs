@@ -1,5 +1,5 @@
-//! Implements the command `judge` for a protocol that has its own request and reply types. It checks recorded requests and replies
-//! against the properties of the protocol's scenarios.
+//! Implements the command `judge` for a protocol that has its own request and reply types. It
+//! checks recorded requests and replies against the properties of the protocol's scenarios.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -17,9 +17,10 @@ use crate::verdict::{Kind, Status};
 /// The arguments of `judge` for a protocol from outside.
 #[derive(Args, Debug)]
 pub struct Judge {
-    /// Files with one call on each line, in the format that `demo --clients SCENARIO --history FILE` writes:
-    /// {"client":0,"call":"Pop","answer":{"Job":7},"from":12,"to":15}. The times may have any unit. A call without `to` is one that
-    /// was never answered.
+    /// Files with one call on each line, in the format that
+    /// `demo --clients SCENARIO --history FILE` writes:
+    /// {"client":0,"call":"Pop","answer":{"Job":7},"from":12,"to":15}. The times may have any unit.
+    /// A call without `to` is one that was never answered.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 }

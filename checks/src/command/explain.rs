@@ -33,7 +33,8 @@ use crate::{files, random};
 pub struct Explain {
     /// The scenario, or a row of the table of designs, such as design-majority.
     scenario: String,
-    /// The property, or one of the invariants no-acknowledged-write-is-lost, quorums-intersect and replicas-converge [default: the one that answers the scenario's question].
+    /// The property, or one of the invariants no-acknowledged-write-is-lost, quorums-intersect and
+    /// replicas-converge [default: the one that answers the scenario's question].
     property: Option<String>,
     /// Prints only the diagram, in Mermaid syntax.
     #[arg(long)]
@@ -41,7 +42,8 @@ pub struct Explain {
     /// The output format.
     #[arg(long, value_enum, default_value_t, conflicts_with = "mermaid")]
     format: Format,
-    /// Also writes an SVG picture to this file, with the diagram and the last state of the replicas.
+    /// Also writes an SVG picture to this file, with the diagram and the last state of the
+    /// replicas.
     #[arg(long, value_name = "FILE")]
     svg: Option<PathBuf>,
     /// Also writes an HTML page to this file, in which you can step through the trace.
@@ -133,7 +135,8 @@ impl Explain {
     }
 }
 
-/// The scenario and the property that a user means, who may have named a cell of the table of designs.
+/// The scenario and the property that a user means, who may have named a cell of the table of
+/// designs.
 pub(super) fn meant<'a>(
     scenario: &str,
     property: Option<&'a str>,
@@ -144,7 +147,8 @@ pub(super) fn meant<'a>(
     ))
 }
 
-/// Says why `property` does not apply, if it is an invariant from which the protocol of `entry` is exempt. Returns whether it is.
+/// Says why `property` does not apply, if it is an invariant from which the protocol of `entry` is
+/// exempt. Returns whether it is.
 pub(super) fn print_exemption(
     entry: &Entry,
     property: Option<&str>,
@@ -165,7 +169,8 @@ pub(super) fn print_exemption(
     Ok(exemption.is_some())
 }
 
-/// Prints the handler and the check behind a panic, or behind a violation of `judged` that its row does not claim.
+/// Prints the handler and the check behind a panic, or behind a violation of `judged` that its row
+/// does not claim.
 fn diagnose(
     families: &[Family],
     entry: &Entry,
@@ -184,7 +189,8 @@ fn diagnose(
     Ok(())
 }
 
-/// Finds the trace to show for a scenario, with the index of its property. A random run is taken again and shrunk.
+/// Finds the trace to show for a scenario, with the index of its property. A random run is taken
+/// again and shrunk.
 pub(super) fn shown<'a>(
     families: &'a [Family],
     scenario: &str,

@@ -23,7 +23,8 @@ pub struct Explore {
     /// Prints the address of Stateright's original Explorer page instead of Holdfast's page.
     #[arg(long, requires = "scenario")]
     plain: bool,
-    /// The port to listen on, which is reachable only from this machine. With 0, any free port is used.
+    /// The port to listen on, which is reachable only from this machine. With 0, any free port is
+    /// used.
     #[arg(long, value_name = "PORT", default_value_t = PORT)]
     port: u16,
     #[command(flatten)]

@@ -14,8 +14,8 @@ use crate::verdict::Status;
 /// Options of `check list`.
 #[derive(Args, Debug)]
 pub struct List {
-    /// Selects the scenarios to list: a subject such as "split brain", a database, or part of the name of a family, section, scenario
-    /// or property.
+    /// Selects the scenarios to list: a subject such as "split brain", a database, or part of the
+    /// name of a family, section, scenario or property.
     filter: Option<String>,
 }
 

@@ -111,7 +111,8 @@ pub struct CommandLine {
     /// Prints every property of every scenario instead of a summary.
     #[arg(long)]
     all: bool,
-    /// Also writes an HTML report to this folder. The report can be searched and filtered, and shows every counterexample.
+    /// Also writes an HTML report to this folder. The report can be searched and filtered, and
+    /// shows every counterexample.
     #[arg(long, value_name = "DIR")]
     html: Option<PathBuf>,
 }
@@ -119,39 +120,48 @@ pub struct CommandLine {
 /// The commands.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Lists the scenarios about a subject, each with its name, its tier and the question that it answers.
+    /// Lists the scenarios about a subject, each with its name, its tier and the question that it
+    /// answers.
     List(list::List),
     /// Model-checks scenarios, and compares each result with the result that the scenario claims.
     Run(run::Run),
-    /// Prints the shortest trace that answers the question of a scenario, as numbered steps and as a diagram.
+    /// Prints the shortest trace that answers the question of a scenario, as numbered steps and as
+    /// a diagram.
     Explain(explain::Explain),
     /// Reproduces the shortest counterexample of a scenario on real processes, using Redis clients.
     #[cfg(feature = "judge")]
     Reenact(reenact::Reenact),
-    /// Opens a counterexample in the browser, where you can inspect each replica and try other steps. It uses Stateright's Explorer.
+    /// Opens a counterexample in the browser, where you can inspect each replica and try other
+    /// steps. It uses Stateright's Explorer.
     Explore(explore::Explore),
-    /// Reports whether a database, or a protocol with your settings, can lose acknowledged writes or return stale data.
+    /// Reports whether a database, or a protocol with your settings, can lose acknowledged writes
+    /// or return stale data.
     Ask(ask::Ask),
     /// Searches for violations by random walks, for clusters that have too many states to explore.
     Simulate(simulate::Simulate),
-    /// Runs mutation tests: puts one bug at a time into the protocol of this package, and reports whether a scenario detects it.
+    /// Runs mutation tests: puts one bug at a time into the protocol of this package, and reports
+    /// whether a scenario detects it.
     #[command(hide = true)]
     Faults(faults::Faults),
     /// Proves the theorems about the protocols, which hold for any number of replicas.
     Prove(prove::Prove),
-    /// Checks a history that was recorded from a running store, and reports which consistency guarantees it satisfies.
+    /// Checks a history that was recorded from a running store, and reports which consistency
+    /// guarantees it satisfies.
     #[cfg(feature = "judge")]
     Judge(judge::Judge),
-    /// Checks calls that were recorded from running nodes, and reports which properties they satisfy.
+    /// Checks calls that were recorded from running nodes, and reports which properties they
+    /// satisfy.
     #[cfg(not(feature = "judge"))]
     Judge(calls::Judge),
-    /// Explores every configuration of a family, and prints a grid of the guarantees that hold in each.
+    /// Explores every configuration of a family, and prints a grid of the guarantees that hold in
+    /// each.
     #[cfg(feature = "documents")]
     Atlas(atlas::Atlas),
     /// Benchmarks the search against Stateright's. Exits with 1 if their results disagree.
     #[cfg(feature = "documents")]
     Bench(bench::Bench),
-    /// Checks that the generated parts of the manual are up to date, or rewrites them. Exits with 1 if they are out of date.
+    /// Checks that the generated parts of the manual are up to date, or rewrites them. Exits with 1
+    /// if they are out of date.
     #[cfg(feature = "documents")]
     Document(document::Document),
     /// Creates a package for a protocol of your own, with two example scenarios.
@@ -180,7 +190,8 @@ fn adapted() -> clap::Command {
 }
 
 impl CommandLine {
-    /// Parses the command line. For an unknown flag that another command has, the error names that command.
+    /// Parses the command line. For an unknown flag that another command has, the error names that
+    /// command.
     ///
     /// # Errors
     /// If it is invalid, or asks for help.
@@ -240,8 +251,8 @@ impl CommandLine {
     }
 }
 
-/// `words` with the command `run`, if they have no command, and begin with one of its flags or with the name of a family or
-/// scenario. Any other word may be a misspelt command.
+/// `words` with the command `run`, if they have no command, and begin with one of its flags or with
+/// the name of a family or scenario. Any other word may be a misspelt command.
 fn with_run(mut words: Vec<OsString>, command: &clap::Command) -> Vec<OsString> {
     let Some(first) = words.get(1).and_then(|word| word.to_str()) else { return words };
     let is_command = |word: &OsString| command.find_subcommand(word).is_some();

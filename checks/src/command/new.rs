@@ -47,8 +47,8 @@ const NO_CHECKOUT: &str = "the sources that built this program are gone: say whe
 pub struct New {
     /// The folder to create. The package is named after it.
     dir: PathBuf,
-    /// Where the package gets Holdfast from: the folder of a checkout, or the URL of a git repository [default: the checkout that
-    /// built this program].
+    /// Where the package gets Holdfast from: the folder of a checkout, or the URL of a git
+    /// repository [default: the checkout that built this program].
     #[arg(long, value_name = "FOLDER|URL")]
     to: Option<String>,
     /// Creates an adapter for checking an existing implementation, instead of a new protocol.

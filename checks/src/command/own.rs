@@ -1,4 +1,5 @@
-//! Adapts the command line for a user's own package. That program has the same commands as `check`, but under its own name.
+//! Adapts the command line for a user's own package. That program has the same commands as `check`,
+//! but under its own name.
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -9,7 +10,8 @@ use crate::catalog::has_nodes;
 
 /// The command that needs nodes and the judge of histories.
 pub(crate) const REENACT: &str = "reenact";
-/// The Cargo flags that enable `reenact`. The feature `judge` is on unless default features are off.
+/// The Cargo flags that enable `reenact`. The feature `judge` is on unless default features are
+/// off.
 const FEATURES: &str =
     if cfg!(feature = "judge") { "--features nodes" } else { "--features nodes,holdfast/judge" };
 
@@ -55,7 +57,8 @@ pub(super) fn adapted(mut command: Command, program: &'static str) -> Command {
         .after_help(examples)
         .mut_subcommand("new", |new| new.hide(true))
         .mut_subcommand("faults", |faults| faults.hide(false))
-        // These two are only listed here. The nodes' code parses their arguments: see `main_beside`.
+        // These two are only listed here. The nodes' code parses their arguments: see
+        // `main_beside`.
         .subcommand(Command::new("demo").about("Starts a cluster of nodes on this machine"))
         .subcommand(Command::new("node").about("Runs or administers one node"))
 }

@@ -6,8 +6,8 @@ use std::process::Command;
 use crate::catalog::has_nodes;
 use crate::error::Failure;
 
-/// The program that the user names, or this one if it has nodes, or `node` in the folder of this program. Under Cargo it
-/// is built first.
+/// The program that the user names, or this one if it has nodes, or `node` in the folder of this
+/// program. Under Cargo it is built first.
 pub(super) fn node(named: Option<&Path>) -> Result<Command, Failure> {
     if let Some(named) = named {
         return Ok(Command::new(named));

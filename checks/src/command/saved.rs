@@ -1,5 +1,6 @@
-//! Turns a violation that a command has found into the source code of a scenario. The result is an entry (row) for the macro
-//! `scenarios!` that can be pasted among the protocol's handwritten scenarios.
+//! Turns a violation that a command has found into the source code of a scenario. The result is an
+//! entry (row) for the macro `scenarios!` that can be pasted among the protocol's handwritten
+//! scenarios.
 
 use std::time::Duration;
 
@@ -29,8 +30,8 @@ impl Saved {
         Self { name: name.to_owned(), configuration: configuration.clone() }
     }
 
-    /// The scenario of a violation of `property`, with the requests and faults of `trace` only. `None` if it takes too
-    /// long to explore.
+    /// The scenario of a violation of `property`, with the requests and faults of `trace` only.
+    /// `None` if it takes too long to explore.
     pub(super) fn smallest(
         &self,
         case: &Case,
@@ -87,7 +88,8 @@ impl Saved {
     }
 }
 
-/// Shrinks the violation in a generated scenario, and returns it as Rust source. `None` if `world` is not generated.
+/// Shrinks the violation in a generated scenario, and returns it as Rust source. `None` if `world`
+/// is not generated.
 pub(super) fn of_generated(
     families: &[Family],
     world: &Entry,
@@ -98,7 +100,8 @@ pub(super) fn of_generated(
     named(&features.replace(['+', '=', '/'], "-"), families, (world, judged), resources)
 }
 
-/// The violation `judged` of any scenario as a new one called `name`, with only the requests and faults that it needs.
+/// The violation `judged` of any scenario as a new one called `name`, with only the requests and
+/// faults that it needs.
 pub(super) fn named(
     name: &str,
     families: &[Family],

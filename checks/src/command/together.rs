@@ -23,9 +23,10 @@ const PATIENCE: Duration = Duration::from_secs(30);
 /// Options of a search by several processes.
 #[derive(Args, Debug, Default)]
 pub struct Together {
-    /// Distributes the search of one scenario over several processes of this program, on one or more machines. All processes get the
-    /// same FILE, which has one line host:port for each process. Give each process its own --process, and all of them the same
-    /// --threads [default: 1]. Use this only on a trusted network.
+    /// Distributes the search of one scenario over several processes of this program, on one or
+    /// more machines. All processes get the same FILE, which has one line host:port for each
+    /// process. Give each process its own --process, and all of them the same --threads [default:
+    /// 1]. Use this only on a trusted network.
     #[arg(
         long,
         value_name = "FILE",
@@ -33,7 +34,8 @@ pub struct Together {
         conflicts_with_all = ["compressed", "spill", "checkpoint", "resume"]
     )]
     hosts: Option<PathBuf>,
-    /// The number of this process, which is its line in FILE counted from 0. Process 0 prints the report.
+    /// The number of this process, which is its line in FILE counted from 0. Process 0 prints the
+    /// report.
     #[arg(long, value_name = "N", requires = "hosts")]
     process: Option<usize>,
     /// How long to wait for the other processes [default: 30s].

@@ -1,17 +1,21 @@
-//! The web server behind the command `check explore`. It accepts connections only from this machine.
+//! The web server behind the command `check explore`. It accepts connections only from this
+//! machine.
 //!
 //! ```text
 //! browser ──► this server ──► Stateright's Explorer     its page; states and successors, at /.states and /.status
 //!                         ──► the search                 verdicts, and shortest paths from a state
 //! ```
 //!
-//! Stateright's page shows a property as holding wherever Stateright's own search has found no counterexample, and that search has not
-//! begun when the page opens. So this server acts as a proxy, and puts the real status of each property into Stateright's responses.
+//! Stateright's page shows a property as holding wherever Stateright's own search has found no
+//! counterexample, and that search has not begun when the page opens. So this server acts as a
+//! proxy, and puts the real status of each property into Stateright's responses.
 //!
-//! An HTTP request selects its scenario by the query parameter `scenario`, either in its own address or in the address of the page that
-//! sends it. Without that parameter, the request refers to the scenario that was named on the command line.
+//! An HTTP request selects its scenario by the query parameter `scenario`, either in its own
+//! address or in the address of the page that sends it. Without that parameter, the request refers
+//! to the scenario that was named on the command line.
 //!
-//! Stateright's Explorer can serve only one model, so this server is also what lets a user switch between scenarios.
+//! Stateright's Explorer can serve only one model, so this server is also what lets a user switch
+//! between scenarios.
 
 mod model;
 mod plain;
@@ -72,7 +76,8 @@ pub(crate) fn open(exhibit: Exhibit, out: &mut dyn Write) -> Failure {
 }
 
 impl Explorer {
-    /// Binds `port`, or any free port for 0. Call it before a search, so that a busy port is reported at once.
+    /// Binds `port`, or any free port for 0. Call it before a search, so that a busy port is
+    /// reported at once.
     pub(crate) fn bind(port: u16) -> Result<Self, Failure> {
         if let Some(file) = SHADOWED.iter().find(|file| Path::new("ui").join(file).exists()) {
             let said = format!("./ui/{file} would replace the Explorer's own: start elsewhere");
@@ -83,7 +88,8 @@ impl Explorer {
         bound.map_err(Failure::while_doing(format!("opening port {port}")))
     }
 
-    /// Prints the address of `exhibit`, or of the list of scenarios, and serves until the process ends.
+    /// Prints the address of `exhibit`, or of the list of scenarios, and serves until the process
+    /// ends.
     pub(crate) fn serve(
         self,
         exhibit: Option<Exhibit>,
@@ -158,7 +164,8 @@ impl OpenScenarios {
         let header = |name: &'static str| {
             request.headers().iter().find(|it| it.field.equiv(name)).map(|it| it.value.as_str())
         };
-        // Prevent DNS rebinding, by which a foreign page could reach this port under its own host name.
+        // Prevent DNS rebinding, by which a foreign page could reach this port under its own host
+        // name.
         let host = header("Host").map(|host| host.rsplit_once(':').map_or(host, |(name, _)| name));
         if host.is_some_and(|host| !["127.0.0.1", "localhost"].contains(&host)) {
             return Err("this server answers as 127.0.0.1 or localhost".to_owned());

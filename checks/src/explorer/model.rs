@@ -1,4 +1,5 @@
-//! Presents a cluster of any protocol as a Stateright model, so that Stateright's Explorer can serve its states.
+//! Presents a cluster of any protocol as a Stateright model, so that Stateright's Explorer can
+//! serve its states.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -14,7 +15,8 @@ use crate::report::html::trace::spelt;
 /// The number of paths whose steps or states are remembered.
 const MOST_REMEMBERED: usize = 20_000;
 
-/// The paths of a cluster. The Explorer replays a path for each of its successors, so what they lead to is remembered.
+/// The paths of a cluster. The Explorer replays a path for each of its successors, so what they
+/// lead to is remembered.
 pub(super) struct Paths {
     cluster: Arc<dyn Explorable>,
     /// The number of steps of the preparation, before any path.

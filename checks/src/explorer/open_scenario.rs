@@ -1,4 +1,5 @@
-//! One scenario that is open in the browser (Stateright's Explorer), together with the searches that run for it.
+//! One scenario that is open in the browser (Stateright's Explorer), together with the searches
+//! that run for it.
 
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};

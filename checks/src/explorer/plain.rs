@@ -1,8 +1,9 @@
 //! Corrects the status of properties in the responses of Stateright's Explorer.
 //!
-//! Stateright's page receives each property as an expectation, a name, and the path to a *discovery*, which is a counterexample or an
-//! example. In the last state of that path, the page shows the property as violated or reached. In the earlier states of the path, it
-//! points to that last state. In all other states, it shows the property as holding.
+//! Stateright's page receives each property as an expectation, a name, and the path to a
+//! *discovery*, which is a counterexample or an example. In the last state of that path, the page
+//! shows the property as violated or reached. In the earlier states of the path, it points to that
+//! last state. In all other states, it shows the property as holding.
 
 use std::sync::Arc;
 
@@ -52,7 +53,8 @@ fn in_state(world: &OpenScenario, path: &[usize]) -> Value {
     told.collect()
 }
 
-/// The verdicts about all states. A property without a discovery counts as kept only after a search that was exhausted.
+/// The verdicts about all states. A property without a discovery counts as kept only after a search
+/// that was exhausted.
 pub(super) fn status(world: &Arc<OpenScenario>) -> Value {
     let (exhibit, complete) = (&world.exhibit, world.complete());
     let properties = exhibit.case.statements.iter().map(|statement| {

@@ -1,5 +1,5 @@
-//! Explores a scenario with a mutant, within limits that are counted and not timed. The search runs on one thread, so it ends at the
-//! same state on every machine and under any load.
+//! Explores a scenario with a mutant, within limits that are counted and not timed. The search runs
+//! on one thread, so it ends at the same state on every machine and under any load.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,14 +17,16 @@ use crate::verdict::{Judgement, Kind};
 pub struct Work {
     /// The number of explored states.
     pub states: usize,
-    /// The number of calls of mutated functions. It limits a mutant that makes each step more expensive than the one before.
+    /// The number of calls of mutated functions. It limits a mutant that makes each step more
+    /// expensive than the one before.
     pub calls: u64,
 }
 
 impl Work {
     const UNLIMITED: Self = Self { states: usize::MAX, calls: u64::MAX };
 
-    /// The limit with a mutant, for a scenario that has this size without one. Small scenarios may grow by a larger factor.
+    /// The limit with a mutant, for a scenario that has this size without one. Small scenarios may
+    /// grow by a larger factor.
     #[must_use]
     pub fn limit(self) -> Self {
         Self {

@@ -1,4 +1,5 @@
-//! Mutants for a user's own package, represented as edits to its source text. `holdfast-mutants` derives them.
+//! Mutants for a user's own package, represented as edits to its source text. `holdfast-mutants`
+//! derives them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -37,7 +38,8 @@ pub fn derived(package: &Path) -> Result<Vec<Fault>, String> {
     Ok(faults)
 }
 
-/// The mutants that delay a sync. `holdfast-mutants` cannot derive them, because its operators do not depend on types.
+/// The mutants that delay a sync. `holdfast-mutants` cannot derive them, because its operators do
+/// not depend on types.
 pub(crate) fn delayed_syncs(package: &Path) -> Result<Vec<Fault>, String> {
     let mut faults = Vec::new();
     for file in handlers(package)? {
@@ -54,7 +56,8 @@ pub(crate) fn delayed_syncs(package: &Path) -> Result<Vec<Fault>, String> {
     Ok(faults)
 }
 
-/// The mutant that puts `new` at `place`. Its search text includes enough preceding lines to be unique.
+/// The mutant that puts `new` at `place`. Its search text includes enough preceding lines to be
+/// unique.
 fn edit((file, text): (&Path, &str), place: Range<usize>, new: &str, what: String) -> Fault {
     let mut starts = text[..place.start].rmatch_indices('\n').map(|(end, _)| end + 1);
     let start = starts.find(|start| text.matches(&text[*start..place.end]).count() == 1);

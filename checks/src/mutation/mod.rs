@@ -1,4 +1,5 @@
-//! The parts of mutation testing that `check` itself uses. All other parts are in the folder `checks/mutation`, whose README lists them.
+//! The parts of mutation testing that `check` itself uses. All other parts are in the folder
+//! `checks/mutation`, whose README lists them.
 
 #[doc(hidden)]
 pub mod bounded;

@@ -1,5 +1,5 @@
-//! The recorded results of `seed-faults --derived`: how many mutants (inserted bugs) in the protocols' handlers the scenarios detect,
-//! and which functions each scenario reaches.
+//! The recorded results of `seed-faults --derived`: how many mutants (inserted bugs) in the
+//! protocols' handlers the scenarios detect, and which functions each scenario reaches.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -33,8 +33,9 @@ pub struct Tally {
     /// The number of mutants that only a unit test detects.
     #[serde(default)]
     pub unit_tested: usize,
-    /// The number of mutants that were never exercised: no explored state reaches the changed code in a way that affects the result. It
-    /// excludes those that a unit test detects, or that are known to be harmless.
+    /// The number of mutants that were never exercised: no explored state reaches the changed code
+    /// in a way that affects the result. It excludes those that a unit test detects, or that are
+    /// known to be harmless.
     pub idle: usize,
     /// The number of surviving mutants that are known to be harmless.
     pub harmless: usize,

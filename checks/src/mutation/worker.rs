@@ -1,5 +1,5 @@
-//! Asks questions of a worker process, one line of JSON at a time. Mutants run in a separate process, because a mutated handler may
-//! loop forever or crash the whole process.
+//! Asks questions of a worker process, one line of JSON at a time. Mutants run in a separate
+//! process, because a mutated handler may loop forever or crash the whole process.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::path::Path;
@@ -13,7 +13,8 @@ use serde::de::DeserializeOwned;
 
 use super::written::about;
 
-/// A process that gives answers of the type `A`. It is started when it is needed, and again after it has died.
+/// A process that gives answers of the type `A`. It is started when it is needed, and again after
+/// it has died.
 pub struct Worker<A> {
     command: Command,
     running: Option<Running<A>>,
@@ -32,8 +33,8 @@ impl<A: DeserializeOwned + Send + 'static> Worker<A> {
         Self { command, running: None }
     }
 
-    /// The answer to `question`. There is none if the worker dies, or takes longer than `time`. A busy machine can cause both, so
-    /// neither says anything about a mutant.
+    /// The answer to `question`. There is none if the worker dies, or takes longer than `time`. A
+    /// busy machine can cause both, so neither says anything about a mutant.
     ///
     /// # Errors
     /// If the program cannot be started.

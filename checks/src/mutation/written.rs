@@ -1,4 +1,5 @@
-//! Hand-written mutants. Each is an edit that puts a bug into a protocol, to test whether the protocol's scenarios detect the bug.
+//! Hand-written mutants. Each is an edit that puts a bug into a protocol, to test whether the
+//! protocol's scenarios detect the bug.
 
 use std::fs;
 use std::io::{self, Write};
@@ -73,7 +74,8 @@ pub fn listed(file: &Path) -> Result<Vec<Fault>, String> {
     Ok(read.fault)
 }
 
-/// Selects the mutants with the `wanted` names, or all if no name is given. `m15` also selects every `m15-...`.
+/// Selects the mutants with the `wanted` names, or all if no name is given. `m15` also selects
+/// every `m15-...`.
 ///
 /// # Errors
 /// If a name matches no mutant.
@@ -92,7 +94,8 @@ pub fn selected(faults: Vec<Fault>, wanted: &[String]) -> Result<Vec<Fault>, Str
 }
 
 impl Fault {
-    /// Applies the edit to a copy of the sources. Returns [`Fate::Unusable`] unless the text to replace occurs exactly once.
+    /// Applies the edit to a copy of the sources. Returns [`Fate::Unusable`] unless the text to
+    /// replace occurs exactly once.
     ///
     /// # Errors
     /// If a file cannot be read or written.
@@ -139,7 +142,8 @@ pub fn explore(program: &Path, folder: &Path, time: &str) -> Result<Fate, String
     judge(&explored)
 }
 
-/// Copies a file or a folder, without build results. It writes only the files that differ, so that little is built again.
+/// Copies a file or a folder, without build results. It writes only the files that differ, so that
+/// little is built again.
 ///
 /// # Errors
 /// If a file cannot be read or written.

@@ -2,8 +2,8 @@
 
 use console::{Alignment, measure_text_width, pad_str};
 
-/// Lines up `rows`, each without a line break. `is_number` selects the cells that are aligned on the right, by row and
-/// column. Colour codes take no room.
+/// Lines up `rows`, each without a line break. `is_number` selects the cells that are aligned on
+/// the right, by row and column. Colour codes take no room.
 pub(crate) fn columns(rows: &[Vec<String>], is_number: impl Fn(usize, usize) -> bool) -> String {
     let width = |column: usize| {
         let cells = rows.iter().filter_map(|row| row.get(column));

@@ -1,4 +1,5 @@
-//! Reports how often each kind of step was taken, for example each kind of message, timer and fault.
+//! Reports how often each kind of step was taken, for example each kind of message, timer and
+//! fault.
 
 use std::io::{self, Write};
 

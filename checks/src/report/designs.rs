@@ -1,4 +1,5 @@
-//! The table of well-known designs against guarantees, with which a successful run answers the user's first question.
+//! The table of well-known designs against guarantees, with which a successful run answers the
+//! user's first question.
 //!
 //! Each cell is the result of a scenario whose name begins with `design-` and the key of its row.
 
@@ -145,7 +146,8 @@ fn scenario(design: &str, column: &Column) -> String {
     format!("design-{design}-{}", column.scenario)
 }
 
-/// The scenario behind a cell, if `name` is a row such as `design-majority`. Without a `property`, it is the row's first cell.
+/// The scenario behind a cell, if `name` is a row such as `design-majority`. Without a `property`,
+/// it is the row's first cell.
 pub(crate) fn cell(
     name: &str,
     property: Option<&str>,

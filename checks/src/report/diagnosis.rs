@@ -1,4 +1,5 @@
-//! Prints the diagnosis of a failure: the step that went wrong, the handler that took it, and the check that failed.
+//! Prints the diagnosis of a failure: the step that went wrong, the handler that took it, and the
+//! check that failed.
 
 use holdfast_cluster::diagnosis::{Diagnosis, FirstWrong, StepReport, StuckReplica, Trigger};
 use holdfast_contract::protocol::SyncPolicy;
@@ -37,7 +38,8 @@ impl<'a> Diagnosed<'a> {
         !self.diagnosis.probes.is_empty()
     }
 
-    /// The step that the check objected to: the last probe, or else the first wrong step, or else the last step of the trace.
+    /// The step that the check objected to: the last probe, or else the first wrong step, or else
+    /// the last step of the trace.
     fn culprit(&self) -> Option<&StepReport> {
         let first_wrong = self.diagnosis.first_wrong.as_ref().map(|it| &it.step);
         self.diagnosis.probes.last().or(first_wrong).or(self.diagnosis.step.as_ref())

@@ -13,8 +13,8 @@ const GUTTER: usize = 5;
 /// The minimum width for text beside a lifeline.
 const LEAST_WORDS: usize = 16;
 
-/// A diagram of `story` with lines of at most `width` characters. `finding` is printed at the step that it concerns,
-/// between two rules.
+/// A diagram of `story` with lines of at most `width` characters. `finding` is printed at the step
+/// that it concerns, between two rules.
 #[must_use]
 pub fn draw(story: &Story, width: usize, finding: &str) -> String {
     let mut canvas = Canvas::new(story, width.clamp(NARROWEST, WIDEST));

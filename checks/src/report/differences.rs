@@ -1,4 +1,5 @@
-//! Finds the results that differ from the verdicts that their scenarios expect, and orders them by severity (`Gravity` in the code).
+//! Finds the results that differ from the verdicts that their scenarios expect, and orders them by
+//! severity (`Gravity` in the code).
 
 use holdfast_cluster::Verdict;
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
@@ -13,7 +14,8 @@ use crate::verdict::{Finding, Judged, Judgement, words};
 pub(crate) enum Gravity {
     /// A handler or a property panicked.
     Panic,
-    /// A guarantee is broken: data is lost, comes back or counts twice, a read is stale, or the cluster never recovers.
+    /// A guarantee is broken: data is lost, comes back or counts twice, a read is stale, or the
+    /// cluster never recovers.
     Guarantee,
     /// A step is not one that the theorem allows, or a theorem is refuted.
     Proof,
@@ -28,12 +30,14 @@ pub(crate) enum Gravity {
 }
 
 impl Gravity {
-    /// Whether this is *harm*: a panic, a broken guarantee or a broken proof. Only harm ends a run early.
+    /// Whether this is *harm*: a panic, a broken guarantee or a broken proof. Only harm ends a run
+    /// early.
     pub(crate) fn is_harm(self) -> bool {
         self <= Self::Proof
     }
 
-    /// Whether a difference of this gravity is a violation that no row claims, so that its trace is of interest.
+    /// Whether a difference of this gravity is a violation that no row claims, so that its trace is
+    /// of interest.
     pub(crate) fn is_violation(self) -> bool {
         self <= Self::Behaviour
     }
@@ -171,7 +175,8 @@ fn gravity(entry: &Entry, property: usize, judged: &Judged) -> Gravity {
     }
 }
 
-/// The differences of all scenarios: the most serious first, and of these the one with the shortest trace.
+/// The differences of all scenarios: the most serious first, and of these the one with the shortest
+/// trace.
 pub(crate) fn differences<'a>(
     outcomes: impl Iterator<Item = &'a Outcome<'a>>,
 ) -> Vec<Difference<'a>> {
@@ -181,7 +186,8 @@ pub(crate) fn differences<'a>(
     all
 }
 
-/// Whether the results of a scenario show harm: a panic, a broken guarantee, or a step outside the proof.
+/// Whether the results of a scenario show harm: a panic, a broken guarantee, or a step outside the
+/// proof.
 pub(crate) fn has_harm(entry: &Entry, judgement: &Judgement) -> bool {
     Difference::gravest(entry, judgement).is_some_and(|it| it.gravity.is_harm())
 }

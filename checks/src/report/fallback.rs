@@ -1,5 +1,5 @@
-//! Reports how much was checked of a scenario that is too large to finish, and prints the edit that would give the scenario smaller
-//! bounds.
+//! Reports how much was checked of a scenario that is too large to finish, and prints the edit that
+//! would give the scenario smaller bounds.
 
 use std::io::{self, Write};
 

@@ -3,7 +3,8 @@
 use crate::explore::Trace;
 use crate::verdict::{Kind, Statement};
 
-/// Describes what happens at the end of `trace`. For a violation it says what went wrong, and not what the property requires.
+/// Describes what happens at the end of `trace`. For a violation it says what went wrong, and not
+/// what the property requires.
 #[must_use]
 pub fn happened(statement: &Statement, trace: Option<&Trace>) -> String {
     let sentence = statement.sentence;
@@ -30,7 +31,8 @@ pub fn marked(statement: &Statement, trace: Option<&Trace>) -> String {
     format!("{sign} {}", happened(statement, trace))
 }
 
-/// The property's sentence with a prefix such as "Must hold", so that readers do not mistake it for a finding.
+/// The property's sentence with a prefix such as "Must hold", so that readers do not mistake it for
+/// a finding.
 #[must_use]
 pub fn rule(statement: &Statement) -> String {
     let kind = match statement.kind {

@@ -4,7 +4,8 @@ use std::io::{self, Write};
 
 use super::terminal_width;
 
-/// A writer that wraps long lines between words and keeps their indentation. Table rows get a hanging indent, and diagrams are not wrapped.
+/// A writer that wraps long lines between words and keeps their indentation. Table rows get a
+/// hanging indent, and diagrams are not wrapped.
 pub struct Fitted<'a> {
     out: &'a mut dyn Write,
     /// The width of the terminal, or `None` if the output is not a terminal.
@@ -14,7 +15,8 @@ pub struct Fitted<'a> {
 }
 
 impl<'a> Fitted<'a> {
-    /// Creates a writer to `out`. It wraps lines only if `is_terminal`, so that files and programs receive them unchanged.
+    /// Creates a writer to `out`. It wraps lines only if `is_terminal`, so that files and programs
+    /// receive them unchanged.
     #[must_use]
     pub fn new(out: &'a mut dyn Write, is_terminal: bool) -> Self {
         let width = terminal_width().filter(|_| is_terminal);

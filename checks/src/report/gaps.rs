@@ -1,5 +1,5 @@
-//! Reports the messages, timers and field values that a protocol can produce, but that the single-replica check or the scenarios never
-//! delivered to a replica.
+//! Reports the messages, timers and field values that a protocol can produce, but that the
+//! single-replica check or the scenarios never delivered to a replica.
 
 use std::fmt;
 
@@ -22,7 +22,8 @@ pub(crate) struct Gap {
     pub(crate) family: &'static str,
     pub(crate) stage: Stage,
     pub(crate) form: Form,
-    /// Whether the code was seen to send it, or declares it. Otherwise the field only ever had its blank value.
+    /// Whether the code was seen to send it, or declares it. Otherwise the field only ever had its
+    /// blank value.
     pub(crate) is_produced: bool,
 }
 

@@ -1,4 +1,5 @@
-//! Reports the results of the generated scenarios. Those that pass are only counted, and those that fail are reported individually.
+//! Reports the results of the generated scenarios. Those that pass are only counted, and those that
+//! fail are reported individually.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -157,7 +158,8 @@ fn row(of: &Surveyed) -> Vec<String> {
     [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
 }
 
-/// Prints a table with a name and numbers in each row. A table that is too wide is omitted, since the verdict has the totals.
+/// Prints a table with a name and numbers in each row. A table that is too wide is omitted, since
+/// the verdict has the totals.
 pub(super) fn table(
     heads: &[&str],
     rows: impl Iterator<Item = Vec<String>>,

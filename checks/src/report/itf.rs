@@ -34,7 +34,8 @@ pub(crate) fn itf(film: &Film, cycle: usize, (source, description): (&str, &str)
     trace
 }
 
-/// The type of a replica's field. Each variant can also represent the values of the variants before it.
+/// The type of a replica's field. Each variant can also represent the values of the variants before
+/// it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Type {
     Number,
@@ -42,7 +43,8 @@ enum Type {
     Items,
 }
 
-/// One type for each field, that fits all replicas in all states. A field that some replica lacks is an empty text or list there.
+/// One type for each field, that fits all replicas in all states. A field that some replica lacks
+/// is an empty text or list there.
 fn types(film: &Film) -> BTreeMap<&str, Type> {
     let rows = || film.frames.iter().flat_map(|frame| &frame.replicas).map(|row| &row.description);
     let of = |field: Option<&Field>| match field {

@@ -157,8 +157,8 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) ->
 }
 
 fn property(judged: &Judged) -> Value {
-    // An expected trace is given by its path, an unexpected one in full. `cycle` is the number of last steps that
-    // repeat for ever.
+    // An expected trace is given by its path, an unexpected one in full. `cycle` is the number of
+    // last steps that repeat for ever.
     let path = judged.trace.as_ref().map(|trace| &trace.path);
     let trace = if judged.is_fine() { Value::Null } else { told(judged.trace.as_ref()) };
     json!({

@@ -1,4 +1,5 @@
-//! Formats results as JUnit XML, with a test suite for each section of scenarios and a test case for each property.
+//! Formats results as JUnit XML, with a test suite for each section of scenarios and a test case
+//! for each property.
 
 use std::io::{self, Write};
 

@@ -1,5 +1,5 @@
-//! Chooses the main property of a scenario, which is the one that the scenario was written to test. Reports show this property unless
-//! the user names another.
+//! Chooses the main property of a scenario, which is the one that the scenario was written to test.
+//! Reports show this property unless the user names another.
 
 use holdfast_cluster::Verdict;
 
@@ -8,8 +8,9 @@ use crate::verdict::{Kind, Statement};
 
 /// The property that answers the scenario's question. Tables and `explain` show it.
 ///
-/// Claims list causes before consequences, so it is the last violation; else an unreachable witness; else the last
-/// property that holds, except that a single invariant does not count besides a liveness property.
+/// Claims list causes before consequences, so it is the last violation; else an unreachable
+/// witness; else the last property that holds, except that a single invariant does not count
+/// besides a liveness property.
 #[must_use]
 pub fn known_for(entry: &Entry) -> usize {
     chosen(&entry.claims)

@@ -1,4 +1,5 @@
-//! Shortens a long report to its most serious finding. That finding keeps its whole trace, so the report can still be long.
+//! Shortens a long report to its most serious finding. That finding keeps its whole trace, so the
+//! report can still be long.
 
 use std::io::{self, Write};
 

@@ -1,5 +1,5 @@
-//! The interface through which a report finds the file and line of a handler or a check. When the program runs outside a checkout of
-//! its sources, no location is found.
+//! The interface through which a report finds the file and line of a handler or a check. When the
+//! program runs outside a checkout of its sources, no location is found.
 
 use holdfast_cluster::diagnosis::Trigger;
 
@@ -32,7 +32,8 @@ pub(crate) trait Locate {
         None
     }
 
-    /// The functions in `folder` that name a variant of a message or timer. Each is given with the line that names it.
+    /// The functions in `folder` that name a variant of a message or timer. Each is given with the
+    /// line that names it.
     fn naming(&self, _family: &str, _folder: &str, _variant: &str) -> Vec<String> {
         Vec::new()
     }

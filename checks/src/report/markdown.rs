@@ -1,4 +1,5 @@
-//! Formats results as Markdown for the manual. The output does not depend on timing or on the number of threads.
+//! Formats results as Markdown for the manual. The output does not depend on timing or on the
+//! number of threads.
 
 use std::io::{self, Write};
 use std::ops::Range;

@@ -22,7 +22,8 @@ pub(crate) struct Tried {
     pub(crate) kinds: BTreeSet<Kind>,
     /// The number of requests that succeeded.
     pub(crate) answers: usize,
-    /// The number of runs that neither failed nor passed, because the reference could not decide a history.
+    /// The number of runs that neither failed nor passed, because the reference could not decide a
+    /// history.
     pub(crate) undecided: usize,
     pub(crate) time: Duration,
     /// The seeds of all failed runs, by their most serious violation.

@@ -1,5 +1,5 @@
-//! Collects all results of one `check run`. The exit code and the headline are computed here, so that all output formats agree on
-//! them.
+//! Collects all results of one `check run`. The exit code and the headline are computed here, so
+//! that all output formats agree on them.
 
 use super::designs::Designs;
 use super::differences::{Difference, Gravity, differences};
@@ -27,7 +27,8 @@ pub(crate) struct Results<'a> {
     pub(crate) isolated: Vec<Isolated>,
     pub(crate) random: Vec<Tried>,
     pub(crate) surveys: Vec<Surveyed>,
-    /// The scenarios that were explored again without dropping obsolete messages, and that did not pass then.
+    /// The scenarios that were explored again without dropping obsolete messages, and that did not
+    /// pass then.
     pub(crate) relaxed: Vec<Outcome<'a>>,
     /// What was covered of the scenarios that are too large to finish.
     pub(crate) fallbacks: Vec<Fallback<'a>>,
@@ -37,7 +38,8 @@ pub(crate) struct Results<'a> {
     /// The theorems of a user's protocol that have no refinement mapping.
     pub(crate) untied: Vec<&'static str>,
     pub(crate) gaps: Vec<Gap>,
-    /// The entries of `NEVER_DELIVERED` of the families in the run, each after the name of its family.
+    /// The entries of `NEVER_DELIVERED` of the families in the run, each after the name of its
+    /// family.
     pub(crate) excused: Vec<String>,
     /// Whether `--fail-fast` or Ctrl-C has ended the run, so that scenarios may be missing here.
     pub(crate) has_stopped: bool,
@@ -55,7 +57,8 @@ impl<'a> Results<'a> {
         Self { scenarios: scenarios.to_vec(), ..Self::default() }
     }
 
-    /// The handwritten scenarios, followed by the single-replica, random, generated and relaxed ones that did not pass.
+    /// The handwritten scenarios, followed by the single-replica, random, generated and relaxed
+    /// ones that did not pass.
     pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome<'a>> {
         let isolated = self.isolated.iter().flat_map(|it| &it.failed);
         let generated = self.surveys.iter().flat_map(|it| &it.failed);
@@ -78,12 +81,14 @@ impl<'a> Results<'a> {
         statuses.chain(self.theorems.iter().map(Attempt::status)).max().unwrap_or(Status::Fine)
     }
 
-    /// The differences of all scenarios: the most serious first, and of these the one with the shortest trace.
+    /// The differences of all scenarios: the most serious first, and of these the one with the
+    /// shortest trace.
     pub(crate) fn differences(&self) -> Vec<Difference<'_>> {
         differences(self.outcomes())
     }
 
-    /// The table of designs, if the run has all its cells. After any failure, the theorems may say nothing about the code.
+    /// The table of designs, if the run has all its cells. After any failure, the theorems may say
+    /// nothing about the code.
     pub(super) fn designs(&self) -> Option<Designs> {
         let designs = Designs::of(&Vec::from_iter(&self.scenarios), &|theorem| {
             self.theorems
@@ -117,7 +122,8 @@ impl<'a> Results<'a> {
         self.gravities(&self.differences()).iter().any(|it| it.is_harm())
     }
 
-    /// Why `--accept` must write nothing at all, if it must. Naming a scenario declares that its own violations are intended.
+    /// Why `--accept` must write nothing at all, if it must. Naming a scenario declares that its
+    /// own violations are intended.
     pub(crate) fn why_nothing_is_acceptable(&self, named: &[String]) -> Option<&'static str> {
         let is_named = |scenario: &str| named.iter().any(|it| it == scenario);
         let mut differences = self.differences();
@@ -206,7 +212,8 @@ impl<'a> Results<'a> {
             Gravity::Behaviour => changed.to_owned(),
             Gravity::Gone | Gravity::Length => format!("{changed} {}.", gravity.heading()),
         };
-        // The run of a user's protocol ends at the step outside the proof, and so says nothing about its harm.
+        // The run of a user's protocol ends at the step outside the proof, and so says nothing
+        // about its harm.
         let family = self.differences().first().map(|it| it.entry.family).filter(|_| !is_own());
         let tried =
             self.random.iter().find(|it| gravity == Gravity::Proof && Some(it.family) == family);

@@ -1,4 +1,5 @@
-//! Reports the results of the single-replica check, which tests one replica against simulated peers.
+//! Reports the results of the single-replica check, which tests one replica against simulated
+//! peers.
 
 use std::io::{self, Write};
 use std::time::Duration;
@@ -9,7 +10,8 @@ use crate::explore::Trace;
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
 
-/// The results of one family's single-replica check, which stops when a scenario has a serious failure or ends early.
+/// The results of one family's single-replica check, which stops when a scenario has a serious
+/// failure or ends early.
 #[derive(Debug)]
 pub(crate) struct Isolated {
     pub(crate) family: &'static str,
@@ -24,7 +26,8 @@ pub(crate) struct Isolated {
     pub(crate) random_steps: usize,
     /// The scenarios that did not pass, and their relaxed versions if these did not pass either.
     pub(crate) failed: Vec<Outcome<'static>>,
-    /// The attempt to reproduce the most serious failure in a whole cluster, if it is a violation or a panic.
+    /// The attempt to reproduce the most serious failure in a whole cluster, if it is a violation
+    /// or a panic.
     pub(crate) whole: Option<WholeRun>,
 }
 

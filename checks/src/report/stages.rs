@@ -68,7 +68,8 @@ fn generated(Results { surveys, .. }: &Results<'_>) -> Line {
     Some((generated::status_of(surveys), said))
 }
 
-/// The lines of all stages that have run, except the hand-written scenarios. A shortened report leaves out those that passed.
+/// The lines of all stages that have run, except the hand-written scenarios. A shortened report
+/// leaves out those that passed.
 pub(super) fn write(
     results: &Results<'_>,
     (width, length): (usize, Length),

@@ -1,4 +1,5 @@
-//! Prints the summary of a run: the unexpected results, the table of designs, a line for each stage, and suggestions for what to run next.
+//! Prints the summary of a run: the unexpected results, the table of designs, a line for each
+//! stage, and suggestions for what to run next.
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -167,7 +168,8 @@ fn write_findings(
     )
 }
 
-/// What is said under the heading of `gravity` besides differences of scenarios: other results, and what to do.
+/// What is said under the heading of `gravity` besides differences of scenarios: other results, and
+/// what to do.
 fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> Vec<String> {
     let mut sentences = Vec::new();
     match gravity {
@@ -221,8 +223,8 @@ fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> V
     sentences
 }
 
-/// For each broken property of a family the first difference, with the number of others. Each postcondition counts as a
-/// property, and each claim that may be accepted stands for itself.
+/// For each broken property of a family the first difference, with the number of others. Each
+/// postcondition counts as a property, and each claim that may be accepted stands for itself.
 fn grouped<'a>(
     alike: impl Iterator<Item = &'a Difference<'a>>,
 ) -> Vec<(&'a Difference<'a>, usize)> {
@@ -264,7 +266,8 @@ pub(crate) fn in_full(
     lines.iter().flatten().try_for_each(|line| indented(line, width, out))?;
     writeln!(out)?;
     let trace = difference.trace.map(|found| match diagnosed.is_of_a_probe() {
-        // The violation is not in the last state of the trace, so a sentence about that state would mislead.
+        // The violation is not in the last state of the trace, so a sentence about that state would
+        // mislead.
         true => trace::brief(&Trace { violation: None, ..found.clone() }, width),
         false => trace::brief(found, width),
     });
@@ -345,7 +348,8 @@ fn verdict(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    // If another stage has failed, the scenarios alone must not sound like a verdict on the protocol.
+    // If another stage has failed, the scenarios alone must not sound like a verdict on the
+    // protocol.
     let (outcomes, is_fine) = (&*results.scenarios, results.status() == Status::Fine);
     let after = format!(" after {}", seconds(took));
     let differs = count(outcomes, Status::Differs) + count(outcomes, Status::Panicked);

@@ -1,4 +1,5 @@
-//! Prints the results as one table for each section of scenarios, with the shortest trace for each unexpected result.
+//! Prints the results as one table for each section of scenarios, with the shortest trace for each
+//! unexpected result.
 
 use std::io::{self, Write};
 

@@ -24,7 +24,8 @@ pub(crate) struct Attempt {
     pub(crate) time: Duration,
 }
 
-/// A refuted theorem is a difference from a claim. An undecided one counts as a search that ended early.
+/// A refuted theorem is a difference from a claim. An undecided one counts as a search that ended
+/// early.
 pub(crate) fn status_of(proof: &Proof) -> Status {
     if proof.is_complete() {
         Status::Fine
@@ -54,7 +55,8 @@ impl Attempt {
         }
     }
 
-    /// Why it is not proved, with a sentence for each of the first open obligations. Refuted obligations come first.
+    /// Why it is not proved, with a sentence for each of the first open obligations. Refuted
+    /// obligations come first.
     pub(crate) fn reasons(&self, locator: &dyn Locate) -> Vec<String> {
         let Some(proof) = &self.proof else {
             return vec!["The run ended before this proof.".to_owned()];
@@ -105,7 +107,8 @@ impl Attempt {
     }
 }
 
-/// Names the theorems by their verdicts. Unless `covers_the_code`, the checks that connect theorems and code have not all passed.
+/// Names the theorems by their verdicts. Unless `covers_the_code`, the checks that connect theorems
+/// and code have not all passed.
 pub(super) fn write(
     attempts: &[Attempt],
     covers_the_code: bool,

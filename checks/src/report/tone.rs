@@ -2,7 +2,8 @@
 
 use crate::verdict::Status;
 
-/// The meaning of a text, which decides its colour. Colours are removed if the output is not a terminal.
+/// The meaning of a text, which decides its colour. Colours are removed if the output is not a
+/// terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
     /// As expected.

@@ -15,7 +15,8 @@ pub fn steps(trace: &Trace) -> String {
     signed(trace, " ")
 }
 
-/// Like [`steps`], but marks the last step with the sign that `finding` begins with, and appends `finding`.
+/// Like [`steps`], but marks the last step with the sign that `finding` begins with, and appends
+/// `finding`.
 #[must_use]
 pub fn steps_to(trace: &Trace, finding: &str) -> String {
     let sign: String = finding.chars().take(1).collect();
@@ -43,7 +44,8 @@ fn signed(trace: &Trace, sign: &str) -> String {
     out
 }
 
-/// The steps in lines of `width` characters, with changed states but without sent messages. Long traces have neither.
+/// The steps in lines of `width` characters, with changed states but without sent messages. Long
+/// traces have neither.
 pub(super) fn brief(trace: &Trace, width: usize) -> String {
     let moments = &trace.story.moments;
     let digits = moments.len().to_string().len();
@@ -93,7 +95,8 @@ pub fn list(trace: &Trace) -> String {
     out
 }
 
-/// The replicas in the last state as a table of at most `width` characters, or else a line for each.
+/// The replicas in the last state as a table of at most `width` characters, or else a line for
+/// each.
 pub(crate) fn replicas(film: &Film, width: usize) -> String {
     let Some(frame) = film.frames.last() else { return String::new() };
     let (names, before) = (frame.columns(), film.frames.iter().nth_back(1));

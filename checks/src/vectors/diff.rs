@@ -1,5 +1,5 @@
-//! Replays a protocol's test vectors (recorded inputs and outputs of a replica) to find where its behaviour has changed, and rewrites
-//! the vectors when the user accepts the change.
+//! Replays a protocol's test vectors (recorded inputs and outputs of a replica) to find where its
+//! behaviour has changed, and rewrites the vectors when the user accepts the change.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -17,7 +17,8 @@ use crate::error::Failure;
 use crate::explore::silently;
 use crate::report::vectors::{BehaviourDiff, ChangedStep};
 
-/// The number of random runs in which `--accept` looks for new behaviour. `seed-faults --vectors` has looked in these and more.
+/// The number of random runs in which `--accept` looks for new behaviour. `seed-faults --vectors`
+/// has looked in these and more.
 const RUNS: u64 = 1_000;
 
 impl Specified {
@@ -157,8 +158,8 @@ impl Specified {
         sentences.into_values().collect()
     }
 
-    /// Records what the code does today. Cases keep their inputs as far as these are still possible, and new kinds of inputs and
-    /// messages get new cases. Returns a sentence about that.
+    /// Records what the code does today. Cases keep their inputs as far as these are still
+    /// possible, and new kinds of inputs and messages get new cases. Returns a sentence about that.
     pub(crate) fn accept(&self, root: &Path) -> Result<String, Failure> {
         let (specification, recorded) = ((self.specification)(), self.cases(root)?);
         let mut cases = Vec::from_iter(

@@ -1,4 +1,5 @@
-//! The files that hold a protocol's test vectors, which are recorded inputs and outputs of a replica.
+//! The files that hold a protocol's test vectors, which are recorded inputs and outputs of a
+//! replica.
 
 use std::path::{Path, PathBuf};
 
@@ -36,7 +37,8 @@ impl Specified {
         read(&root.join(self.encodings_file()), encoding::parse)
     }
 
-    /// Writes `cases` with the outputs of an eager replica, and renews the encodings of what occurs in them.
+    /// Writes `cases` with the outputs of an eager replica, and renews the encodings of what occurs
+    /// in them.
     ///
     /// # Errors
     /// If a file cannot be read, understood or written.

@@ -1,5 +1,5 @@
-//! Manages the test vectors of Holdfast's own protocols. It finds their files, determines which rules they exercise, and computes
-//! where the code's behaviour differs from them.
+//! Manages the test vectors of Holdfast's own protocols. It finds their files, determines which
+//! rules they exercise, and computes where the code's behaviour differs from them.
 
 mod diff;
 mod files;
@@ -34,8 +34,8 @@ pub(crate) fn replay(
     on_threads(&protocols, threads, |it| it.diff(root)).into_iter().collect()
 }
 
-/// Accepts the behaviour diffs among `results`, unless the run has found harm or may have missed some. Returns what was written or why
-/// nothing was, as lines.
+/// Accepts the behaviour diffs among `results`, unless the run has found harm or may have missed
+/// some. Returns what was written or why nothing was, as lines.
 pub(crate) fn accept(root: &Path, results: &mut Results<'_>) -> Result<Vec<String>, Failure> {
     if results.vectors.iter().all(BehaviourDiff::is_empty) {
         return Ok(Vec::new());

@@ -150,7 +150,8 @@ const LOST_DISKS_IN_BATCHES: Section = Section { settings: BATCHES, ..LOST_DISKS
 const LOST_REGIONS: Section =
     Section { title: "Lost regions", introduces: &["Silence"], settings: &[] };
 
-/// The description of a protocol that is tried with each value of each setting, and with the configurations of its scenarios.
+/// The description of a protocol that is tried with each value of each setting, and with the
+/// configurations of its scenarios.
 fn described<P: Protocols + Recordable + Deployed>(
     sections: &'static [Section],
     supports: fn(&P, &Request) -> bool,
@@ -170,7 +171,8 @@ fn described<P: Protocols + Recordable + Deployed>(
     }
 }
 
-/// The fields of the single leader's `Durable` and the nonce of its recovery, or else a controller's registry.
+/// The fields of the single leader's `Durable` and the nonce of its recovery, or else a
+/// controller's registry.
 fn disk_of_a_log(mut remembered: Value) -> Value {
     if let Some(registry) = remembered.get_mut("Controller") {
         return json!({ "registry": registry.take() });

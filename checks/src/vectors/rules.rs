@@ -1,8 +1,9 @@
 //! Determines which rules of a specification a step exercises.
 //!
-//! The model checker `check` can determine only the rule that handles a step's input. The mutation tester `seed-faults` records all
-//! rules of a step, because its instrumented copy of the code can see which functions run. Markers in the handlers could show the same,
-//! but would name each rule a second time.
+//! The model checker `check` can determine only the rule that handles a step's input. The mutation
+//! tester `seed-faults` records all rules of a step, because its instrumented copy of the code can
+//! see which functions run. Markers in the handlers could show the same, but would name each rule a
+//! second time.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -71,7 +72,8 @@ impl Specified {
         let mut rules = Vec::new();
         for handler in Syntax::read(root, &format!("models/{}/src/machine", self.folder))?.functions
         {
-            // A vector is a sequence of steps. A node applies the rules for saved writes between steps, and scenarios check them.
+            // A vector is a sequence of steps. A node applies the rules for saved writes between
+            // steps, and scenarios check them.
             if handler.file.iter().any(|folder| folder == "saved") {
                 continue;
             }
@@ -86,7 +88,8 @@ impl Specified {
         Ok(rules)
     }
 
-    /// For each rule, a link from its page to its shortest case among those of the earliest section.
+    /// For each rule, a link from its page to its shortest case among those of the earliest
+    /// section.
     #[cfg_attr(
         not(feature = "documents"),
         allow(dead_code, reason = "only specifications link to cases")

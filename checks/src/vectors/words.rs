@@ -71,7 +71,8 @@ fn without<'a, T: PartialEq>(one: &'a [T], other: &[T]) -> Vec<&'a T> {
     rest
 }
 
-/// How `today` differs from `before`, as clauses. The second text has no values, so it is the same for similar differences.
+/// How `today` differs from `before`, as clauses. The second text has no values, so it is the same
+/// for similar differences.
 pub(super) fn difference(before: &Output, today: &Output) -> (String, String) {
     let (mut clauses, mut kinds) = (Vec::new(), String::new());
     for (([past, present], old), (_, new)) in effects(before).into_iter().zip(effects(today)) {
@@ -132,7 +133,8 @@ fn epoch(message: &Value) -> Option<u64> {
     content["epoch"].as_u64().or_else(|| epoch(content))
 }
 
-/// `json` as in a specification: `Vote(epoch: 2, granted: false)`. Fields that are the same in `other` are left out.
+/// `json` as in a specification: `Vote(epoch: 2, granted: false)`. Fields that are the same in
+/// `other` are left out.
 pub(super) fn text(json: &Value, other: Option<&Value>) -> String {
     match (variant(json), json) {
         (Some((name, None)), _) => name.to_owned(),

@@ -1,6 +1,8 @@
-//! Compares the search with both of Stateright's exhaustive checkers: `cargo bench -p holdfast-stateright`.
+//! Compares the search with both of Stateright's exhaustive checkers:
+//! `cargo bench -p holdfast-stateright`.
 //!
-//! Each search runs in a process of its own, so that its processor time and its peak memory can be read. Memory is only known on Linux.
+//! Each search runs in a process of its own, so that its processor time and its peak memory can be
+//! read. Memory is only known on Linux.
 
 #[path = "../tests/models/election.rs"]
 mod election;

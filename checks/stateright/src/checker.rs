@@ -1,4 +1,5 @@
-//! Runs the search behind Stateright's `Checker` trait, and replays each discovery on the user's model.
+//! Runs the search behind Stateright's `Checker` trait, and replays each discovery on the user's
+//! model.
 
 use std::collections::HashMap;
 use std::fmt::{self, Debug, Display};
@@ -22,10 +23,12 @@ use crate::{Options, Reads, SharedActor, SharedHistory};
 type Action<A> = ActorModelAction<<A as Actor>::Msg, <A as Actor>::Timer, <A as Actor>::Random>;
 type Discovery<A, H> = Path<ActorModelState<A, H>, Action<A>>;
 
-/// A search of an [`ActorModel`], with the methods of Stateright's [`Checker`]. Those about discoveries wait until it has ended.
+/// A search of an [`ActorModel`], with the methods of Stateright's [`Checker`]. Those about
+/// discoveries wait until it has ended.
 ///
-/// If the search was truncated, [`Checker::discovery`] and the assertions panic about a property without a discovery, because nothing
-/// is known about it. [`Checker::discoveries`] still returns what was found.
+/// If the search was truncated, [`Checker::discovery`] and the assertions panic about a property
+/// without a discovery, because nothing is known about it. [`Checker::discoveries`] still returns
+/// what was found.
 pub struct HoldfastChecker<A: SharedActor, C, H: SharedHistory> {
     model: Arc<ActorModel<A, C, H>>,
     status: Arc<Status<A, H>>,
@@ -74,7 +77,8 @@ impl<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory> HoldfastChecker
         Self { model, status, thread: Some(thread), _running: Running(ticket) }
     }
 
-    /// Prints a link to each discovery, and serves Stateright's Explorer at `address` until the process ends.
+    /// Prints a link to each discovery, and serves Stateright's Explorer at `address` until the
+    /// process ends.
     ///
     /// # Panics
     /// If the model has panicked, or the address is taken.

@@ -1,7 +1,8 @@
 //! Evaluates the *conditions* of a model, which are its properties and its boundary.
 //!
-//! Each condition has a bit. It is set if a state violates an `always` property, satisfies a `sometimes` property, or lies outside
-//! the boundary. A condition with a hint is evaluated once for each value of the part that it reads.
+//! Each condition has a bit. It is set if a state violates an `always` property, satisfies a
+//! `sometimes` property, or lies outside the boundary. A condition with a hint is evaluated once
+//! for each value of the part that it reads.
 
 use holdfast_search::graph::Graph;
 use holdfast_search::ones;
@@ -13,7 +14,8 @@ use crate::shown::Shown;
 use crate::steps::Stepper;
 use crate::{MOST_ACTORS, Reads, SharedActor, SharedHistory};
 
-/// Hints are tested on a thread's first states, at an interval after those, and wherever a handler has just run for the first time.
+/// Hints are tested on a thread's first states, at an interval after those, and wherever a handler
+/// has just run for the first time.
 const TESTED_FIRST: usize = 5_000;
 const TEST_INTERVAL: usize = 100;
 

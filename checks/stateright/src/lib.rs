@@ -1,4 +1,5 @@
-//! Checks a Stateright [`ActorModel`] with Holdfast's search. Replace `.checker().spawn_dfs()` by `.spawn_holdfast()`:
+//! Checks a Stateright [`ActorModel`] with Holdfast's search. Replace `.checker().spawn_dfs()` by
+//! `.spawn_holdfast()`:
 //!
 //! ```
 //! use holdfast_stateright::Holdfast;
@@ -18,11 +19,13 @@
 //! assert_eq!(checker.unique_state_count(), 3);
 //! ```
 //!
-//! The search reaches the same states as Stateright's. It is faster because it stores each actor's state only once, and runs each
-//! handler only once for each state and input. `spec-docs/your-actor.md` is the manual.
+//! The search reaches the same states as Stateright's. It is faster because it stores each actor's
+//! state only once, and runs each handler only once for each state and input.
+//! `spec-docs/your-actor.md` is the manual.
 //!
-//! `parts` encodes a state as a row of numbers, `shown` decodes it, `steps` has Stateright's rules, and `judge` evaluates properties.
-//! `checker` runs the search, and replays its discoveries on the model itself.
+//! `parts` encodes a state as a row of numbers, `shown` decodes it, `steps` has Stateright's rules,
+//! and `judge` evaluates properties. `checker` runs the search, and replays its discoveries on the
+//! model itself.
 
 mod checker;
 mod judge;
@@ -40,13 +43,15 @@ use stateright::actor::{Actor, ActorModel};
 
 pub use checker::HoldfastChecker;
 
-/// A row also has columns for the history, for the last delivered message, and for messages to actors that do not exist.
+/// A row also has columns for the history, for the last delivered message, and for messages to
+/// actors that do not exist.
 const MOST_ACTORS: usize = MOST_COLUMNS - 3;
 
 /// Each property has a bit of a `u32`, and so has the boundary.
 const MOST_PROPERTIES: usize = 31;
 
-/// An actor whose model the search can share among threads. This trait is implemented for every such actor.
+/// An actor whose model the search can share among threads. This trait is implemented for every
+/// such actor.
 pub trait SharedActor:
     Actor<
         Msg: Ord + Send + Sync,
@@ -73,14 +78,16 @@ impl<A> SharedActor for A where
 {
 }
 
-/// A history that the search can compare and share among threads. This trait is implemented for every such type.
+/// A history that the search can compare and share among threads. This trait is implemented for
+/// every such type.
 pub trait SharedHistory: Clone + Debug + Hash + PartialEq + Send + Sync + 'static {}
 
 impl<H: Clone + Debug + Hash + PartialEq + Send + Sync + 'static> SharedHistory for H {}
 
 /// Adds Holdfast's search to [`ActorModel`].
 pub trait Holdfast<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory>: Sized {
-    /// Prepares a search whose threads, limits and hints can be set. It takes the place of `checker`.
+    /// Prepares a search whose threads, limits and hints can be set. It takes the place of
+    /// `checker`.
     fn holdfast(self) -> Options<A, C, H>;
 
     /// Starts a search on one thread, without limits. See [`Options::spawn`].
@@ -106,9 +113,11 @@ impl<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory> Holdfast<A, C, 
     }
 }
 
-/// The part of a state that a property or the boundary depends on. It is then evaluated only once for each value of that part.
+/// The part of a state that a property or the boundary depends on. It is then evaluated only once
+/// for each value of that part.
 ///
-/// The search tests a hint on a sample of the states, and fails if it is wrong there. A sample cannot prove that a hint is right.
+/// The search tests a hint on a sample of the states, and fails if it is wrong there. A sample
+/// cannot prove that a hint is right.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Reads {
@@ -116,7 +125,8 @@ pub enum Reads {
     Nothing,
     /// Only the field `history`.
     History,
-    /// The actors' states, timers, random choices, crashes and storage, but neither `network` nor `history`.
+    /// The actors' states, timers, random choices, crashes and storage, but neither `network` nor
+    /// `history`.
     Actors,
     /// Anything. This is the default.
     Everything,
@@ -140,8 +150,8 @@ impl<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory> Options<A, C, H
         Self { threads: threads.max(1), ..self }
     }
 
-    /// Truncates the search at paths of `depth` states. As in Stateright, their last states are counted but not checked, and 0 sets
-    /// no limit.
+    /// Truncates the search at paths of `depth` states. As in Stateright, their last states are
+    /// counted but not checked, and 0 sets no limit.
     pub fn target_max_depth(self, depth: usize) -> Self {
         Self { depth: if depth == 0 { usize::MAX } else { depth }, ..self }
     }
@@ -151,7 +161,8 @@ impl<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory> Options<A, C, H
         Self { time, ..self }
     }
 
-    /// Truncates the search when the resident memory of the whole process comes near this many bytes.
+    /// Truncates the search when the resident memory of the whole process comes near this many
+    /// bytes.
     pub fn max_memory(self, bytes: u64) -> Self {
         Self { memory: bytes, ..self }
     }
@@ -166,7 +177,8 @@ impl<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory> Options<A, C, H
         self
     }
 
-    /// Says what `within_boundary` reads. For a model without a boundary, that is [`Reads::Nothing`].
+    /// Says what `within_boundary` reads. For a model without a boundary, that is
+    /// [`Reads::Nothing`].
     pub fn boundary_reads(mut self, reads: Reads) -> Self {
         self.hints[self.model.properties.len()] = reads;
         self

@@ -1,8 +1,8 @@
 //! Encodes a state of an actor model as a row of numbers.
 //!
-//! A row has one *node* for each actor, which is the actor's own state with the messages in flight to it. One more node holds the
-//! messages to actors that do not exist. The last two columns are the history, and the message that a duplicating network has
-//! delivered last.
+//! A row has one *node* for each actor, which is the actor's own state with the messages in flight
+//! to it. One more node holds the messages to actors that do not exist. The last two columns are
+//! the history, and the message that a duplicating network has delivered last.
 
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -47,7 +47,8 @@ pub(crate) type Reaction = [PartId; 2];
 pub(crate) struct Node {
     pub(crate) local: PartId,
     pub(crate) is_crashed: bool,
-    /// The envelopes, ordered by their content. On an ordered network, those of one link are in the order of sending instead.
+    /// The envelopes, ordered by their content. On an ordered network, those of one link are in the
+    /// order of sending instead.
     pub(crate) inbox: Box<[PartId]>,
     pub(crate) steps: OnceLock<Box<[Step]>>,
 }
@@ -75,7 +76,8 @@ pub(crate) struct History<H> {
     pub(crate) found: Memo,
 }
 
-/// Two sets of conditions as bits: those that were evaluated, in the upper half, and those that were found.
+/// Two sets of conditions as bits: those that were evaluated, in the upper half, and those that
+/// were found.
 #[derive(Default)]
 pub(crate) struct Memo(AtomicU64);
 
@@ -113,7 +115,8 @@ impl<'a, A: SharedActor, C, H: SharedHistory> Parts<'a, A, C, H> {
         self.actors() + 1
     }
 
-    /// The column of the last delivered message. It holds 0 for none, and otherwise the envelope's id plus one.
+    /// The column of the last delivered message. It holds 0 for none, and otherwise the envelope's
+    /// id plus one.
     pub(crate) const fn last_column(&self) -> usize {
         self.actors() + 2
     }

@@ -1,4 +1,5 @@
-//! Decodes rows into states that properties can read. One state is kept, and only the parts that differ from the last row are replaced.
+//! Decodes rows into states that properties can read. One state is kept, and only the parts that
+//! differ from the last row are replaced.
 
 use std::sync::Arc;
 
@@ -7,7 +8,8 @@ use stateright::actor::{ActorModelState, Envelope, Network};
 use crate::parts::{PartId, Parts};
 use crate::{SharedActor, SharedHistory};
 
-/// The number of histories of which a thread keeps a copy, because copying one usually takes many allocations.
+/// The number of histories of which a thread keeps a copy, because copying one usually takes many
+/// allocations.
 const KEPT_HISTORIES: usize = 1 << 10;
 
 /// A state with its row.

@@ -54,7 +54,8 @@ fn random_models_have_the_counts_and_the_shortest_discoveries_of_stateright() {
         let (own, theirs) =
             (search(depth), all().checker().target_max_depth(depth).spawn_bfs().join());
         assert_eq!(counts(&own), counts(&theirs));
-        // Stateright replaces a discovery by later ones, unless it has no other property to look for.
+        // Stateright replaces a discovery by later ones, unless it has no other property to look
+        // for.
         let alone =
             |name| with_properties(drawn, |it| it == name).checker().target_max_depth(depth);
         let shortest =

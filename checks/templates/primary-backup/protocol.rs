@@ -62,7 +62,8 @@ pub enum Timer {
 
 const PRIMARY: ReplicaId = ReplicaId(0);
 
-// An invariant is checked in every state. It usually fails many steps before a client sees anything wrong.
+// An invariant is checked in every state. It usually fails many steps before a client sees anything
+// wrong.
 properties! { for PrimaryBackup;
     /// Replicas that store entries with the same number store the same entry.
     pub const NUMBERS_ARE_UNIQUE = invariant("numbers-are-unique", |view| {

@@ -1,4 +1,5 @@
-//! The scenarios: what each asks, in which configuration and environment, and what is claimed to come out.
+//! The scenarios: what each asks, in which configuration and environment, and what is claimed to
+//! come out.
 
 use holdfast::prelude::*;
 
@@ -15,8 +16,9 @@ const WRITE_THEN_READ: &[Client] = &[client(&[write("x", "1", 0), read("x", 1)])
 
 const READ_YOUR_WRITES: Property<PrimaryBackup> = Property::guarantee(Guarantee::ReadYourWrites);
 
-// Each row: name, question; configuration, environment, clients; claims. The steps behind a violated property are the
-// length of the shortest counterexample, which `cargo run -- explain does-not-wait` prints.
+// Each row: name, question; configuration, environment, clients; claims. The steps behind a
+// violated property are the length of the shortest counterexample, which
+// `cargo run -- explain does-not-wait` prints.
 const READS: Section<PrimaryBackup> = scenarios! { "Reading from a backup";
     "waits-for-backups"
         "Does a client find its own write at a backup if the primary waits for all backups?"

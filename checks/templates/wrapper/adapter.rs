@@ -1,4 +1,5 @@
-//! The adapter: it passes events to the library, and tells what the library saves, sends and answers.
+//! The adapter: it passes events to the library, and tells what the library saves, sends and
+//! answers.
 
 use std::collections::BTreeSet;
 
@@ -74,7 +75,8 @@ impl Program for Node {
 }
 
 impl Node {
-    /// The primary takes writes, and the backup answers reads. A request without an answer stays open.
+    /// The primary takes writes, and the backup answers reads. A request without an answer stays
+    /// open.
     fn request(&mut self, client: ClientId, request: &Request, out: &mut Output) {
         let name = format!("{}.{}", client.0, request.id.0);
         match &request.operation {

@@ -1,4 +1,5 @@
-//! A stand-in for your library: a register whose primary copies each write to one backup. It has a defect.
+//! A stand-in for your library: a register whose primary copies each write to one backup. It has a
+//! defect.
 
 #[derive(Debug, Default)]
 pub struct Register {

@@ -1,4 +1,5 @@
-//! Tests that a wrong `is_obsolete` and a wrong symmetry are detected, even if they show in only one step.
+//! Tests that a wrong `is_obsolete` and a wrong symmetry are detected, even if they show in only
+//! one step.
 
 use std::sync::Arc;
 
@@ -14,11 +15,13 @@ use crate::support::supervised::supervised;
 enum Numbers {
     /// Followers take 1 and 2 in order, and call a number obsolete even if it is only early.
     InOrder,
-    /// Followers keep the highest number, and call the others obsolete. That is wrong only after a crash.
+    /// Followers keep the highest number, and call the others obsolete. That is wrong only after a
+    /// crash.
     Highest,
     /// Followers call every number obsolete, but take it once their clock shows this time.
     DeafUntil(u64),
-    /// Followers echo many rounds. The one that answers last gets one more number, which this follower mishandles.
+    /// Followers echo many rounds. The one that answers last gets one more number, which this
+    /// follower mishandles.
     Rounds { faulty: u8 },
 }
 
@@ -120,7 +123,8 @@ fn searches(cluster: &Cluster<Numbers>) -> [Exploration; 3] {
         })
 }
 
-/// The length of the shortest run that ends with the effect of a dropped message. All searches have to agree on that run.
+/// The length of the shortest run that ends with the effect of a dropped message. All searches have
+/// to agree on that run.
 fn steps_to_an_effect(protocol: Numbers, environment: Environment) -> Option<usize> {
     let cluster = cluster(protocol, environment);
     let whole = supervised(|ticket| cluster.explore_whole(&Sought::Everything, 1, ticket));

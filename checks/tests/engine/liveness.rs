@@ -231,8 +231,8 @@ impl<P: Protocol> Explicit<P> {
     }
 }
 
-/// Checks a trace: it can be retraced, its cycle consists of due steps with a bad state, and no action is possible
-/// all the way round and never taken.
+/// Checks a trace: it can be retraced, its cycle consists of due steps with a bad state, and no
+/// action is possible all the way round and never taken.
 fn assert_shows<P: Protocol>(cluster: &Cluster<P>, property: usize, trace: &Trace) {
     let mut state = cluster.initial_state();
     let mut round = vec![state.clone()];
@@ -277,7 +277,8 @@ fn assert_shows<P: Protocol>(cluster: &Cluster<P>, property: usize, trace: &Trac
     }
 }
 
-/// Compares the results of the search with the naive ones. Returns the number of violated properties.
+/// Compares the results of the search with the naive ones. Returns the number of violated
+/// properties.
 fn compare<P: Protocol>(cluster: &Cluster<P>, explicit: &Explicit<P>) -> usize
 where
     Cluster<P>: Explorable,

@@ -1,4 +1,5 @@
-//! Tests of merging against the full search. Small scenarios are forced to merge. Large ones merge as they do in `check run`.
+//! Tests of merging against the full search. Small scenarios are forced to merge. Large ones merge
+//! as they do in `check run`.
 
 use std::cell::RefCell;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -21,14 +22,16 @@ fn merged(cluster: &dyn Explorable, when: Merging, threads: usize) -> Exploratio
     supervised(|ticket| cluster.explore_with(how, threads, ticket, None))
 }
 
-/// The scenarios to compare: the smallest that are forced to merge and the smallest that are not, or else all.
+/// The scenarios to compare: the smallest that are forced to merge and the smallest that are not,
+/// or else all.
 fn compared() -> impl Iterator<Item = (&'static Entry, Exploration)> {
     let unforced = Merging::USUAL.after;
     let ends = if takes_the_slowest() { [unforced, usize::MAX] } else { [3_000, 2 * unforced] };
     of_size(0..ends[0]).chain(of_size(unforced..ends[1]))
 }
 
-/// When a scenario of `states` states begins to merge. Forced merging of a large one may reach far more cores than really exist.
+/// When a scenario of `states` states begins to merge. Forced merging of a large one may reach far
+/// more cores than really exist.
 fn when(states: usize) -> Merging {
     if states < Merging::USUAL.after { Merging::EAGER } else { Merging::USUAL }
 }
@@ -88,7 +91,8 @@ fn notes_its_core<P: Narrate>(view: &View<'_, P>) -> bool {
     true
 }
 
-/// The number of cores that the full search reaches and merging misses. `None` if merging does not decide the cluster.
+/// The number of cores that the full search reaches and merging misses. `None` if merging does not
+/// decide the cluster.
 fn missed_cores<P: Narrate>(mut cluster: Cluster<P>, when: Merging) -> Option<usize> {
     cluster.properties = vec![Property::invariant("notes-its-core", "", notes_its_core::<P>)];
     // The two searches may choose different representatives.

@@ -214,7 +214,8 @@ fn by_stateright(cluster: &Cluster<Table>) -> Explored {
     Explored { generated: explored.generated - 1, ..explored }
 }
 
-/// Removes the finding that a dropped message matters later. No single state shows that, so other searches do not find it.
+/// Removes the finding that a dropped message matters later. No single state shows that, so other
+/// searches do not find it.
 pub(crate) fn of_states_only(mut found: Exploration) -> Exploration {
     for trace in &mut found.traces {
         trace.take_if(|it| {

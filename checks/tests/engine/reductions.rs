@@ -31,7 +31,8 @@ struct Compared {
     saved: usize,
 }
 
-/// Compares each scenario with fewer than `size` states with its unreduced version, which `in_full` produces.
+/// Compares each scenario with fewer than `size` states with its unreduced version, which `in_full`
+/// produces.
 fn compare<P: Narrate>(
     sections: &'static [Section<P>],
     size: usize,
@@ -93,8 +94,8 @@ fn dropping_messages_without_effect_changes_no_verdict() {
     assert!(compared.saved > 0, "no message was ever dropped");
 }
 
-/// Whether a property concerns clusters at rest. Such a cluster has received every message. After a crash before a
-/// message was sent, replicas may rest without it until they repeat it.
+/// Whether a property concerns clusters at rest. Such a cluster has received every message. After a
+/// crash before a message was sent, replicas may rest without it until they repeat it.
 fn is_about_rest(subject: Subject) -> bool {
     subject == Subject::Rest
 }

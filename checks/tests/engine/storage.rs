@@ -11,7 +11,8 @@ use crate::support::sample::least;
 
 const TIME: Duration = Duration::from_mins(5);
 const MEMORY: u64 = 8 << 30;
-/// Larger scenarios are left out, and most small ones, too: storage does not depend on the protocol.
+/// Larger scenarios are left out, and most small ones, too: storage does not depend on the
+/// protocol.
 const LARGE: usize = 20_000;
 const EACH: usize = 6;
 

@@ -11,7 +11,8 @@ use proptest::prelude::*;
 pub(crate) struct Table {
     pub(crate) replicas: u8,
     pub(crate) rules: Vec<Rule>,
-    /// The messages that are declared obsolete in each state, as bits. The declaration is often wrong.
+    /// The messages that are declared obsolete in each state, as bits. The declaration is often
+    /// wrong.
     pub(crate) obsolete: u16,
     /// Whether rules ignore names: then all replicas behave alike.
     pub(crate) nameless: bool,

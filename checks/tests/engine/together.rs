@@ -60,7 +60,8 @@ proptest! {
     }
 }
 
-/// Scenarios with many lessons, long traces, violated transition properties and unreachable witnesses.
+/// Scenarios with many lessons, long traces, violated transition properties and unreachable
+/// witnesses.
 const SCENARIOS: [&str; 4] = [
     "every-follower-acknowledges",
     "acknowledgement-from-before-a-restart",

@@ -1,4 +1,5 @@
-//! Changes to a copy of the example `chain`, each with the report and the exit code that its author gets.
+//! Changes to a copy of the example `chain`, each with the report and the exit code that its author
+//! gets.
 
 use std::fs;
 use std::path::PathBuf;
@@ -12,7 +13,8 @@ use crate::support::files::{files, text};
 const BEHAVIOUR: &str = "Behaviour changed, and no guarantee was found broken.";
 const PROOF: &str = "✗ The proof no longer covers the code.";
 
-/// A copy of the example under a name of its own, so that tests do not replace each other's programs.
+/// A copy of the example under a name of its own, so that tests do not replace each other's
+/// programs.
 struct Chain(TempDir);
 
 impl Chain {
@@ -47,7 +49,8 @@ impl Chain {
         format!("{file}:{}", at + 1)
     }
 
-    /// Runs the program, and demands its exit `code`, the `first` words of its output, and further `parts`.
+    /// Runs the program, and demands its exit `code`, the `first` words of its output, and further
+    /// `parts`.
     fn assert_reports(
         &self,
         arguments: &[&str],

@@ -8,7 +8,8 @@ use serde_json::{Value, json};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Chromium's flags. The sandbox is off because containers lack it. No name resolves, so the browser reaches only this machine.
+/// Chromium's flags. The sandbox is off because containers lack it. No name resolves, so the
+/// browser reaches only this machine.
 const FLAGS: &str = "--headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking \
     --disable-component-update --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND, EXCLUDE 127.0.0.1' \
     --window-size=1280,720 --remote-debugging-pipe";
@@ -161,8 +162,8 @@ impl Browser {
         self.awaited(&format!("{button} && ({button}.click(), true)"));
     }
 
-    /// Checks the counterexample of `property`: on both pages its last state is violated, the one before is not, and another
-    /// branch can be taken.
+    /// Checks the counterexample of `property`: on both pages its last state is violated, the one
+    /// before is not, and another branch can be taken.
     pub(crate) fn assert_counterexample(&mut self, served: &Served, property: &str) {
         let (row, steps) = (format!("[data-property={property}]"), served.path.len() - 1);
         self.open(&served.address("", 0));

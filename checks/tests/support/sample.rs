@@ -1,5 +1,6 @@
-//! Samples for tests that compare much. A usual run takes some cases of each kind, and `SAMPLE` chooses others. With the
-//! feature `long-tests`, as in `.ci/run`, a run takes all, except for the slowest cases. `WHOLE=1` adds those, as in `.ci/weekly`.
+//! Samples for tests that compare much. A usual run takes some cases of each kind, and `SAMPLE`
+//! chooses others. With the feature `long-tests`, as in `.ci/run`, a run takes all, except for the
+//! slowest cases. `WHOLE=1` adds those, as in `.ci/weekly`.
 
 use std::hash::BuildHasher;
 use std::sync::LazyLock;
@@ -16,7 +17,8 @@ pub(crate) fn is_taken(index: usize, of: usize) -> bool {
     IS_WHOLE || (index as u64).wrapping_add(*SEED).is_multiple_of(of as u64)
 }
 
-/// The minimum number of cases that a run has to have taken, if there are more than `all` and it takes one in `of`.
+/// The minimum number of cases that a run has to have taken, if there are more than `all` and it
+/// takes one in `of`.
 pub(crate) fn least(all: usize, of: usize) -> usize {
     if IS_WHOLE { all } else { all / of / 4 }
 }

@@ -21,7 +21,8 @@ pub(crate) fn supervised_for<T>(time: Duration, explore: impl FnOnce(&Arc<Ticket
     explore(&supervisor.watch(time))
 }
 
-/// Asserts that the engine finds the states and traces of Stateright's own checker in the scenario `name`, with one thread and with two.
+/// Asserts that the engine finds the states and traces of Stateright's own checker in the scenario
+/// `name`, with one thread and with two.
 pub(crate) fn assert_agrees_with_stateright(name: &str) {
     let families = families();
     let (world, sought) = (find(&families, name).expect("it is a world"), Sought::Everything);

@@ -1,5 +1,5 @@
-//! Replication lag without acknowledgements of others: how long only one node has an acknowledged write, which is
-//! lost if that node fails.
+//! Replication lag without acknowledgements of others: how long only one node has an acknowledged
+//! write, which is lost if that node fails.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpStream};

@@ -1,7 +1,7 @@
 //! Throughput of writes, compared with etcd and Redis.
 //!
-//! Systems take turns in several rounds, each in an empty folder of the same disk, so that other load on the machine
-//! affects all of them. Ratios are between neighbours of one round.
+//! Systems take turns in several rounds, each in an empty folder of the same disk, so that other
+//! load on the machine affects all of them. Ratios are between neighbours of one round.
 
 use std::path::Path;
 use std::process::Command;

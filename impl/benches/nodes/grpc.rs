@@ -1,5 +1,5 @@
-//! A client of etcd over gRPC, with the parts of HTTP/2 that one request at a time needs (RFC 9113, RFC
-//! 7541).
+//! A client of etcd over gRPC, with the parts of HTTP/2 that one request at a time needs (RFC 9113,
+//! RFC 7541).
 //!
 //! etcd's own clients use gRPC. Its JSON gateway is slower, and would make the comparison unfair.
 

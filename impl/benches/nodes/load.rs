@@ -1,5 +1,5 @@
-//! A closed-loop load: many clients on one thread, each with one request at a time. It is the same for every system,
-//! apart from the protocol.
+//! A closed-loop load: many clients on one thread, each with one request at a time. It is the same
+//! for every system, apart from the protocol.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::SocketAddr;
@@ -104,8 +104,8 @@ impl Source {
     }
 }
 
-/// Runs the load for `lasts`. Clients are distributed over `addresses`. Requests from the first `warm_up` do not
-/// count.
+/// Runs the load for `lasts`. Clients are distributed over `addresses`. Requests from the first
+/// `warm_up` do not count.
 pub(crate) fn load(
     addresses: &[SocketAddr],
     spoken: Spoken,

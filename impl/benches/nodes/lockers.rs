@@ -8,7 +8,8 @@ use crate::speaker::{Heard, Speaker};
 const RELEASE: &[u8] =
     b"if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
 
-/// A Redis lock: `SET NX PX`, which is repeated while another client holds the lock, and then a script.
+/// A Redis lock: `SET NX PX`, which is repeated while another client holds the lock, and then a
+/// script.
 pub(crate) struct RedisLocker {
     owner: String,
     lock: String,

@@ -1,4 +1,5 @@
-//! Throughput of locks, compared with etcd's. The two systems take turns, each time in an empty folder.
+//! Throughput of locks, compared with etcd's. The two systems take turns, each time in an empty
+//! folder.
 
 use std::path::Path;
 use std::time::Duration;

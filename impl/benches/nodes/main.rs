@@ -1,7 +1,8 @@
-//! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or `architectures`,
-//! `alone`, `locks`, `memory`, `restart`, `staleness`.
+//! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or
+//! `architectures`, `alone`, `locks`, `memory`, `restart`, `staleness`.
 //!
-//! `--write` puts the table into its document, and the counts of stale reads into `checks/recorded/staleness.json`.
+//! `--write` puts the table into its document, and the counts of stale reads into
+//! `checks/recorded/staleness.json`.
 
 mod alone;
 mod architectures;
@@ -28,7 +29,8 @@ use clap::{Parser, Subcommand};
 struct CommandLine {
     #[command(subcommand)]
     measure: Measure,
-    /// Puts the table into its document, or the counts of stale reads into checks/recorded/staleness.json.
+    /// Puts the table into its document, or the counts of stale reads into
+    /// checks/recorded/staleness.json.
     #[arg(long, global = true)]
     write: bool,
     /// Passed by cargo.

@@ -313,7 +313,8 @@ fn leads(address: SocketAddr) -> std::io::Result<bool> {
 /// The processor time of a process, which Linux counts in hundredths of a second.
 fn busy(process: u32) -> Option<Duration> {
     let status = std::fs::read_to_string(format!("/proc/{process}/stat")).ok()?;
-    // The name is in parentheses and may have any characters. User and system time are fields 14 and 15.
+    // The name is in parentheses and may have any characters. User and system time are fields 14
+    // and 15.
     let (_, fields) = status.rsplit_once(')')?;
     let times = fields.split_whitespace().skip(11).take(2);
     let ticks: u64 = times.map(|time| time.parse::<u64>().unwrap_or(0)).sum();

@@ -1,4 +1,5 @@
-//! The program `holdfast`, which combines the commands of the model checker `check`, the server `node` and the client `kv`.
+//! The program `holdfast`, which combines the commands of the model checker `check`, the server
+//! `node` and the client `kv`.
 
 use std::ffi::OsString;
 use std::process::ExitCode;

@@ -1,8 +1,8 @@
-//! The parser for cluster files. Nodes and `check ask --cluster` both use it, so the model checker explores the same configuration
-//! that the nodes run.
+//! The parser for cluster files. Nodes and `check ask --cluster` both use it, so the model checker
+//! explores the same configuration that the nodes run.
 //!
-//! This crate checks the structure of a file and its protocol settings (policies). Nodes check the remaining values: addresses, timers
-//! and limits.
+//! This crate checks the structure of a file and its protocol settings (policies). Nodes check the
+//! remaining values: addresses, timers and limits.
 
 mod policies;
 mod source;

@@ -1,4 +1,5 @@
-//! Reads the table `[policies]` of a cluster file, and checks it against the settings that the protocol declares.
+//! Reads the table `[policies]` of a cluster file, and checks it against the settings that the
+//! protocol declares.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -64,7 +65,8 @@ fn text(value: &Value) -> String {
 #[derive(Clone, Copy, Debug)]
 pub struct Policy {
     name: &'static str,
-    /// Whether the policy belongs in `[policies.log]`, which configures the log that the protocol is built on.
+    /// Whether the policy belongs in `[policies.log]`, which configures the log that the protocol
+    /// is built on.
     is_of_log: bool,
 }
 
@@ -79,7 +81,8 @@ impl Policy {
 }
 
 impl ClusterFile<Policies> {
-    /// Parses `source`. Unlike [`Source::parse`], this is compiled once, and not in each protocol's package.
+    /// Parses `source`. Unlike [`Source::parse`], this is compiled once, and not in each protocol's
+    /// package.
     ///
     /// # Errors
     /// If the text is not valid TOML, or does not have the structure of a cluster file.
@@ -87,7 +90,8 @@ impl ClusterFile<Policies> {
         source.parse()
     }
 
-    /// Checks that the file names only `known` policies, and calls `configure` with the number of replicas and those policies.
+    /// Checks that the file names only `known` policies, and calls `configure` with the number of
+    /// replicas and those policies.
     ///
     /// # Errors
     /// With the line of a policy that is unknown, or that `configure` refuses.
@@ -108,8 +112,8 @@ impl ClusterFile<Policies> {
         })
     }
 
-    /// Creates an error about the policy `name`. If the file omits that policy, the error points to the replicas, whose number determines
-    /// its value.
+    /// Creates an error about the policy `name`. If the file omits that policy, the error points to
+    /// the replicas, whose number determines its value.
     #[must_use]
     pub fn wrong_policy(
         &self,

@@ -16,8 +16,8 @@ use crate::tls::{Certificates, Stream};
 /// The time limit for a request and its answer together.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// The number of connections served at the same time. For another one, the oldest is closed: idle clients must not keep
-/// out a probe.
+/// The number of connections served at the same time. For another one, the oldest is closed: idle
+/// clients must not keep out a probe.
 const AT_ONCE: usize = 64;
 
 /// The longest request, in bytes.

@@ -50,8 +50,8 @@ impl Board {
         names.iter().map(|name| format!("no address yet for {name}\n")).collect()
     }
 
-    /// Waits for a new report, so that a page includes every update that was acknowledged before the page was
-    /// requested.
+    /// Waits for a new report, so that a page includes every update that was acknowledged before
+    /// the page was requested.
     fn refresh(&self, submitter: &Submitter) {
         let asked = Instant::now();
         self.is_wanted.store(true, Ordering::Release);

@@ -1,9 +1,10 @@
-//! Writes a configuration as canonical text. That text depends neither on the layout of the cluster file, nor on whether the file
-//! spells out default values.
+//! Writes a configuration as canonical text. That text depends neither on the layout of the cluster
+//! file, nor on whether the file spells out default values.
 //!
-//! Two replicas exchange messages only if the canonical texts of their configurations have the same digest. The digests have to match
-//! during a rolling upgrade too, so the lists of names below must never change. A setting that a later release adds appears in the text
-//! only if it differs from its default. That default has to match how the older releases behave.
+//! Two replicas exchange messages only if the canonical texts of their configurations have the same
+//! digest. The digests have to match during a rolling upgrade too, so the lists of names below must
+//! never change. A setting that a later release adds appears in the text only if it differs from
+//! its default. That default has to match how the older releases behave.
 
 use holdfast_models::multi_leader::locking::{LockLife, Locking};
 use holdfast_models::settings::Configured;
@@ -32,8 +33,8 @@ pub(super) fn canonical(family: &Family) -> String {
     format!("protocol = {protocol}\n{}", lines.collect::<String>())
 }
 
-/// The lines for the policies in `names`, and for any other policy that differs from its default. The policies in `own` are left
-/// out, because they may differ between replicas.
+/// The lines for the policies in `names`, and for any other policy that differs from its default.
+/// The policies in `own` are left out, because they may differ between replicas.
 fn lines<C: Configured>(policy: &C, names: &[&'static str], own: &[&str]) -> Vec<Line> {
     let table = C::table();
     let usual = table.usual_for(policy);
@@ -59,8 +60,8 @@ const OF_LOGS: &[&str] = &[
     "lag-limit",
 ];
 
-/// The policies that may differ between the replicas of a log. A new replica takes no part until the log adds it, so operators can add it
-/// to one cluster file at a time.
+/// The policies that may differ between the replicas of a log. A new replica takes no part until
+/// the log adds it, so operators can add it to one cluster file at a time.
 const OF_ONE_REPLICA: &[&str] = &[
     "replicas",
     "rejoin",
@@ -105,8 +106,8 @@ const OF_CELLS: &[&str] = &[
 
 const OF_HOMES: &[&str] = &["replicas", "homing", "disaster", "read", "batch"];
 
-/// The canonical lines of the single-leader protocol. Replicas interoperate whether or not they use pre-votes or send entries before
-/// syncing them, so a rolling restart can enable either feature.
+/// The canonical lines of the single-leader protocol. Replicas interoperate whether or not they use
+/// pre-votes or send entries before syncing them, so a rolling restart can enable either feature.
 fn single_leader(policy: &SingleLeader) -> Vec<Line> {
     let has_pre_vote = policy.election == Election::PreVote;
     let common = SingleLeader {

@@ -1,5 +1,5 @@
-//! Defines the interface to the protocol that a cluster file selects. This module also loads cluster files for a protocol that a
-//! user has written.
+//! Defines the interface to the protocol that a cluster file selects. This module also loads
+//! cluster files for a protocol that a user has written.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -18,7 +18,8 @@ pub trait Chosen {
     /// The protocol's name in cluster files.
     fn name(&self) -> &'static str;
 
-    /// The policies as canonical text. Two replicas exchange messages only if their texts are equal.
+    /// The policies as canonical text. Two replicas exchange messages only if their texts are
+    /// equal.
     fn canonical(&self) -> String;
 
     /// The maximum number of updates in a message, if that limits their length.
@@ -36,7 +37,8 @@ pub trait Chosen {
         false
     }
 
-    /// This configuration with other initial members, or `None` if the protocol does not allow replicas to be added to the file later.
+    /// This configuration with other initial members, or `None` if the protocol does not allow
+    /// replicas to be added to the file later.
     #[must_use]
     fn begun_with(&self, _members: ReplicaSet) -> Option<Self>
     where
@@ -79,8 +81,9 @@ impl Chosen for Family {
         matches!(self, Self::SingleLeader(policy) if policy.witnesses.contains(replica))
     }
 
-    /// Only single-leader replication allows this, because its log records later changes of the members. A cluster with a controller
-    /// is excluded, because the controller's id depends on the number of replicas.
+    /// Only single-leader replication allows this, because its log records later changes of the
+    /// members. A cluster with a controller is excluded, because the controller's id depends on the
+    /// number of replicas.
     fn begun_with(&self, members: ReplicaSet) -> Option<Self> {
         let Self::SingleLeader(policy) = self else { return None };
         let begun = SingleLeader { members, ..*policy };
@@ -104,7 +107,8 @@ pub struct WrongPolicy {
 }
 
 impl<F> Configuration<F> {
-    /// Reads the cluster file of a user-defined protocol. `choose` makes the configuration from the policies and the number of replicas.
+    /// Reads the cluster file of a user-defined protocol. `choose` makes the configuration from the
+    /// policies and the number of replicas.
     ///
     /// # Errors
     /// If the file cannot be read, or is invalid.

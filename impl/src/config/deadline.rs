@@ -1,5 +1,5 @@
-//! Reads the setting `deadline` in the section `[clients]` of a cluster file. It is the time within which a node answers a Redis
-//! command.
+//! Reads the setting `deadline` in the section `[clients]` of a cluster file. It is the time within
+//! which a node answers a Redis command.
 
 use std::time::Duration;
 
@@ -7,12 +7,14 @@ use holdfast_cluster_file::{ClientTable, ConfigError, Source};
 
 use super::Timers;
 
-/// The default. It outlasts an election, and ends before go-redis (3 s) and redis-py (5 s) send the command again.
+/// The default. It outlasts an election, and ends before go-redis (3 s) and redis-py (5 s) send the
+/// command again.
 pub(crate) const DEFAULT: Duration = Duration::from_millis(2_500);
 
 const LEAST: Duration = Duration::from_millis(100);
 
-/// The deadline of a cluster whose file sets none. It grows with the timers of far replicas, up to the 5 s of earlier releases.
+/// The deadline of a cluster whose file sets none. It grows with the timers of far replicas, up to
+/// the 5 s of earlier releases.
 pub(crate) fn by_default(timers: &Timers) -> Duration {
     (timers.suspect_at_most.max(timers.deadline) * 5 / 2).clamp(DEFAULT, DEFAULT * 2)
 }

@@ -1,4 +1,5 @@
-//! Handles the files with encryption keys. A cluster has either one shared secret, or one secret for each pair of replicas.
+//! Handles the files with encryption keys. A cluster has either one shared secret, or one secret
+//! for each pair of replicas.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -158,7 +159,8 @@ impl Keys {
         write_new(path, &format!("cluster = \"{}\"\n", Secret::random()?.written()))
     }
 
-    /// Writes a key file for each of `replicas`, `folder/replica-0.key` and so on, with a secret for each pair.
+    /// Writes a key file for each of `replicas`, `folder/replica-0.key` and so on, with a secret
+    /// for each pair.
     ///
     /// # Errors
     /// If one of them exists or cannot be written.

@@ -10,7 +10,8 @@ use toml::Spanned;
 
 use super::Member;
 
-/// The placeholder address for a host name that does not resolve yet. A socket refuses to send to it.
+/// The placeholder address for a host name that does not resolve yet. A socket refuses to send to
+/// it.
 const NOWHERE: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
 
 /// How a cluster file's host names are resolved.
@@ -28,7 +29,8 @@ pub(crate) enum HostNames {
 pub(super) struct Resolver<'a> {
     source: Source<'a>,
     names: HostNames,
-    /// The cached result for each host, so that an unresponsive name server causes only one timeout per host.
+    /// The cached result for each host, so that an unresponsive name server causes only one timeout
+    /// per host.
     hosts: RefCell<BTreeMap<String, Result<IpAddr, String>>>,
 }
 
@@ -118,7 +120,8 @@ pub(super) fn members(
 }
 
 impl Member {
-    /// The field of an address whose host name does not resolve, if there is one. The replica cannot listen there.
+    /// The field of an address whose host name does not resolve, if there is one. The replica
+    /// cannot listen there.
     pub(crate) fn unfound(&self) -> Option<&'static str> {
         let all = [
             ("peers", Some(self.peers)),
@@ -159,7 +162,8 @@ impl Named {
         &self.host
     }
 
-    /// Whether the name ever had an address since the file was read. Until then nothing is sent to it.
+    /// Whether the name ever had an address since the file was read. Until then nothing is sent to
+    /// it.
     #[must_use]
     pub fn is_found(&self) -> bool {
         self.address.ip() != NOWHERE
@@ -202,7 +206,8 @@ pub(super) fn names(replicas: &Spanned<Vec<ReplicaTable>>, members: &[Member]) -
     names
 }
 
-/// Parses or resolves the address `said`. A host name that is allowed to resolve later yields [`NOWHERE`] for now.
+/// Parses or resolves the address `said`. A host name that is allowed to resolve later yields
+/// [`NOWHERE`] for now.
 fn parse(
     resolver: &Resolver<'_>,
     said: &Spanned<String>,

@@ -1,4 +1,5 @@
-//! Loads the cluster file, which configures a cluster's replicas, protocol settings, timers, limits and access control.
+//! Loads the cluster file, which configures a cluster's replicas, protocol settings, timers, limits
+//! and access control.
 //!
 //! Every error is reported with file, line and field before any socket or disk is opened.
 
@@ -71,7 +72,8 @@ pub struct Cluster<F = Family> {
     pub name: String,
     /// The replication protocol with its policies.
     pub family: F,
-    /// The replicas' addresses, indexed by replica id. With appointed leaders, the last member is the controller.
+    /// The replicas' addresses, indexed by replica id. With appointed leaders, the last member is
+    /// the controller.
     pub members: Vec<Member>,
     /// The host names among the members' addresses.
     pub names: Vec<Named>,
@@ -236,7 +238,8 @@ impl Default for Limits {
     }
 }
 
-/// All settings of a cluster file. [`Cluster`] is released and cannot grow, so a new setting becomes a field here.
+/// All settings of a cluster file. [`Cluster`] is released and cannot grow, so a new setting
+/// becomes a field here.
 #[derive(Clone, Debug)]
 pub(crate) struct Configuration<F = Family> {
     pub(crate) cluster: Cluster<F>,
@@ -303,8 +306,8 @@ impl<F> Cluster<F> {
         digest(b"holdfast configuration", self.family.canonical().as_bytes())
     }
 
-    /// The longest value that clients may write. A batch of updates has to fit into one message, each with its causal
-    /// context.
+    /// The longest value that clients may write. A batch of updates has to fit into one message,
+    /// each with its causal context.
     #[must_use]
     pub fn longest_value(&self) -> usize
     where

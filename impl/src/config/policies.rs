@@ -1,8 +1,8 @@
-//! Converts the policies (design choices) in a cluster file into the settings of its protocol. A policy that the file omits gets
-//! the protocol's default for deployment.
+//! Converts the policies (design choices) in a cluster file into the settings of its protocol. A
+//! policy that the file omits gets the protocol's default for deployment.
 //!
-//! A cluster file cannot switch off a safeguard, which is a safety mechanism that the model checker can disable. A node always runs
-//! with all safeguards.
+//! A cluster file cannot switch off a safeguard, which is a safety mechanism that the model checker
+//! can disable. A node always runs with all safeguards.
 
 use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 use holdfast_models::settings::{Deployed, Deployment, GivenUp};
@@ -52,7 +52,8 @@ fn of<P: Deployed>(
     })
 }
 
-/// Returns an error text if a batch of updates could exceed `message` bytes, and so could never be sent.
+/// Returns an error text if a batch of updates could exceed `message` bytes, and so could never be
+/// sent.
 fn too_long(family: &Family, message: usize) -> Option<String> {
     // Anti-entropy has keys in its batches, not updates.
     let batch = family.batch().filter(|_| !matches!(family, Family::Leaderless(_)))?;

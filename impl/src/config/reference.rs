@@ -1,4 +1,5 @@
-//! The fields of a cluster file, each with its meaning and its default. The manual and `node check-config` print them.
+//! The fields of a cluster file, each with its meaning and its default. The manual and
+//! `node check-config` print them.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};

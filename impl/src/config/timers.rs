@@ -1,4 +1,5 @@
-//! Defines how long each timer runs. The node's event loop measures that time; the state machines see only ticks.
+//! Defines how long each timer runs. The node's event loop measures that time; the state machines
+//! see only ticks.
 
 use std::time::Duration;
 
@@ -11,7 +12,8 @@ pub struct Timers {
     pub heartbeat: Duration,
     /// The minimum election timeout: how long a peer has to be silent before it is suspected.
     pub suspect: Duration,
-    /// The maximum election timeout. Each timeout is chosen at random from the range, so that replicas seldom time out together.
+    /// The maximum election timeout. Each timeout is chosen at random from the range, so that
+    /// replicas seldom time out together.
     pub suspect_at_most: Duration,
     /// How long a candidate waits for votes.
     pub decide: Duration,
@@ -25,7 +27,8 @@ pub struct Timers {
     pub lazy_sync: Duration,
     /// The maximum delay of messages that no client waits for, so that they leave together.
     pub linger: Duration,
-    /// How long a coordinator waits for the replicas of a key before it asks fallback replicas (sloppy quorum).
+    /// How long a coordinator waits for the replicas of a key before it asks fallback replicas
+    /// (sloppy quorum).
     pub fallback: Duration,
     /// How long a coordinator waits before it gives up.
     pub deadline: Duration,

@@ -103,7 +103,8 @@ impl Users {
         self.0.get(DEFAULT).filter(|user| user.password.is_none()).map(|user| user.rights)
     }
 
-    /// Checks a password, and returns the user's permissions. Without a name, the user is `default`.
+    /// Checks a password, and returns the user's permissions. Without a name, the user is
+    /// `default`.
     #[must_use]
     pub fn rights(&self, name: Option<&[u8]>, password: &[u8]) -> Option<Rights> {
         self.authenticate(name, password).map(|(_, rights)| rights)

@@ -1,5 +1,5 @@
-//! Finds the update at which an old copy of a disk has left the history of the original. Under a single leader, epochs
-//! take the place of updates.
+//! Finds the update at which an old copy of a disk has left the history of the original. Under a
+//! single leader, epochs take the place of updates.
 
 use holdfast_models::multi_leader::convergent::Fork;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
@@ -37,8 +37,8 @@ impl BootRecords {
         self.0.last().map(|run| run.peers)
     }
 
-    /// Finds where the histories diverge, given that `peer` has `heard` of more than the `lineage` contains. `present` is the number of
-    /// this boot.
+    /// Finds where the histories diverge, given that `peer` has `heard` of more than the `lineage`
+    /// contains. `present` is the number of this boot.
     pub(super) fn fork(
         &self,
         lineage: &Lineage,
@@ -48,7 +48,8 @@ impl BootRecords {
         let has_heard = |run: &BootRecord| lineage.has(heard) && run.count <= heard.count;
         let shared = self.0.iter().rposition(|run| run.peers.contains(peer) || has_heard(run));
         let suspect = &self.0[shared.map_or(0, |last| last + 1)..];
-        // The original has used the number `heard.count` for another boot, or its history ends there. The number 0 is an unknown one.
+        // The original has used the number `heard.count` for another boot, or its history ends
+        // there. The number 0 is an unknown one.
         let is_on_copy =
             |run: &BootRecord| run.count == present || (1..=run.count).contains(&heard.count);
         let on_copy = &suspect[suspect.iter().position(is_on_copy).unwrap_or(suspect.len())..];

@@ -50,8 +50,8 @@ impl Directory {
         Ok(Self(Arc::new(Open { path: path.to_owned(), _lock: lock, files })))
     }
 
-    /// Removes the files of a replica that could not start for the first time, and the folder if nothing else is in
-    /// it.
+    /// Removes the files of a replica that could not start for the first time, and the folder if
+    /// nothing else is in it.
     pub fn abandon(self) {
         let is_ours = |name: &&String| {
             [IDENTITY, BOOT, LABEL, LOCK, SYNCED].contains(&name.as_str())
@@ -145,8 +145,8 @@ impl Disk for Directory {
         std::fs::remove_file(self.path(name))
     }
 
-    /// The inode number and the creation time. A copy may get the inode number of a removed file, but not its
-    /// creation time.
+    /// The inode number and the creation time. A copy may get the inode number of a removed file,
+    /// but not its creation time.
     #[cfg(unix)]
     fn stamp(&self, name: &str) -> io::Result<u128> {
         use std::os::unix::fs::MetadataExt;

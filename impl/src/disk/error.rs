@@ -1,4 +1,5 @@
-//! Defines the errors that a replica's disk can cause. A replica that cannot persist its state must not send messages.
+//! Defines the errors that a replica's disk can cause. A replica that cannot persist its state must
+//! not send messages.
 
 use std::{fmt, io};
 
@@ -55,8 +56,8 @@ impl DiskError {
         )
     }
 
-    /// Whether a peer has seen synced data that is no longer on this disk. The loss is recorded on the disk by then, so the replica
-    /// recovers when it is restarted.
+    /// Whether a peer has seen synced data that is no longer on this disk. The loss is recorded on
+    /// the disk by then, so the replica recovers when it is restarted.
     #[must_use]
     pub fn has_forgotten(&self) -> bool {
         matches!(self, Self::Failed { error, .. } if error.get_ref().is_some_and(|it| it.is::<Forgotten>()))

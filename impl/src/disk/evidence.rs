@@ -1,11 +1,13 @@
 //! Detects that a disk has lost data that was already synced.
 //!
-//! The file `synced` holds the number of synced records, and a fingerprint (stamp) of the file's own inode. The node writes it after
-//! each sync of the log, before it sends any message that depends on that sync. So if the log has fewer records than this number, the
-//! end of the log was lost. If the fingerprint does not match the file's inode, the folder is a copy.
+//! The file `synced` holds the number of synced records, and a fingerprint (stamp) of the file's
+//! own inode. The node writes it after each sync of the log, before it sends any message that
+//! depends on that sync. So if the log has fewer records than this number, the end of the log was
+//! lost. If the fingerprint does not match the file's inode, the folder is a copy.
 //!
-//! The file `synced` is itself never synced, because that would cost as much as syncing the log. After a power failure the count of
-//! synced records in it may therefore be too low, but it is never too high.
+//! The file `synced` is itself never synced, because that would cost as much as syncing the log.
+//! After a power failure the count of synced records in it may therefore be too low, but it is
+//! never too high.
 
 use std::fmt;
 
@@ -45,7 +47,8 @@ impl fmt::Display for Evidence {
     }
 }
 
-/// Looks for evidence of lost writes on a disk whose last record has the number `sequence`. Folders of earlier releases have none.
+/// Looks for evidence of lost writes on a disk whose last record has the number `sequence`. Folders
+/// of earlier releases have none.
 pub(super) fn find<D: Disk>(
     disk: &D,
     names: &[String],
@@ -66,8 +69,8 @@ pub(super) fn find<D: Disk>(
     Ok((!is_itself).then_some(Evidence::Copied))
 }
 
-/// Labels a folder as a copy. The inode stamp in the file `synced` is not enough for that: it would match again if the copied files
-/// were written over the original ones.
+/// Labels a folder as a copy. The inode stamp in the file `synced` is not enough for that: it would
+/// match again if the copied files were written over the original ones.
 ///
 /// # Errors
 /// If the disk fails.

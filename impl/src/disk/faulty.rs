@@ -76,7 +76,8 @@ impl CrashDamage {
 pub enum Injected {
     /// The device fails (EIO). Unsynced data is lost, and yet the next sync reports success.
     Failed,
-    /// Like [`Self::Failed`], but the lost data can still be read until the machine restarts (Rebello et al., USENIX ATC 2020).
+    /// Like [`Self::Failed`], but the lost data can still be read until the machine restarts
+    /// (Rebello et al., USENIX ATC 2020).
     FailedAndKept,
     /// The disk is full (ENOSPC). Half of the data is written.
     Full,
@@ -185,7 +186,8 @@ impl Content {
         alike + rest.take_while(|(new, old)| new == old).count()
     }
 
-    /// The content if only `length` bytes were written. Sectors inside the synced part are written as a whole.
+    /// The content if only `length` bytes were written. Sectors inside the synced part are written
+    /// as a whole.
     fn torn(&self, length: usize) -> Vec<u8> {
         let synced = self.synced.len();
         let length = if length < synced { length / SECTOR * SECTOR } else { length };

@@ -1,4 +1,5 @@
-//! Defines the names of the files in a data folder, and the contents of the files that are neither log segments nor snapshots.
+//! Defines the names of the files in a data folder, and the contents of the files that are neither
+//! log segments nor snapshots.
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -33,7 +34,8 @@ pub struct DiskIdentity {
 pub(super) struct Head {
     pub(super) format: u32,
     pub(super) identity: DiskIdentity,
-    /// The segment's number. A snapshot has the number of the segment that follows it, and other files have 0.
+    /// The segment's number. A snapshot has the number of the segment that follows it, and other
+    /// files have 0.
     pub(super) segment: u64,
 }
 

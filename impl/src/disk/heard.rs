@@ -1,7 +1,9 @@
-//! Stores how far each peer had got, so that a replica can detect an old copy of a peer's disk even after its own restart.
+//! Stores how far each peer had got, so that a replica can detect an old copy of a peer's disk even
+//! after its own restart.
 //!
-//! The numbers follow the payload of a record, so they are on the disk exactly when the effects of the peer's messages are. A record has
-//! those that have changed, and the head of a segment has all. Earlier releases ignore what follows a payload.
+//! The numbers follow the payload of a record, so they are on the disk exactly when the effects of
+//! the peer's messages are. A record has those that have changed, and the head of a segment has
+//! all. Earlier releases ignore what follows a payload.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +15,8 @@ use crate::lineage::Start;
 /// For each peer, its latest boot with the number of records that it has reported as synced.
 pub(crate) type Heard = BTreeMap<ReplicaId, Start>;
 
-/// No `Option` or `bool` begins with this byte, so the numbers are not taken for a field that a later release adds to a payload.
+/// No `Option` or `bool` begins with this byte, so the numbers are not taken for a field that a
+/// later release adds to a payload.
 const TAG: u8 = 0xFF;
 
 pub(super) fn append(payload: Vec<u8>, heard: &Heard) -> Vec<u8> {

@@ -1,5 +1,6 @@
-//! The label (metadata) of a data folder. The label records which protocol wrote the folder, the initial members of the cluster, and
-//! every peer from which the replica has ever received a message.
+//! The label (metadata) of a data folder. The label records which protocol wrote the folder, the
+//! initial members of the cluster, and every peer from which the replica has ever received a
+//! message.
 //!
 //! If a folder from an earlier release lacks some entries of the label, the node adds them.
 
@@ -50,7 +51,8 @@ pub fn label<D: Disk>(disk: &D, protocol: &str, is_new: bool) -> Result<Label, D
     Ok(Label { is_guarded: lines.next() == Some("guarded") })
 }
 
-/// Records the cluster's initial members in the label unless they are already there, and whether the replica is a witness.
+/// Records the cluster's initial members in the label unless they are already there, and whether
+/// the replica is a witness.
 ///
 /// # Errors
 /// If the label cannot be read or written.

@@ -1,4 +1,5 @@
-//! The file that says how many milliseconds the cluster time is behind the time of day. Only `node restore` depends on it.
+//! The file that says how many milliseconds the cluster time is behind the time of day. Only
+//! `node restore` depends on it.
 
 use super::files::replace;
 use super::recovery::read;

@@ -1,4 +1,5 @@
-//! The thread that syncs the log and starts new segments, so that the event loop of a node never waits for the disk.
+//! The thread that syncs the log and starts new segments, so that the event loop of a node never
+//! waits for the disk.
 
 use std::io;
 use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};
@@ -18,8 +19,8 @@ pub enum Writing {
     Aside,
     /// The replica's thread does the work synchronously.
     AtOnce,
-    /// The replica's thread does the work, and a sync ends when [`super::Store::end_sync`] is called: a simulation decides how long it
-    /// takes.
+    /// The replica's thread does the work, and a sync ends when [`super::Store::end_sync`] is
+    /// called: a simulation decides how long it takes.
     WhenTold,
 }
 
@@ -91,7 +92,8 @@ impl<D: Disk> Syncing<D> {
         }
     }
 
-    /// Returns the batch that was synced since the last call. With `waits`, first waits for a sync in progress.
+    /// Returns the batch that was synced since the last call. With `waits`, first waits for a sync
+    /// in progress.
     pub(super) fn take(&mut self, waits: bool) -> Result<Option<Synced>, DiskError> {
         match self {
             Self::Aside(thread) if thread.is_busy => thread.take(waits),
@@ -115,7 +117,8 @@ impl<D: Disk> Syncer<D> {
         let Self { disk, identity, witness } = self;
         let name = segment_name(batch.segment);
         if batch.ends_segment.is_some() {
-            // Remove the preallocated space, because every segment but the last has to be readable to its end.
+            // Remove the preallocated space, because every segment but the last has to be readable
+            // to its end.
             disk.truncate(&name, batch.length).map_err(DiskError::failed("cutting", &name))?;
         }
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;

@@ -1,4 +1,5 @@
-//! Stores a replica's durable state as a write-ahead log with snapshots. A data folder contains these files:
+//! Stores a replica's durable state as a write-ahead log with snapshots. A data folder contains
+//! these files:
 //!
 //! ```text
 //! identity             the cluster and the replica that own this disk
@@ -11,14 +12,16 @@
 //!
 //! The last segment of the log ends with zeros, which reserve space for later records.
 //!
-//! A record holds the difference between two durable states, a checksum, and the number of bytes of the segment that were synced
-//! when the record was written. With that number, a starting node can distinguish two kinds of damage. If a crash has damaged
-//! unsynced data, the node truncates the log there. If synced data is damaged, the node does not start, because its peers may rely
-//! on the votes and entries in that data.
+//! A record holds the difference between two durable states, a checksum, and the number of bytes of
+//! the segment that were synced when the record was written. With that number, a starting node can
+//! distinguish two kinds of damage. If a crash has damaged unsynced data, the node truncates the
+//! log there. If synced data is damaged, the node does not start, because its peers may rely on the
+//! votes and entries in that data.
 //!
-//! A failed write or sync stops the node, because the contents of the disk are unknown afterwards. A second sync may succeed
-//! although the data of the first was lost, and the lost data can still be read from the page cache until the machine restarts. So
-//! at its next start, the node rewrites all data that may be unsynced.
+//! A failed write or sync stops the node, because the contents of the disk are unknown afterwards.
+//! A second sync may succeed although the data of the first was lost, and the lost data can still
+//! be read from the page cache until the machine restarts. So at its next start, the node rewrites
+//! all data that may be unsynced.
 
 mod directory;
 mod error;
@@ -67,7 +70,8 @@ pub use store::{Progress, Store};
 
 /// A folder of files. Every thread that writes has its own clone of the handle.
 ///
-/// Nothing is durable before it is synced: content by [`Disk::sync`], names of files by [`Disk::sync_names`].
+/// Nothing is durable before it is synced: content by [`Disk::sync`], names of files by
+/// [`Disk::sync_names`].
 pub trait Disk: Clone + Send + 'static {
     /// The names of all files, sorted.
     ///
@@ -94,8 +98,8 @@ pub trait Disk: Clone + Send + 'static {
     /// # Errors
     /// If not all bytes were written. Some may have been.
     fn append(&self, name: &str, bytes: &[u8]) -> io::Result<()>;
-    /// Overwrites part of a file from `offset` on, but not beyond its end. The next sync writes it to the device,
-    /// even if the operating system considered the data written.
+    /// Overwrites part of a file from `offset` on, but not beyond its end. The next sync writes it
+    /// to the device, even if the operating system considered the data written.
     ///
     /// # Errors
     /// If not all bytes were written. Some may have been.
@@ -120,7 +124,8 @@ pub trait Disk: Clone + Send + 'static {
     /// # Errors
     /// If it fails.
     fn remove(&self, name: &str) -> io::Result<()>;
-    /// A fingerprint that distinguishes this file from all others, including its copies. It is 0 if the system provides none.
+    /// A fingerprint that distinguishes this file from all others, including its copies. It is 0 if
+    /// the system provides none.
     ///
     /// # Errors
     /// If there is no such file.

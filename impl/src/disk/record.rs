@@ -1,15 +1,17 @@
-//! Encodes and decodes the records of the write-ahead log. A record has the following fields, with their sizes in bytes:
+//! Encodes and decodes the records of the write-ahead log. A record has the following fields, with
+//! their sizes in bytes:
 //!
 //! ```text
 //! magic 4  length 4  sequence 8  synced 8  checksum of the payload 4  checksum of all before 4
 //! payload
 //! ```
 //!
-//! `synced` is the number of bytes of the segment that were synced when the record was written. A record without a payload serves
-//! only to store that number.
+//! `synced` is the number of bytes of the segment that were synced when the record was written. A
+//! record without a payload serves only to store that number.
 //!
-//! The payloads of records are whitened (scrambled so that they do not contain runs of zeros), and padded to a multiple of eight bytes.
-//! So if a sector begins with eight zero bytes, that sector was never written.
+//! The payloads of records are whitened (scrambled so that they do not contain runs of zeros), and
+//! padded to a multiple of eight bytes. So if a sector begins with eight zero bytes, that sector
+//! was never written.
 
 use super::DiskError;
 
@@ -65,7 +67,8 @@ pub(crate) fn write_record(bytes: &mut Vec<u8>, sequence: u64, synced: u64, payl
     finish_record(bytes, start, sequence, synced);
 }
 
-/// Turns the bytes from `start` on into a record. They consist of space for the header, followed by the payload.
+/// Turns the bytes from `start` on into a record. They consist of space for the header, followed by
+/// the payload.
 ///
 /// # Panics
 /// As [`write_record`].
@@ -83,8 +86,8 @@ pub(super) const fn padded(length: usize) -> usize {
     length.next_multiple_of(8)
 }
 
-/// Adds a pseudo-random sequence with XOR; a second call removes it (SplitMix64, Steele et al. 2014). `bytes` begin at
-/// `offset` in their payload, a multiple of eight.
+/// Adds a pseudo-random sequence with XOR; a second call removes it (SplitMix64, Steele et al.
+/// 2014). `bytes` begin at `offset` in their payload, a multiple of eight.
 pub(super) fn whiten(bytes: &mut [u8], sequence: u64, offset: usize) {
     const GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
     let mut state = sequence.wrapping_add(GAMMA.wrapping_mul(offset as u64 / 8));
@@ -105,7 +108,8 @@ pub(crate) enum Found {
     Record { header: RecordHeader, payload: Vec<u8>, end: usize },
     /// The end of the segment.
     End,
-    /// A part of a record at the end of the file. The file would be longer if the record had been synced.
+    /// A part of a record at the end of the file. The file would be longer if the record had been
+    /// synced.
     Incomplete,
     /// A sector that was never written.
     Hole,
@@ -154,8 +158,8 @@ pub(super) fn read_header(bytes: &[u8]) -> Option<RecordHeader> {
     })
 }
 
-/// Whether one of the sectors with `from..to` has only zeros from `from` on. Data after `from` was written later, so
-/// it is lost, too.
+/// Whether one of the sectors with `from..to` has only zeros from `from` on. Data after `from` was
+/// written later, so it is lost, too.
 fn has_hole(segment: &[u8], from: usize, to: usize) -> bool {
     (from / SECTOR..to.div_ceil(SECTOR)).any(|sector| {
         let start = (sector * SECTOR).max(from);

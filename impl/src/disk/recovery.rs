@@ -36,17 +36,20 @@ pub(super) struct Recovered<J> {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Starts {
     pub(super) count: u64,
-    /// An offset that is added to the number of synced records before that number is reported to peers.
+    /// An offset that is added to the number of synced records before that number is reported to
+    /// peers.
     pub(super) skipped: u64,
     pub(super) lineage: Lineage,
-    /// Whether a peer has shown that the disk has lost synced data, and the replica has not started its recovery yet.
+    /// Whether a peer has shown that the disk has lost synced data, and the replica has not started
+    /// its recovery yet.
     pub(super) is_outlived: bool,
     #[serde(deserialize_with = "last_field")]
     pub(super) runs: BootRecords,
     /// The point at which the disk diverged from the history that a peer knows.
     #[serde(deserialize_with = "last_field")]
     pub(super) fork: Option<Fork>,
-    /// Whether the policies have ruled out that recovery, so that the replica may differ from its peers for good.
+    /// Whether the policies have ruled out that recovery, so that the replica may differ from its
+    /// peers for good.
     #[serde(deserialize_with = "last_field")]
     pub(super) has_diverged: bool,
     /// The peers that applied flushes of a database when they were last heard.
@@ -91,12 +94,14 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
             return Err(DiskError::unreadable(BOOT, 0, reason));
         }
     }
-    // Create the log before counting the first boot, so that a boot count without a log shows that data was lost.
+    // Create the log before counting the first boot, so that a boot count without a log shows that
+    // data was lost.
     begin_segment(disk, identity, FIRST_SEGMENT, 0, &Heard::new())?;
     Ok(Starts::default())
 }
 
-/// Makes an unused disk the successor of a lost one, on which the replica was started `started` times.
+/// Makes an unused disk the successor of a lost one, on which the replica was started `started`
+/// times.
 ///
 /// # Errors
 /// If it cannot be written.
@@ -135,8 +140,8 @@ pub(super) fn recover<D: Disk, J: Journal>(
         }
         recovered.replay(disk, identity, number, number == last)?;
     }
-    // The last run may have ended between renaming its snapshot and syncing the folder. A power failure could then keep the
-    // removals below, and undo the rename.
+    // The last run may have ended between renaming its snapshot and syncing the folder. A power
+    // failure could then keep the removals below, and undo the rename.
     disk.sync_names().map_err(DiskError::failed("syncing", "the folder"))?;
     remove_before(disk, first)?;
     remove_unfinished(disk)?;
@@ -206,7 +211,8 @@ impl<J: Journal> Recovered<J> {
                     (offset, synced) = (end, header.synced);
                 }
                 Found::End if offset > 0 => break,
-                // This is preallocated space. If it had held records, the next segment would begin with a later number.
+                // This is preallocated space. If it had held records, the next segment would begin
+                // with a later number.
                 Found::Hole if offset > 0 && !is_last && used(window.rest(offset)) == 0 => break,
                 torn @ (Found::End | Found::Incomplete | Found::Hole | Found::Damaged(_)) => {
                     refuse_unless_torn(window.rest(offset), offset, &torn, is_last, &name)?;
@@ -220,7 +226,8 @@ impl<J: Journal> Recovered<J> {
         }
         self.length = offset as u64;
         if is_last {
-            // After a failed sync, the operating system would not write these pages again by itself.
+            // After a failed sync, the operating system would not write these pages again by
+            // itself.
             let start = synced.min(self.length);
             let unsure = disk.read_at(&name, start, offset - start as usize);
             let unsure = unsure.map_err(DiskError::failed("reading", &name))?;
@@ -258,8 +265,9 @@ pub(super) fn used(bytes: &[u8]) -> usize {
     bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1)
 }
 
-/// Accepts the `rest` at `offset` as a torn record, if it is at the end of the last segment, no later record states
-/// that it was synced, and it looks like an interrupted write. Otherwise it is an error.
+/// Accepts the `rest` at `offset` as a torn record, if it is at the end of the last segment, no
+/// later record states that it was synced, and it looks like an interrupted write. Otherwise it is
+/// an error.
 fn refuse_unless_torn(
     rest: &[u8],
     offset: usize,
@@ -316,7 +324,8 @@ pub(super) fn begin_segment<D: Disk>(
     Ok(content.len() as u64)
 }
 
-/// Removes files of interrupted writes. This is safe only at startup, before another thread may be writing such a file.
+/// Removes files of interrupted writes. This is safe only at startup, before another thread may be
+/// writing such a file.
 fn remove_unfinished<D: Disk>(disk: &D) -> Result<(), DiskError> {
     for name in list(disk)?.iter().filter(|name| is_unfinished(name)) {
         disk.remove(name).map_err(DiskError::failed("removing", name))?;

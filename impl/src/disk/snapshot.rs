@@ -1,5 +1,5 @@
-//! Snapshot files. Each has a header, followed by the durable state in one record, or in several records if the state exceeds four
-//! gigabytes.
+//! Snapshot files. Each has a header, followed by the durable state in one record, or in several
+//! records if the state exceeds four gigabytes.
 //!
 //! Snapshots are written and read in pieces, so that the state is never held in memory twice.
 
@@ -20,11 +20,11 @@ use super::{Disk, DiskError};
 /// Lengths in bytes, both multiples of eight.
 #[derive(Clone, Copy)]
 pub(super) struct Lengths {
-    /// The length that is read, or written and synced, at once. On many file systems, syncing one file waits for the dirty data of
-    /// others, so a long piece would delay the log.
+    /// The length that is read, or written and synced, at once. On many file systems, syncing one
+    /// file waits for the dirty data of others, so a long piece would delay the log.
     pub(super) piece: usize,
-    /// The length of every record but the last. It is close to the maximum, so that releases without [`LONG_FORMAT`] can read any
-    /// snapshot that they could have written.
+    /// The length of every record but the last. It is close to the maximum, so that releases
+    /// without [`LONG_FORMAT`] can read any snapshot that they could have written.
     pub(super) record: usize,
 }
 
@@ -217,7 +217,8 @@ impl<'a, D: Disk> Checked<'a, D> {
         let mut reader = Reader::of(self);
         let mut durable = J::deserialize(&mut Deserializer::from_flavor(&mut reader));
         if reader.was_to_lend {
-            // A type of a user-defined protocol borrows from its input, which then has to be in memory whole.
+            // A type of a user-defined protocol borrows from its input, which then has to be in
+            // memory whole.
             reader = Reader::of(self);
             while reader.read_piece().is_ok() {}
             durable = postcard::from_bytes(&reader.bytes);

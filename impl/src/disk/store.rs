@@ -18,7 +18,8 @@ use super::record::{RECORD_HEADER_LENGTH, check_length, finish_record};
 use super::recovery::{Recovered, Starts, claim, count_start, list, recover};
 use super::{Change, Disk, DiskError, Journal};
 
-/// How far the log has been written and synced, as record numbers. Also describes what a message has to wait for.
+/// How far the log has been written and synced, as record numbers. Also describes what a message
+/// has to wait for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
     /// The last record that survives a crash of the process.
@@ -35,15 +36,16 @@ impl Progress {
     }
 }
 
-/// The maximum number of bytes that are reserved for later records. They are written as zeros: to sync records inside a file takes a
-/// third of the time and half the processor time of syncing a file that has grown. Clients wait for the zeros, so they are few.
+/// The maximum number of bytes that are reserved for later records. They are written as zeros: to
+/// sync records inside a file takes a third of the time and half the processor time of syncing a
+/// file that has grown. Clients wait for the zeros, so they are few.
 const RESERVED: u64 = 1 << 18;
 
 /// The number of steps in which a short segment is preallocated.
 const SEGMENT_PARTS: u64 = 64;
 
-/// The memory that is kept for later records. A log compaction writes about a million bytes at once, and new memory for
-/// them takes longer than the copy.
+/// The memory that is kept for later records. A log compaction writes about a million bytes at
+/// once, and new memory for them takes longer than the copy.
 const KEPT: usize = 2 << 20;
 
 /// A write-ahead log with snapshots of a durable state.
@@ -55,7 +57,8 @@ pub struct Store<D, J> {
     has_new_starts: bool,
     /// The peers that the file `boot` has for this boot.
     connected: ReplicaSet,
-    /// The latest boot and the number of synced records that each peer has reported. `newly_heard` is the part that is in no record yet.
+    /// The latest boot and the number of synced records that each peer has reported. `newly_heard`
+    /// is the part that is in no record yet.
     heard: Heard,
     newly_heard: Heard,
     lag: Lag,
@@ -77,7 +80,8 @@ pub struct Store<D, J> {
     written: u64,
     /// The length of a segment after which a snapshot is written.
     log_limit: u64,
-    /// The size from which every change is followed by a snapshot, to see whether there is room again.
+    /// The size from which every change is followed by a snapshot, to see whether there is room
+    /// again.
     size_limit: u64,
     /// The bytes of earlier segments that the unfinished snapshot replaces.
     replaced: u64,
@@ -121,8 +125,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         count_start(&disk, identity, &starts)?;
         let is_new = evidence.is_some() || !names.iter().any(|name| name == SYNCED);
         let syncer = Syncer { disk: disk.clone(), identity, witness: Witness::new(is_new) };
-        // The recovered data may still be in the cache of the operating system only, so it is synced again. Evidence
-        // of lost writes is reported at every start until the next sync.
+        // The recovered data may still be in the cache of the operating system only, so it is
+        // synced again. Evidence of lost writes is reported at every start until the next sync.
         let name = segment_name(recovered.segment);
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
         let wake = Wake::default();

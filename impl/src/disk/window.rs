@@ -1,4 +1,5 @@
-//! Reads a log segment through a sliding window, because a segment can be as large as a snapshot and should not be loaded at once.
+//! Reads a log segment through a sliding window, because a segment can be as large as a snapshot
+//! and should not be loaded at once.
 
 use super::record::{Found, SECTOR, find_record};
 use super::{Disk, DiskError};
@@ -10,8 +11,8 @@ const LENGTH: usize = if cfg!(test) { 2 * SECTOR } else { 4 << 20 };
 pub(super) struct Window<'a, D> {
     disk: &'a D,
     name: &'a str,
-    /// The offset at which the window begins. It is a sector boundary, because unwritten parts of a file are detected sector by
-    /// sector.
+    /// The offset at which the window begins. It is a sector boundary, because unwritten parts of a
+    /// file are detected sector by sector.
     start: usize,
     bytes: Vec<u8>,
     reaches_end: bool,

@@ -49,7 +49,8 @@ enum Whereabouts {
 }
 
 impl Clients {
-    /// Registers a client's request. Only a client's latest request is outstanding, so a duplicate of an earlier one is not answered.
+    /// Registers a client's request. Only a client's latest request is outstanding, so a duplicate
+    /// of an earlier one is not answered.
     pub(super) fn add(
         &mut self,
         client: ClientId,

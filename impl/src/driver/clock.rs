@@ -1,7 +1,8 @@
 //! The clock by which a node measures durations.
 //!
-//! It begins at the time of day, and ignores all later corrections of the machine's wall clock, because a jump could end leases and
-//! TTLs early. It keeps running while the machine is suspended, so that a lease from before the suspension has expired afterwards.
+//! It begins at the time of day, and ignores all later corrections of the machine's wall clock,
+//! because a jump could end leases and TTLs early. It keeps running while the machine is suspended,
+//! so that a lease from before the suspension has expired afterwards.
 
 use std::sync::LazyLock;
 use std::time::Duration;

@@ -1,5 +1,6 @@
-//! Implements group commit. The changes of all steps since the last commit are written to disk as one record. Messages and replies
-//! are then sent if the state that they depend on is already on disk.
+//! Implements group commit. The changes of all steps since the last commit are written to disk as
+//! one record. Messages and replies are then sent if the state that they depend on is already on
+//! disk.
 
 use holdfast_models::protocol::{Effects, Input};
 use holdfast_models::vocabulary::ReplicaId;
@@ -16,12 +17,14 @@ use crate::trace::Tracer;
 use crate::wire::WITH_FLUSHES;
 
 impl<P: Hosted, D: Disk> Driver<P, D> {
-    /// Writes any new durable state, and begins to sync it. Sends the datagrams (through `transmit`) and replies whose state is already
-    /// on disk. A later commit sends the others, once their state is synced.
+    /// Writes any new durable state, and begins to sync it. Sends the datagrams (through
+    /// `transmit`) and replies whose state is already on disk. A later commit sends the others,
+    /// once their state is synced.
     ///
     /// # Errors
-    /// If the disk fails, or [has lost synced data](DiskError::has_forgotten) that a peer has seen. In that case nothing that
-    /// depends on the write has been sent, and the driver must not be used any more.
+    /// If the disk fails, or [has lost synced data](DiskError::has_forgotten) that a peer has seen.
+    /// In that case nothing that depends on the write has been sent, and the driver must not be
+    /// used any more.
     pub fn commit(
         &mut self,
         now: Moment,
@@ -67,7 +70,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         Ok(())
     }
 
-    /// Records on disk which peers this boot works with, and holds back the datagrams to each until that is synced.
+    /// Records on disk which peers this boot works with, and holds back the datagrams to each until
+    /// that is synced.
     fn connect(&mut self) -> Result<(), DiskError> {
         let (store, wire) = (&mut self.storage.store, &mut self.peers.wire);
         store.note_releases(wire.heard_with(WITH_FLUSHES..), wire.heard_with(..WITH_FLUSHES));
@@ -146,8 +150,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         }
     }
 
-    /// Tells the network layer how many updates of each replica are on the disk, so that it can detect an old copy. If the policy has
-    /// no recovery, the numbers are left out, because each detection would restart the node without repairing anything.
+    /// Tells the network layer how many updates of each replica are on the disk, so that it can
+    /// detect an old copy. If the policy has no recovery, the numbers are left out, because each
+    /// detection would restart the node without repairing anything.
     fn report_updates(&mut self) {
         let Some(durable) = self.storage.store.durable().filter(|_| P::NAMES_UPDATES) else {
             return;
@@ -164,7 +169,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.storage.store.is_syncing()
     }
 
-    /// Ends the sync that is under way: for simulations. The next commit releases what waited for it.
+    /// Ends the sync that is under way: for simulations. The next commit releases what waited for
+    /// it.
     ///
     /// # Errors
     /// If the disk fails, as for [`Self::commit`].

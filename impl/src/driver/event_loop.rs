@@ -1,8 +1,10 @@
-//! One round of a node's event loop. Nodes and the simulation run this same code, on different [hosts](Host).
+//! One round of a node's event loop. Nodes and the simulation run this same code, on different
+//! [hosts](Host).
 //!
-//! Only this module reads the clocks for the state machine, and it does so *after* taking each input. A process can be paused at any
-//! moment, so an earlier reading could be from long before the input arrived. A follower would then date a timestamp of its leader too
-//! early, and let keys expire before their time.
+//! Only this module reads the clocks for the state machine, and it does so *after* taking each
+//! input. A process can be paused at any moment, so an earlier reading could be from long before
+//! the input arrived. A follower would then date a timestamp of its leader too early, and let keys
+//! expire before their time.
 
 use std::time::Duration;
 
@@ -56,7 +58,8 @@ impl<P: Hosted, D: Disk> EventLoop<P, D> {
     /// As [`Driver::commit`].
     pub fn round(&mut self, host: &mut dyn Host) -> Result<bool, DiskError> {
         let (steps, batch) = (self.driver.work.steps, self.driver.settings.limits.batch);
-        // Handle datagrams before timers, so that a leader is not suspected while its messages wait in the socket.
+        // Handle datagrams before timers, so that a leader is not suspected while its messages wait
+        // in the socket.
         let has_datagrams = (0..batch).all(|_| self.take_datagram(host));
         let now = self.read_clocks(host);
         self.driver.fire(now);

@@ -1,10 +1,12 @@
-//! Decides whether a learner (a new replica that does not vote yet) has caught up. If a lagging replica became a member, every
-//! commit that needs it would stall.
+//! Decides whether a learner (a new replica that does not vote yet) has caught up. If a lagging
+//! replica became a member, every commit that needs it would stall.
 //!
-//! A learner has caught up once it has every entry that was committed one election timeout ago (Ongaro, *Consensus*, 2014, §4.2.1). The
-//! node's event loop checks this condition, because the state machine does not measure that time. The state machine itself guarantees
-//! only the property `new-members-hold-the-log`. A learner that has caught up in Ongaro's sense also satisfies that property, provided
-//! that the cluster is older than ten election timeouts and clients write at a steady rate.
+//! A learner has caught up once it has every entry that was committed one election timeout ago
+//! (Ongaro, *Consensus*, 2014, §4.2.1). The node's event loop checks this condition, because the
+//! state machine does not measure that time. The state machine itself guarantees only the property
+//! `new-members-hold-the-log`. A learner that has caught up in Ongaro's sense also satisfies that
+//! property, provided that the cluster is older than ten election timeouts and clients write at a
+//! steady rate.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -17,7 +19,8 @@ use crate::moment::Moment;
 /// The number of samples within the least election timeout.
 const SAMPLES: u32 = 8;
 
-/// The commit index during the last election timeout, oldest first. It is kept only while there are learners.
+/// The commit index during the last election timeout, oldest first. It is kept only while there are
+/// learners.
 #[derive(Default)]
 pub(super) struct RecentCommits(VecDeque<(Moment, LogPosition)>);
 

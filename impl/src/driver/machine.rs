@@ -1,9 +1,10 @@
-//! Hides the state machine from the rest of the node's event loop (the *driver*), so that protocol logic cannot end up in the event
-//! loop.
+//! Hides the state machine from the rest of the node's event loop (the *driver*), so that protocol
+//! logic cannot end up in the event loop.
 //!
-//! Only [`Machine::step`] has access to both the replica's state and an input. The rest of the event loop cannot access the replica
-//! directly, and none of the accessors here takes a message, a request or a reply. So any code that needs both an input and the
-//! replica's state has to be part of the protocol, where the model checker explores it.
+//! Only [`Machine::step`] has access to both the replica's state and an input. The rest of the
+//! event loop cannot access the replica directly, and none of the accessors here takes a message, a
+//! request or a reply. So any code that needs both an input and the replica's state has to be part
+//! of the protocol, where the model checker explores it.
 
 use std::cell::RefCell;
 

@@ -1,16 +1,21 @@
-//! The driver: the event loop around `Protocol::step`. It may refuse or delay an input, but decides no outcome.
+//! The driver: the event loop around `Protocol::step`. It may refuse or delay an input, but decides
+//! no outcome.
 //!
-//! The driver passes each input to the state machine as it arrives, and holds back the resulting messages and replies. [`Driver::commit`]
-//! then writes the durable state, starts a sync, and releases the messages and replies whose state is already on disk. So nothing is sent
-//! before the state that it depends on is durable, unless a policy asks for lazy syncs.
+//! The driver passes each input to the state machine as it arrives, and holds back the resulting
+//! messages and replies. [`Driver::commit`] then writes the durable state, starts a sync, and
+//! releases the messages and replies whose state is already on disk. So nothing is sent before the
+//! state that it depends on is durable, unless a policy asks for lazy syncs.
 //!
-//! The event loop never waits for the log. A separate thread syncs it, and one sync covers all inputs since the previous sync
-//! began (group commit). Only the small files about a start or a recovery are written in the loop.
+//! The event loop never waits for the log. A separate thread syncs it, and one sync covers all
+//! inputs since the previous sync began (group commit). Only the small files about a start or a
+//! recovery are written in the loop.
 //!
-//! The driver opens no socket and reads no clock. `event_loop` feeds it from a real machine ([`run`]) or from a simulated one.
+//! The driver opens no socket and reads no clock. `event_loop` feeds it from a real machine
+//! ([`run`]) or from a simulated one.
 //!
-//! [`Driver`] only connects its parts: this file passes inputs in, `commit` lets outputs out, and `observing` reports. Each part owns
-//! its state, and sees the protocol through a small trait, most of which are in `views`.
+//! [`Driver`] only connects its parts: this file passes inputs in, `commit` lets outputs out, and
+//! `observing` reports. Each part owns its state, and sees the protocol through a small trait, most
+//! of which are in `views`.
 
 mod alarms;
 mod bulk;
@@ -101,7 +106,8 @@ pub struct Driver<P: Hosted, D> {
 }
 
 impl<P: Hosted, D: Disk> Driver<P, D> {
-    /// Starts the state machine from the durable state. Its first effects wait for the first commit.
+    /// Starts the state machine from the durable state. Its first effects wait for the first
+    /// commit.
     pub fn start(
         protocol: P,
         settings: Settings,
@@ -190,8 +196,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.step(Input::Request { from: client, request }, now);
     }
 
-    /// Admission control. Refuses a request that the protocol does not support, that finds no room or comes too early, or that another
-    /// replica has to answer.
+    /// Admission control. Refuses a request that the protocol does not support, that finds no room
+    /// or comes too early, or that another replica has to answer.
     fn admits(&mut self, client: ClientId, request: &Request) -> Result<(), Refusal> {
         // The first copy may itself have filled the store.
         let is_full = self.storage.is_full(&self.settings.limits);
@@ -272,7 +278,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.recent_commits.sample(committed, self.settings.timers.suspect, now);
     }
 
-    /// Informs the state machine that the node is about to stop, so that a leader can hand over to another replica immediately.
+    /// Informs the state machine that the node is about to stop, so that a leader can hand over to
+    /// another replica immediately.
     pub fn leave(&mut self, now: Moment) {
         if let Some(timer) = self.machine.farewell() {
             self.alarms.disarm(timer);
@@ -287,8 +294,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.collect(effects, now);
     }
 
-    /// How the next step treats the log. Entries that a reachable follower needs are kept, unless they take more room
-    /// than a snapshot.
+    /// How the next step treats the log. Entries that a reachable follower needs are kept, unless
+    /// they take more room than a snapshot.
     fn pace(&mut self, now: Moment) -> Pace {
         let is_needed = self.bulk.is_awaited(&self.peers, now)
             || self.machine.lagging().into_iter().any(|to| self.peers.is_reachable(to, now));

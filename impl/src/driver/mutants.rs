@@ -1,5 +1,5 @@
-//! Tests with deliberately buggy event loops. Replaying the replicas' traces has to reveal each bug, even though the state machines
-//! are correct.
+//! Tests with deliberately buggy event loops. Replaying the replicas' traces has to reveal each
+//! bug, even though the state machines are correct.
 
 use std::time::Duration;
 
@@ -34,8 +34,8 @@ enum Bug {
     CountsEarly,
 }
 
-/// The policy under which the bug shows: the leader either acknowledges updates without waiting for followers, or counts its own
-/// disk together with theirs.
+/// The policy under which the bug shows: the leader either acknowledges updates without waiting for
+/// followers, or counts its own disk together with theirs.
 fn policy(mistake: Bug) -> SingleLeader {
     let majority = SingleLeader::majority(3);
     match mistake {

@@ -1,4 +1,5 @@
-//! Reports the replica's state and the event loop's counters to the admin pages and to the code that serves clients.
+//! Reports the replica's state and the event loop's counters to the admin pages and to the code
+//! that serves clients.
 
 use std::time::{Duration, Instant};
 
@@ -12,7 +13,8 @@ use crate::hosted::{Facts, Hosted, Observation};
 use crate::submission::{Inspection, Status, Submitter};
 use crate::wire::Counters;
 
-/// The minimum time after which a silent replica counts as out of reach. A slow disk delays its answers.
+/// The minimum time after which a silent replica counts as out of reach. A slow disk delays its
+/// answers.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
 
 /// The number of unanswered heartbeats after which a replica counts as unreachable.
@@ -138,8 +140,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         }
     }
 
-    /// Calls `inspection` with the replica's store. Drops it instead if the replica is not a member, or has not caught up with its state
-    /// from before the restart.
+    /// Calls `inspection` with the replica's store. Drops it instead if the replica is not a
+    /// member, or has not caught up with its state from before the restart.
     pub fn inspect(&self, inspection: Inspection) {
         let is_member = || !is_outside(&self.machine.observe().facts, self.settings.me);
         if self.recovery.has_caught_up() && !self.machine.is_in_doubt() && is_member() {
@@ -174,7 +176,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.work
     }
 
-    /// The bytes of messages that the loop has decoded, and of records that it has written. A simulation charges time for them.
+    /// The bytes of messages that the loop has decoded, and of records that it has written. A
+    /// simulation charges time for them.
     #[doc(hidden)]
     #[must_use]
     pub const fn bytes_handled(&self) -> (u64, u64) {
@@ -187,7 +190,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         self.peers.wire.counters()
     }
 
-    /// Whether some peer has found nothing missing on this disk, and so accepts this replica's messages.
+    /// Whether some peer has found nothing missing on this disk, and so accepts this replica's
+    /// messages.
     #[doc(hidden)]
     #[must_use]
     pub fn is_trusted_by_a_peer(&self) -> bool {

@@ -1,8 +1,9 @@
 //! The outbox, in which messages and replies wait for the disk.
 //!
-//! The messages and replies of a state machine's step are sent once the state that the step persisted is on disk, with the durability
-//! that the step asked for. The state from earlier steps has to be on disk too, because later steps rely on it. Output is released in
-//! the order of the steps.
+//! The messages and replies of a state machine's step are sent once the state that the step
+//! persisted is on disk, with the durability that the step asked for. The state from earlier steps
+//! has to be on disk too, because later steps rely on it. Output is released in the order of the
+//! steps.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -13,7 +14,8 @@ use super::views::Batched;
 use crate::disk::Progress;
 
 pub(super) struct Outbox<P: Batched> {
-    /// The queued output, with the disk progress that it needs. That progress never decreases along the queue.
+    /// The queued output, with the disk progress that it needs. That progress never decreases along
+    /// the queue.
     waiting: VecDeque<(Progress, Output<P>)>,
     /// What the next effects wait for.
     needed: Progress,
@@ -35,8 +37,9 @@ pub(super) struct Output<P: Batched> {
     /// For each replica, the index in `send` of its last message, and the number of its messages.
     last: BTreeMap<ReplicaId, (usize, usize)>,
 }
-/// The number of messages to one replica that leave as single datagrams. More could overflow the receiver's socket
-/// buffer: later ones are merged into long messages, whose pieces have flow control.
+/// The number of messages to one replica that leave as single datagrams. More could overflow the
+/// receiver's socket buffer: later ones are merged into long messages, whose pieces have flow
+/// control.
 const SHORT_ONES: usize = 16;
 
 /// The longest of these merged messages.
@@ -55,8 +58,9 @@ impl<P: Batched> Default for Output<P> {
 }
 
 impl<P: Batched> Outbox<P> {
-    /// Adds the effects of one step, except its timers. `last` is the number of the last record, and `is_shown` says that the replica
-    /// exposes its durable state. Merged messages to a replica take at most `room` bytes.
+    /// Adds the effects of one step, except its timers. `last` is the number of the last record,
+    /// and `is_shown` says that the replica exposes its durable state. Merged messages to a replica
+    /// take at most `room` bytes.
     pub(super) fn add(
         &mut self,
         protocol: &P,
@@ -157,7 +161,8 @@ mod tests {
     const LEADER: ReplicaId = ReplicaId(0);
     const POLICY: SingleLeader = SingleLeader::majority(3);
 
-    /// Gives an input to `leader`, and adds its effects to `outbox`. The last record is number `last`.
+    /// Gives an input to `leader`, and adds its effects to `outbox`. The last record is number
+    /// `last`.
     fn step(
         policy: SingleLeader,
         outbox: &mut Outbox<SingleLeader>,

@@ -1,4 +1,5 @@
-//! The driver's end of the links to other replicas. It records when each peer was heard, and counts messages.
+//! The driver's end of the links to other replicas. It records when each peer was heard, and counts
+//! messages.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -44,7 +45,8 @@ impl Peers {
         }
     }
 
-    /// Opens a datagram of any origin. Returns the messages that it completes, and its sender if that has restarted.
+    /// Opens a datagram of any origin. Returns the messages that it completes, and its sender if
+    /// that has restarted.
     pub(super) fn open(
         &mut self,
         datagram: &mut [u8],
@@ -96,7 +98,8 @@ impl Peers {
         length <= limit
     }
 
-    /// The length up to which messages to `to` are merged. It may exceed one datagram while other messages are queued for that peer.
+    /// The length up to which messages to `to` are merged. It may exceed one datagram while other
+    /// messages are queued for that peer.
     pub(super) fn room(&self, to: ReplicaId) -> usize {
         if self.wire.has_backlog(to) { self.wire.room().max(LONG) } else { self.wire.room() }
     }

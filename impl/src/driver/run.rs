@@ -72,7 +72,8 @@ pub struct Sockets {
     /// Whether datagrams may be waiting: the operating system reports that once.
     is_readable: bool,
     unsent: u64,
-    /// For each address, the number of datagrams that failed for another reason than a full socket buffer.
+    /// For each address, the number of datagrams that failed for another reason than a full socket
+    /// buffer.
     failed: BTreeMap<SocketAddr, u64>,
 }
 
@@ -92,7 +93,8 @@ impl Sockets {
         Ok(Self { poll, peers, addresses, waker, is_woken, is_readable: true, unsent, failed })
     }
 
-    /// A function that wakes the driver from another thread, after that thread has submitted something.
+    /// A function that wakes the driver from another thread, after that thread has submitted
+    /// something.
     pub fn waker(&self) -> impl Fn() + Send + Sync + 'static {
         let (waker, is_woken) = (Arc::clone(&self.waker), Arc::clone(&self.is_woken));
         move || {

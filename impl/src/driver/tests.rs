@@ -140,8 +140,8 @@ fn a_new_request_does_not_postpone_the_timer_of_an_earlier_one() {
     assert_eq!(driver.deadline(), due);
 }
 
-/// The disk operations of a write in three phases: before its first message is sent, during the rest of that commit, and while a
-/// follower's acknowledgement is handled.
+/// The disk operations of a write in three phases: before its first message is sent, during the
+/// rest of that commit, and while a follower's acknowledgement is handled.
 fn disk_operations_of_a_write(persistence: Persistence) -> [Vec<disk::Operation>; 3] {
     let (disk, now) = (FaultyDisk::default(), Clock::new().now());
     let policy = SingleLeader { persistence, ..SingleLeader::majority(3) };

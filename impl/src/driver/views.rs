@@ -1,7 +1,8 @@
 //! The small traits through which the parts of the driver see a protocol.
 //!
-//! Each is a subset of [`Hosted`], which documents the methods, so a protocol implements only that one public trait. No method here
-//! gets a replica: only [`Machine`](super::machine::Machine) holds one.
+//! Each is a subset of [`Hosted`], which documents the methods, so a protocol implements only that
+//! one public trait. No method here gets a replica: only [`Machine`](super::machine::Machine) holds
+//! one.
 
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::Author;

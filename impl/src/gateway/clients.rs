@@ -1,19 +1,21 @@
-//! Allocates client ids and request numbers. Although there are only a few ids, no combination of an id and a request number is
-//! ever used twice, even by another node or after a restart.
+//! Allocates client ids and request numbers. Although there are only a few ids, no combination of
+//! an id and a request number is ever used twice, even by another node or after a restart.
 //!
-//! Replicas remember the last update of every client id, so ids are reused to keep that table small. Each replica has a fixed range of
-//! ids. One half of the range is for the operations of its Redis connections. Each such operation takes the lowest free id, so that the
-//! table grows only to the highest number of concurrent operations. The other half is handed out in rotation to clients of Holdfast's
-//! native UDP protocol.
+//! Replicas remember the last update of every client id, so ids are reused to keep that table
+//! small. Each replica has a fixed range of ids. One half of the range is for the operations of its
+//! Redis connections. Each such operation takes the lowest free id, so that the table grows only to
+//! the highest number of concurrent operations. The other half is handed out in rotation to clients
+//! of Holdfast's native UDP protocol.
 //!
 //! ```text
 //! client id        replica << 32 | index within the replica's range
 //! request number   boot number: 20 bits | how often the id was reassigned: 20 bits | count: 24 bits
 //! ```
 //!
-//! The request numbers of a client id only increase, even when the id passes to another client. If a native client still uses an id
-//! that was given to another client, its numbers are too low, so replicas ignore its requests and it gets no answers. No client ever
-//! gets the answer to another client's request.
+//! The request numbers of a client id only increase, even when the id passes to another client. If
+//! a native client still uses an id that was given to another client, its numbers are too low, so
+//! replicas ignore its requests and it gets no answers. No client ever gets the answer to another
+//! client's request.
 
 use holdfast_models::vocabulary::{ClientId, ReplicaId, RequestId};
 
@@ -71,9 +73,10 @@ impl ClientIds {
         Ok(Self { replica, boot, native: 0, native_turn: 0, first_turn: 0 })
     }
 
-    /// Offsets the request numbers by the boot time `now`, in seconds since 1970. After a disk was replaced by an older copy, two boots
-    /// may have the same number. The offset gives the later boot higher request numbers, so that none is mistaken for a retry. This fails
-    /// if the offset wraps around in between, which it does every six days.
+    /// Offsets the request numbers by the boot time `now`, in seconds since 1970. After a disk was
+    /// replaced by an older copy, two boots may have the same number. The offset gives the later
+    /// boot higher request numbers, so that none is mistaken for a retry. This fails if the offset
+    /// wraps around in between, which it does every six days.
     pub(super) const fn started_at(self, now: u64) -> Self {
         Self { first_turn: now % (MOST_TURNS / 2), ..self }
     }

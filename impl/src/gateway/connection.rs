@@ -29,14 +29,16 @@ pub(super) struct Connection<S> {
     /// Whether the socket may have data to read, and may accept data.
     pub(super) is_readable: bool,
     pub(super) is_writable: bool,
-    /// Whether the client has closed its side: the socket reports that once, perhaps with the last data.
+    /// Whether the client has closed its side: the socket reports that once, perhaps with the last
+    /// data.
     pub(super) is_closed: bool,
     /// Whether a command has failed because too few other replicas have answered.
     pub(super) has_timed_out: bool,
     limits: Limits,
     decoder: Decoder,
     output: Output,
-    /// The buffer space reserved for the next response. A transaction needs that space before it commits its writes.
+    /// The buffer space reserved for the next response. A transaction needs that space before it
+    /// commits its writes.
     reserved: usize,
     /// The size of the output buffer. If it is full, no more commands are executed.
     room: usize,
@@ -71,7 +73,8 @@ pub(super) enum Taken {
     More,
     /// The data is not a valid command.
     Malformed,
-    /// The client speaks another protocol, which the text describes. The connection is closed without an answer.
+    /// The client speaks another protocol, which the text describes. The connection is closed
+    /// without an answer.
     Foreign(String),
 }
 
@@ -194,17 +197,20 @@ impl<S: Read + Write> Connection<S> {
     /// Enlarges the output buffer by what is left of `shared` bytes, of which `others` are in use.
     pub(super) const fn leave_room(&mut self, shared: usize, others: usize) {
         self.room = OWN_OUTPUT + shared.saturating_sub(others);
-        // Short responses are made before their turn, so a full buffer holds slightly more than its size.
+        // Short responses are made before their turn, so a full buffer holds slightly more than its
+        // size.
         self.may_overdraw = others <= shared + OWN_OUTPUT;
     }
 
     /// Whether a response of `length` bytes fits into the output buffer.
     pub(super) const fn takes(&self, length: usize) -> bool {
-        // A client that reads its responses gets them one by one, also while another client has filled the shared buffer.
+        // A client that reads its responses gets them one by one, also while another client has
+        // filled the shared buffer.
         self.output.len() + length <= self.room || self.output.len() == 0 && self.may_overdraw
     }
 
-    /// Reserves room for a response that was postponed. Returns the place of its command if there is enough.
+    /// Reserves room for a response that was postponed. Returns the place of its command if there
+    /// is enough.
     pub(super) fn reserve(&mut self) -> Option<Place> {
         let (place, length) = self.pipeline.postponed()?;
         let fits = length <= self.reserved || self.takes(length);
@@ -298,8 +304,8 @@ impl<S: Read + Write> Connection<S> {
     }
 }
 
-/// Whether a line belongs to an HTTP request. As in Redis, such a connection is closed: a web page can make a browser
-/// send one to any local port, and its body could contain commands.
+/// Whether a line belongs to an HTTP request. As in Redis, such a connection is closed: a web page
+/// can make a browser send one to any local port, and its body could contain commands.
 fn is_http(arguments: &[Vec<u8>]) -> bool {
     let first = arguments.first().map(Vec::as_slice).unwrap_or_default();
     first.eq_ignore_ascii_case(b"POST") || first.eq_ignore_ascii_case(b"Host:")

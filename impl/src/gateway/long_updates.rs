@@ -1,7 +1,8 @@
 //! Admission control for updates with long values.
 //!
-//! Replicas take updates in order. If clients sent more bytes than the cluster replicates within a deadline, every update would time
-//! out, even a short one. So a node keeps only about half a second's worth of long updates in flight, and the others wait here.
+//! Replicas take updates in order. If clients sent more bytes than the cluster replicates within a
+//! deadline, every update would time out, even a short one. So a node keeps only about half a
+//! second's worth of long updates in flight, and the others wait here.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
@@ -13,7 +14,8 @@ use super::wanted::{Finished, Owner, Wanted};
 /// Shorter updates never wait.
 const LONG: usize = 1 << 10;
 
-/// The bytes in flight are limited to `LEAST_WINDOW`, plus those of the updates that have succeeded within `RECENT`.
+/// The bytes in flight are limited to `LEAST_WINDOW`, plus those of the updates that have succeeded
+/// within `RECENT`.
 const LEAST_WINDOW: usize = 128 << 10;
 const RECENT: Duration = Duration::from_millis(500);
 

@@ -15,11 +15,13 @@ use crate::submission::{Announcer, Submitter};
 pub(super) enum Letter {
     /// The answer to an operation of a connection.
     Answer(ClientId, Reply),
-    /// The answer to an operation of a native client at this address, and whether that was an update.
+    /// The answer to an operation of a native client at this address, and whether that was an
+    /// update.
     Native(SocketAddr, ClientId, Reply, bool),
     /// The reply of this node's replica to a client that did not ask it.
     Stray(ClientId, Reply),
-    /// The local store, for a command that reads it. It is `None` while a restarted replica catches up.
+    /// The local store, for a command that reads it. It is `None` while a restarted replica catches
+    /// up.
     Store(Looking, Option<Contents>),
     /// The result of a script's thread.
     Ran(LaneId, Box<Ran>),
@@ -71,7 +73,8 @@ struct Inside {
 }
 
 impl Mailbox {
-    /// A queue for a gateway that `wake` wakes. A driver that gives several answers at once wakes it after the last.
+    /// A queue for a gateway that `wake` wakes. A driver that gives several answers at once wakes
+    /// it after the last.
     pub(super) fn new(wake: Announcer, submitter: &Submitter) -> Arc<Self> {
         let (inside, submitter) = (Mutex::default(), submitter.clone());
         let mailbox = Arc::new(Self { inside, wake, submitter });
@@ -93,7 +96,8 @@ impl Mailbox {
         }
     }
 
-    /// Queues a message and wakes the gateway at once. Threads other than the driver use this, since an idle driver would not wake it.
+    /// Queues a message and wakes the gateway at once. Threads other than the driver use this,
+    /// since an idle driver would not wake it.
     pub(super) fn put_now(&self, letter: Letter) {
         self.inside().letters.push(letter);
         self.announce();

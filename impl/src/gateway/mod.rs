@@ -1,11 +1,13 @@
-//! The gateway, which serves clients on one thread: the Redis protocol over TCP, and the native protocol over UDP.
+//! The gateway, which serves clients on one thread: the Redis protocol over TCP, and the native
+//! protocol over UDP.
 //!
-//! To the replicas, the gateway is itself a client. It submits operations to its own node, under client ids that it owns. If another
-//! replica is the leader, it forwards the operations there by the native protocol. So every node answers every command, with the same
-//! result.
+//! To the replicas, the gateway is itself a client. It submits operations to its own node, under
+//! client ids that it owns. If another replica is the leader, it forwards the operations there by
+//! the native protocol. So every node answers every command, with the same result.
 //!
-//! All resources are bounded: connections, unanswered commands, unread responses, queued operations, and the replicas' client table. At
-//! a limit, the node either answers `BUSY`, which means that nothing was changed, or stops reading from the connection.
+//! All resources are bounded: connections, unanswered commands, unread responses, queued
+//! operations, and the replicas' client table. At a limit, the node either answers `BUSY`, which
+//! means that nothing was changed, or stops reading from the connection.
 
 mod clients;
 mod connection;
@@ -124,7 +126,8 @@ impl Config {
     }
 }
 
-/// Whether a client at `peer` is on this machine: it comes from a loopback address, or from the address to which it has connected.
+/// Whether a client at `peer` is on this machine: it comes from a loopback address, or from the
+/// address to which it has connected.
 fn is_near(peer: IpAddr, asked: Option<IpAddr>) -> bool {
     let (peer, asked) = (peer.to_canonical(), asked.map(|asked| asked.to_canonical()));
     peer.is_loopback() || asked == Some(peer)
@@ -135,7 +138,8 @@ fn is_near(peer: IpAddr, asked: Option<IpAddr>) -> bool {
 pub struct Sockets {
     /// The listener for Redis clients.
     pub resp: Option<TcpListener>,
-    /// The socket for the native protocol. Without it, no operation can be forwarded to other leaders.
+    /// The socket for the native protocol. Without it, no operation can be forwarded to other
+    /// leaders.
     pub client: Option<UdpSocket>,
 }
 
@@ -224,7 +228,8 @@ impl Gateway {
         &self.counters
     }
 
-    /// Refuses new commands, sends the driver's last answers, and ends. Call it after the driver has ended.
+    /// Refuses new commands, sends the driver's last answers, and ends. Call it after the driver
+    /// has ended.
     pub fn stop(mut self) {
         self.end();
     }

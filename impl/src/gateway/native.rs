@@ -1,5 +1,5 @@
-//! Handles the UDP socket of Holdfast's native client protocol. The socket serves native clients, and carries the operations that
-//! this node forwards to other nodes.
+//! Handles the UDP socket of Holdfast's native client protocol. The socket serves native clients,
+//! and carries the operations that this node forwards to other nodes.
 
 use std::cell::RefCell;
 use std::io;
@@ -72,8 +72,8 @@ impl Native {
         }
     }
 
-    /// Sends a message to the gateway of `replica`, or to a native client. An error counts as a lost datagram: the
-    /// request is repeated.
+    /// Sends a message to the gateway of `replica`, or to a native client. An error counts as a
+    /// lost datagram: the request is repeated.
     pub(super) fn send(&self, to: SocketAddr, replica: Option<ReplicaId>, body: &Body) {
         let seal = || self.seals.seal(replica, body);
         let transmit = |whom, sending: Sending<'_>| self.transmit(whom, &sending);
@@ -106,7 +106,8 @@ impl Native {
         self.parcels.borrow().deadline()
     }
 
-    /// Handles datagrams, and gives answers of other replicas to `on_answer`. Returns whether there may be more.
+    /// Handles datagrams, and gives answers of other replicas to `on_answer`. Returns whether there
+    /// may be more.
     pub(super) fn receive(
         &self,
         ids: &mut ClientIds,
@@ -204,8 +205,8 @@ impl Native {
         self.counters.count(Counter::Datagrams);
         match self.coordination {
             Coordination::Leader => {}
-            // A reused id must not inherit the causal context of its previous client. An explicit context prevents
-            // that.
+            // A reused id must not inherit the causal context of its previous client. An explicit
+            // context prevents that.
             Coordination::Anyone | Coordination::Keeper => {
                 let _ = request.terms.context.get_or_insert_default();
             }
@@ -220,8 +221,8 @@ impl Native {
         }
     }
 
-    /// Sends the reply of this replica to all other nodes, since the client waits at one of them. If it is lost or too
-    /// long, the client repeats its request.
+    /// Sends the reply of this replica to all other nodes, since the client waits at one of them.
+    /// If it is lost or too long, the client repeats its request.
     pub(super) fn pass_on(&self, client: ClientId, reply: &Reply) {
         if !fits_answer(&reply.outcome) {
             return;

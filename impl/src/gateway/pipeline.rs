@@ -1,13 +1,14 @@
-//! The pipelined commands of one connection. The commands run concurrently if the client cannot observe the difference, and are
-//! answered in order.
+//! The pipelined commands of one connection. The commands run concurrently if the client cannot
+//! observe the difference, and are answered in order.
 //!
-//! A command on keys may start before earlier commands have finished, on two conditions. The commands must have no key in common,
-//! and they must be either all reads or all updates. A transaction may also start behind earlier transactions, because their lane
-//! keeps them in order. Any other command waits for all earlier commands.
+//! A command on keys may start before earlier commands have finished, on two conditions. The
+//! commands must have no key in common, and they must be either all reads or all updates. A
+//! transaction may also start behind earlier transactions, because their lane keeps them in order.
+//! Any other command waits for all earlier commands.
 //!
-//! A short command can request the same long value many times, for example `MGET k k k`. The results share that value in memory, but
-//! the encoded response has a copy for each. So a long response is encoded only when it is the next to be sent, and there is room
-//! for it.
+//! A short command can request the same long value many times, for example `MGET k k k`. The
+//! results share that value in memory, but the encoded response has a copy for each. So a long
+//! response is encoded only when it is the next to be sent, and there is room for it.
 
 use std::collections::VecDeque;
 use std::time::Instant;
@@ -23,13 +24,16 @@ use crate::redis::command::{
 /// The maximum number of unanswered commands of a connection.
 pub(super) const MOST_COMMANDS: usize = 128;
 
-/// The maximum number of keys in the commands that run concurrently. A command with more keys runs by itself.
+/// The maximum number of keys in the commands that run concurrently. A command with more keys runs
+/// by itself.
 const MOST_KEYS: usize = 2048;
 
-/// The guaranteed size of a connection's output buffer. It may be larger if other connections need less.
+/// The guaranteed size of a connection's output buffer. It may be larger if other connections need
+/// less.
 pub(super) const OWN_OUTPUT: usize = 1 << 20;
 
-/// The longest response that is made before its turn, in bytes: a whole pipeline of them takes a MiB.
+/// The longest response that is made before its turn, in bytes: a whole pipeline of them takes a
+/// MiB.
 const SHORT: usize = OWN_OUTPUT / MOST_COMMANDS;
 
 /// The number of a command, counted from the start of its connection.
@@ -265,7 +269,8 @@ impl Pipeline {
         (running.missing == 0).then_some((Place(self.first), running.weight))
     }
 
-    /// Resumes a command that has all its answers and room for its response. Returns its next operations, if any.
+    /// Resumes a command that has all its answers and room for its response. Returns its next
+    /// operations, if any.
     pub(super) fn resume(&mut self, place: Place) -> Option<Vec<Operation>> {
         let at = self.index(place)?;
         let Entry { stage, reserved, .. } = self.entries.get_mut(at)?;
@@ -286,7 +291,8 @@ impl Pipeline {
                 None
             }
             Step::Answer(response) => {
-                // If there is no room for more watched keys, the connection stops watching all keys, and the client gets an error.
+                // If there is no room for more watched keys, the connection stops watching all
+                // keys, and the client gets an error.
                 let response = if running.task.put_watched(&mut self.watched) {
                     response
                 } else {
@@ -299,8 +305,9 @@ impl Pipeline {
         }
     }
 
-    /// The time from which the deadline of a command's next operations counts. It begins anew with each round of a command that has
-    /// very many keys, and if the command `has_waited` for its client to read.
+    /// The time from which the deadline of a command's next operations counts. It begins anew with
+    /// each round of a command that has very many keys, and if the command `has_waited` for its
+    /// client to read.
     pub(super) fn since(&mut self, place: Place, has_waited: bool, now: Instant) -> Instant {
         let Some(Stage::Running(running)) = self.stage(place) else { return now };
         if has_waited || running.task.keys() > MOST_COMMANDS || running.task.flushes().is_some() {
@@ -322,7 +329,8 @@ impl Pipeline {
         }
     }
 
-    /// Notes the log position of a command's next answer, and whether its connection has seen a later one.
+    /// Notes the log position of a command's next answer, and whether its connection has seen a
+    /// later one.
     pub(super) fn see(&mut self, place: Place, position: LogPosition, is_stale: bool) {
         if let Some(Stage::Running(running)) = self.stage(place) {
             running.task.see(position);

@@ -1,4 +1,5 @@
-//! Runs the thread that serves clients. The thread polls the sockets, and reports to the [`Server`] which of them are ready.
+//! Runs the thread that serves clients. The thread polls the sockets, and reports to the [`Server`]
+//! which of them are ready.
 
 use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
@@ -112,7 +113,8 @@ impl Polling {
                 Ok((stream, peer)) => {
                     let asked = stream.local_addr().ok().map(|asked| asked.ip());
                     self.server.open(stream, (peer, asked), now, |id, stream| {
-                        // Responses are written as a whole, so Nagle's algorithm would only delay them.
+                        // Responses are written as a whole, so Nagle's algorithm would only delay
+                        // them.
                         stream.set_nodelay(true)?;
                         let both = Interest::READABLE | Interest::WRITABLE;
                         self.poll.registry().register(

@@ -1,10 +1,11 @@
-//! The operations that are in progress for Redis connections. Each operation has a client id to itself until it is answered or times
-//! out.
+//! The operations that are in progress for Redis connections. Each operation has a client id to
+//! itself until it is answered or times out.
 //!
-//! Replicas keep each client's last result in order to answer retries, and a long result wastes memory there. To replace such a result
-//! with a short one, an idle client id sends a deletion of an unused key. A deletion is used because all protocols already support
-//! it, and it has the same effect on replicas of every release. Each id has its own unused key, because deletions of one shared key
-//! would wait for each other's locks.
+//! Replicas keep each client's last result in order to answer retries, and a long result wastes
+//! memory there. To replace such a result with a short one, an idle client id sends a deletion of
+//! an unused key. A deletion is used because all protocols already support it, and it has the same
+//! effect on replicas of every release. Each id has its own unused key, because deletions of one
+//! shared key would wait for each other's locks.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap, VecDeque};
@@ -31,10 +32,12 @@ use crate::time;
 /// The maximum number of operations that wait for a client id.
 const MOST_WAITING: usize = 65_536;
 
-/// An operation starts only if a twentieth of its command's time is left. A later update would often end with an unknown outcome.
+/// An operation starts only if a twentieth of its command's time is left. A later update would
+/// often end with an unknown outcome.
 const LEAST_SHARE: u32 = 20;
 
-/// A long update that has to wait for others gives up when only a third of its command's time is left.
+/// A long update that has to wait for others gives up when only a third of its command's time is
+/// left.
 const LEAST_SHARE_OF_LONG: u32 = 3;
 
 /// The longest outcome that may stay in the replicas' table of clients, in bytes.
@@ -78,7 +81,8 @@ struct Slot {
     pending: Option<Pending>,
     /// Whether replicas may remember a long outcome for this id.
     holds_value: bool,
-    /// Whether the slot was busy when its long outcome should have been released. The slot is not reused until that release.
+    /// Whether the slot was busy when its long outcome should have been released. The slot is not
+    /// reused until that release.
     is_overdue: bool,
 }
 
@@ -132,7 +136,8 @@ impl Requests {
         self.epoch = epoch;
     }
 
-    /// Drops the remaining request numbers of all ids. Each id gets new ones before its next operation.
+    /// Drops the remaining request numbers of all ids. Each id gets new ones before its next
+    /// operation.
     pub(super) fn drop_numbers(&mut self) {
         for slot in &mut self.slots {
             slot.numbers = Numbers::new(slot.numbers.client(), RequestId(0), 0);
@@ -296,7 +301,8 @@ impl Requests {
         }
     }
 
-    /// Whether the operation at `place` waits for other nodes only: its request is not at this node's replica.
+    /// Whether the operation at `place` waits for other nodes only: its request is not at this
+    /// node's replica.
     pub(super) fn is_asked_elsewhere(&self, place: Option<usize>) -> bool {
         let slot = place.and_then(|at| self.slots.get(at));
         slot.is_some_and(|slot| {
@@ -445,8 +451,9 @@ impl Requests {
         }
     }
 
-    /// Replaces long outcomes that replicas remember for idle ids, by one more update each. Replicas keep the last outcome of
-    /// every id for repetitions, and that of `DEL` is the deleted value: it would take its room until the id is used again.
+    /// Replaces long outcomes that replicas remember for idle ids, by one more update each.
+    /// Replicas keep the last outcome of every id for repetitions, and that of `DEL` is the deleted
+    /// value: it would take its room until the id is used again.
     pub(super) fn release_values(&mut self, native: &Native, now: Instant) {
         let mut idle = std::mem::take(&mut self.overdue);
         self.free.retain(|&Reverse(at)| {
@@ -459,8 +466,8 @@ impl Requests {
             slot.is_overdue = slot.pending.is_some() && slot.holds_value;
         }
         for at in idle {
-            // A deletion is an update that every protocol records, also in a full store. Each client id has its own key, so that
-            // these deletions never conflict.
+            // A deletion is an update that every protocol records, also in a full store. Each
+            // client id has its own key, so that these deletions never conflict.
             let key = Reserved::Release(self.me, at).key();
             let wanted = Wanted::by_no_client(Operation::Delete { key });
             self.begin(at, wanted, now + self.deadline, native, now);

@@ -1,8 +1,9 @@
 //! Commands that read the local store: `SCAN`, `DBSIZE` and `FLUSHDB`.
 //!
-//! A follower applies a write slightly after the leader has acknowledged it. So `SCAN` and `DBSIZE` wait until the local store has
-//! every write that this node has acknowledged. This includes the writes of other connections, because a client library with a
-//! connection pool may write on one connection and scan on another.
+//! A follower applies a write slightly after the leader has acknowledged it. So `SCAN` and `DBSIZE`
+//! wait until the local store has every write that this node has acknowledged. This includes the
+//! writes of other connections, because a client library with a connection pool may write on one
+//! connection and scan on another.
 
 use std::collections::VecDeque;
 use std::sync::Arc;

@@ -1,5 +1,5 @@
-//! Holds the keys that authenticate datagrams of the native client protocol. There is one key for clients, and one for each other
-//! node that forwards operations.
+//! Holds the keys that authenticate datagrams of the native client protocol. There is one key for
+//! clients, and one for each other node that forwards operations.
 
 use std::collections::BTreeMap;
 
@@ -12,8 +12,8 @@ use crate::native::{Body, ClientKey, DatagramError};
 pub struct Seals {
     /// The key of native clients.
     pub clients: ClientKey,
-    /// The key of each other replica. Without a key, a replica's gateway gets no requests, and its own are not
-    /// accepted.
+    /// The key of each other replica. Without a key, a replica's gateway gets no requests, and its
+    /// own are not accepted.
     pub replicas: BTreeMap<ReplicaId, ClientKey>,
 }
 
@@ -27,7 +27,8 @@ impl Seals {
         Some(key.seal(body))
     }
 
-    /// Opens a datagram. Returns its body, and the sending replica unless the sender is a native client.
+    /// Opens a datagram. Returns its body, and the sending replica unless the sender is a native
+    /// client.
     pub(super) fn open(&self, datagram: &[u8]) -> Result<(Body, Option<ReplicaId>), DatagramError> {
         match self.clients.open(datagram) {
             Ok(body) => Ok((body, None)),

@@ -1,5 +1,5 @@
-//! Implements the logic that serves clients: it manages their connections, answers and deadlines. It never blocks and has no thread
-//! of its own, so a simulation can run it too.
+//! Implements the logic that serves clients: it manages their connections, answers and deadlines.
+//! It never blocks and has no thread of its own, so a simulation can run it too.
 
 mod turns;
 
@@ -27,7 +27,8 @@ use crate::tls::Stream;
 /// The longest sleep, in case a wake-up failed.
 const LONGEST_SLEEP: Duration = Duration::from_secs(1);
 
-/// The driver gets operations of several connections together, up to this number: it handles them with one sync.
+/// The driver gets operations of several connections together, up to this number: it handles them
+/// with one sync.
 const AT_ONCE: usize = 64;
 
 /// How often the progress of followers is checked for `WAIT`.
@@ -129,7 +130,8 @@ impl<S: Read + Write> Server<S> {
         })
     }
 
-    /// Does all pending work, with at most one turn for each connection. Returns `Break` once the gateway has stopped.
+    /// Does all pending work, with at most one turn for each connection. Returns `Break` once the
+    /// gateway has stopped.
     pub fn round(&mut self, now: Instant) -> ControlFlow<()> {
         self.work.look_at_status();
         self.has_dismissed_all &= self.work.is_cut_off();
@@ -198,7 +200,8 @@ impl<S: Read + Write> Server<S> {
         }
     }
 
-    /// Takes or refuses a connection from `peer` to the address `asked`. `register` gets its id before it is used.
+    /// Takes or refuses a connection from `peer` to the address `asked`. `register` gets its id
+    /// before it is used.
     pub fn open(
         &mut self,
         mut stream: S,

@@ -1,7 +1,8 @@
-//! Lets concurrent reads of the same keys share one fetch, so that a hundred readers of a long value do not transfer it a hundred times.
+//! Lets concurrent reads of the same keys share one fetch, so that a hundred readers of a long
+//! value do not transfer it a hundred times.
 //!
-//! A read never joins a fetch that is already under way, because that fetch could miss a write that was acknowledged before the read
-//! began. It waits for the next one instead.
+//! A read never joins a fetch that is already under way, because that fetch could miss a write that
+//! was acknowledged before the read began. It waits for the next one instead.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,7 +14,8 @@ use super::wanted::{Finished, Owner, Wanted};
 use crate::hosted::Coordination;
 use crate::native::Failure;
 
-/// The number of equal fetches that may be under way. With fewer readers than that, none has to wait.
+/// The number of equal fetches that may be under way. With fewer readers than that, none has to
+/// wait.
 const MOST_FETCHES: usize = 4;
 
 type Read = Arc<(Operation, Terms)>;
@@ -44,7 +46,8 @@ impl SharedReads {
 
     /// Returns the operation, unless it waits for a shared fetch.
     pub(super) fn admit(&mut self, wanted: Wanted) -> Option<Wanted> {
-        // A fetch carries the latest session token of its readers. Without a leader, that could get all of them refused.
+        // A fetch carries the latest session token of its readers. Without a leader, that could get
+        // all of them refused.
         let may_share =
             self.coordination == Coordination::Leader || wanted.seen == Token::default();
         if wanted.operation.is_update() || !may_share {
@@ -62,7 +65,8 @@ impl SharedReads {
         Some(wanted)
     }
 
-    /// Adds a finished operation to `all`, once for each of its readers. Returns the fetch that takes its place.
+    /// Adds a finished operation to `all`, once for each of its readers. Returns the fetch that
+    /// takes its place.
     pub(super) fn finish(
         &mut self,
         finished: Finished,

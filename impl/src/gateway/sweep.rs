@@ -1,11 +1,12 @@
 //! Removes expired keys that no client reads, and keeps the cluster time in the log recent.
 //!
-//! A leader deletes an expired key when its TTL is read, so the leader's node scans for such TTLs and reads them. This is background
-//! work: only one batch is under way, and after its commit the sweep pauses for as long as the commit has taken. But
-//! while the store grows, it does not yield, and takes as many expired keys as were added. So it keeps up with any rate of writes.
+//! A leader deletes an expired key when its TTL is read, so the leader's node scans for such TTLs
+//! and reads them. This is background work: only one batch is under way, and after its commit the
+//! sweep pauses for as long as the commit has taken. But while the store grows, it does not yield,
+//! and takes as many expired keys as were added. So it keeps up with any rate of writes.
 //!
-//! A restarted replica resumes the cluster time from the last timestamp in its log. So while any key has a TTL, the sweep asks for a new
-//! timestamp whenever the last one is old.
+//! A restarted replica resumes the cluster time from the last timestamp in its log. So while any
+//! key has a TTL, the sweep asks for a new timestamp whenever the last one is old.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -20,10 +21,12 @@ use crate::submission::Submitter;
 /// The number of deadlines of living keys that one scan compares. Requests wait meanwhile.
 const SCANNED: usize = 4_096;
 
-/// The least and the greatest size of a batch in a store that does not grow, in bytes. The least has room for the longest key.
+/// The least and the greatest size of a batch in a store that does not grow, in bytes. The least
+/// has room for the longest key.
 const BATCH: (usize, usize) = (8 << 10, 128 << 10);
 
-/// Clients' writes wait behind a batch, so that size doubles only while commits take less time than this.
+/// Clients' writes wait behind a batch, so that size doubles only while commits take less time than
+/// this.
 const LONGEST_COMMIT: Duration = Duration::from_millis(300);
 
 /// What a key adds to a batch beside its own bytes.
@@ -124,8 +127,9 @@ impl Sweep {
         let Phase::Scanning { .. } = self.phase else { return None };
         let (mut reads, mut writes) = (Vec::new(), Vec::new());
         if self.needs_stamp(&scan, leads, now) {
-            // A leader logs its time whatever the value is, and a full store accepts a deletion. A leader of release 0.2.0 really
-            // deletes the timestamp. That is right, too, because it measures TTLs by the time of day.
+            // A leader logs its time whatever the value is, and a full store accepts a deletion. A
+            // leader of release 0.2.0 really deletes the timestamp. That is right, too, because it
+            // measures TTLs by the time of day.
             writes.push((Key::cluster_time(), None));
         } else {
             (reads, self.cursor) = (scan.expired, scan.cursor);
@@ -171,7 +175,8 @@ impl Sweep {
     }
 }
 
-/// Looks for a `batch` of expired deadlines after `cursor`. Without a batch, it only looks at the timestamp.
+/// Looks for a `batch` of expired deadlines after `cursor`. Without a batch, it only looks at the
+/// timestamp.
 fn scan(store: &Contents, cursor: Option<&Key>, batch: Option<Batch>) -> Scan {
     let Contents::Log(store) = store else { return Scan::default() };
     let stamped = store.timestamp().map_or(LogPosition::ZERO, |(position, _)| position);

@@ -1,5 +1,5 @@
-//! Reports to operators which unsupported commands clients have sent. Some client libraries turn an error into `false`, so that their
-//! application goes on without its lock or limit.
+//! Reports to operators which unsupported commands clients have sent. Some client libraries turn an
+//! error into `false`, so that their application goes on without its lock or limit.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -7,7 +7,8 @@ use std::sync::{Mutex, PoisonError};
 
 use crate::redis::codec::Response;
 
-/// The greatest number of names, and their greatest length. Clients choose them, and each is a time series.
+/// The greatest number of names, and their greatest length. Clients choose them, and each is a time
+/// series.
 const MOST_NAMES: usize = 256;
 const LONGEST_NAME: usize = 32;
 

@@ -1,8 +1,9 @@
 //! Executes the commands of all Redis connections.
 //!
-//! A replica sometimes replies to a client that sent its request to another node. Such a reply is passed to that other node as an
-//! ordinary answer of Holdfast's native client protocol. This design works with nodes of older versions, and adds no cost to the
-//! replies that need no forwarding.
+//! A replica sometimes replies to a client that sent its request to another node. Such a reply is
+//! passed to that other node as an ordinary answer of Holdfast's native client protocol. This
+//! design works with nodes of older versions, and adds no cost to the replies that need no
+//! forwarding.
 
 use std::io::{Read, Write};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -158,7 +159,8 @@ impl Work {
         self.on_own_answer(client, reply, now);
     }
 
-    /// Moves the finished responses of a connection into its output. Returns whether there were any.
+    /// Moves the finished responses of a connection into its output. Returns whether there were
+    /// any.
     pub(super) fn respond(&self, connection: &mut Connection<impl Read + Write>) -> bool {
         let responses = connection.respond(&self.counters.unsupported, self.is_cut_off());
         self.counters.add(Counter::Commands, responses);
@@ -226,10 +228,12 @@ impl Work {
         begun
     }
 
-    /// The topology to report to a client that has connected to the address `asked`. It names the leader as master, which saves a hop.
+    /// The topology to report to a client that has connected to the address `asked`. It names the
+    /// leader as master, which saves a hop.
     fn topology(&self, asked: Option<IpAddr>) -> Topology<'_> {
         let address = |Addresses { client, resp }| {
-            // A node may listen on all its addresses. Then the one for other nodes is the best guess.
+            // A node may listen on all its addresses. Then the one for other nodes is the best
+            // guess.
             let mut known = resp.into_iter().chain(client).map(|it| it.ip());
             Some(SocketAddr::new(known.find(|ip| !ip.is_unspecified())?, resp?.port()))
         };
@@ -327,8 +331,8 @@ impl Work {
         }
     }
 
-    /// Answers a connection that waits for followers, if they have caught up or the deadline has passed. Returns
-    /// whether it did.
+    /// Answers a connection that waits for followers, if they have caught up or the deadline has
+    /// passed. Returns whether it did.
     pub(super) fn wait_is_over(
         &self,
         connection: &mut Connection<impl Read + Write>,

@@ -1,5 +1,5 @@
-//! Statistics about the data of a convergent (CRDT) replica. They are updated incrementally, from the changes since they were last
-//! computed.
+//! Statistics about the data of a convergent (CRDT) replica. They are updated incrementally, from
+//! the changes since they were last computed.
 
 use std::collections::hash_map::DefaultHasher;
 use std::hash::{Hash, Hasher};
@@ -41,8 +41,8 @@ fn erased(cell: &Cell) -> usize {
     cell.text.elements().filter(|element| element.value.is_none()).count()
 }
 
-/// A digest that is the same in every process of one build. Replicas that applied the same updates hold the same
-/// cells, if the conflict rules converge.
+/// A digest that is the same in every process of one build. Replicas that applied the same updates
+/// hold the same cells, if the conflict rules converge.
 fn digest(key: &Key, cell: &Cell) -> u64 {
     let mut hasher = DefaultHasher::new();
     (key, cell).hash(&mut hasher);

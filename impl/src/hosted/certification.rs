@@ -1,4 +1,5 @@
-//! Runs the certification protocol on a node. That protocol checks transactions for conflicts in the order of a replicated log.
+//! Runs the certification protocol on a node. That protocol checks transactions for conflicts in
+//! the order of a replicated log.
 
 use holdfast_models::multi_leader::certification::{Certification, Message, Replica, Timer};
 use holdfast_models::protocol::Kinds;

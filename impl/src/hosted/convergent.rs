@@ -14,7 +14,8 @@ use super::{
 };
 use crate::config::{Patience, Timers};
 
-/// Updates longer than this are sent one message at a time: a replica that misses others asks for them.
+/// Updates longer than this are sent one message at a time: a replica that misses others asks for
+/// them.
 const BULK: usize = 8 << 10;
 
 /// The maximum number of gaps in the causal context that a client sends.
@@ -82,7 +83,8 @@ impl Hosted for Convergent {
         self.repeat(me, replica, saved)
     }
 
-    /// A peer treats it like a late copy of the first message of a recovery, and the state machine ignores the answer.
+    /// A peer treats it like a late copy of the first message of a recovery, and the state machine
+    /// ignores the answer.
     fn state_request(&self) -> Option<Message> {
         self.can_recover().then_some(Message::Recover { nonce: COMPARING, told: None })
     }

@@ -55,7 +55,8 @@ pub struct LogFacts {
     pub matched: Vec<(ReplicaId, LogPosition)>,
     /// The voting members.
     pub members: Vec<ReplicaId>,
-    /// Whether the replica is recovering, because its disk may have lost synced data. Meanwhile it neither votes nor acknowledges.
+    /// Whether the replica is recovering, because its disk may have lost synced data. Meanwhile it
+    /// neither votes nor acknowledges.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -67,7 +68,8 @@ pub struct RegisterFacts {
     pub registers: usize,
     /// The number of registers that hold only tombstones.
     pub tombstones: usize,
-    /// A digest of all registers and their versions. Replicas of the same keys have equal digests once they have converged.
+    /// A digest of all registers and their versions. Replicas of the same keys have equal digests
+    /// once they have converged.
     pub digest: String,
     /// The number of hints that the replica keeps for other replicas.
     pub hints: usize,
@@ -79,8 +81,8 @@ pub struct RegisterFacts {
     pub compared: Option<String>,
     /// The number of restarts on this disk. The replica includes it in its answers.
     pub incarnation: u64,
-    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no client until its peers have sent
-    /// their data.
+    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no
+    /// client until its peers have sent their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -106,8 +108,8 @@ pub struct CellFacts {
     pub untold: usize,
     /// A digest of all data. Replicas that have converged have equal digests.
     pub digest: String,
-    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no client until its peers have sent
-    /// their data.
+    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no
+    /// client until its peers have sent their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -124,7 +126,8 @@ pub struct OrderFacts {
     pub handed_in: usize,
 }
 
-/// The state of a region, where each key has a home region. Regions that have applied the same decisions hold the same data.
+/// The state of a region, where each key has a home region. Regions that have applied the same
+/// decisions hold the same data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct RegionFacts {
     /// The logical time of the latest decision that the region has made or applied.
@@ -133,14 +136,15 @@ pub struct RegionFacts {
     pub applied: Vec<(ReplicaId, u64)>,
     /// For each other region, the time up to which all its decisions are applied.
     pub closed: Vec<(ReplicaId, u64)>,
-    /// The number of its own decisions that the region retains, because another region may lack them.
+    /// The number of its own decisions that the region retains, because another region may lack
+    /// them.
     pub kept: usize,
     /// The number of keys ever written or moved, deleted ones included.
     pub records: usize,
     /// The regions that the region suspects to be down.
     pub suspected: Vec<ReplicaId>,
-    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no client until its peers have sent
-    /// their data.
+    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no
+    /// client until its peers have sent their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -157,12 +161,13 @@ pub struct LockFacts {
     pub waiting: usize,
     /// The number of prepared keys. They cannot be read before the decision is known.
     pub prepared: usize,
-    /// The number of decisions that the replica keeps, since another replica may not have applied them.
+    /// The number of decisions that the replica keeps, since another replica may not have applied
+    /// them.
     pub decided: usize,
     /// The number of registers ever locked, deleted ones included.
     pub registers: usize,
-    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no client until its peers have sent
-    /// their data.
+    /// Whether the replica is recovering, because its disk may have lost synced data. It serves no
+    /// client until its peers have sent their data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }
@@ -222,7 +227,8 @@ pub enum Contents {
     Regions(Map<Key, Record>),
     /// Keys that are locked at all replicas before they change.
     Locked(Map<Key, locking::Cell>),
-    /// A store whose keys cannot be listed, because the protocol is user-defined or the replica keeps no data.
+    /// A store whose keys cannot be listed, because the protocol is user-defined or the replica
+    /// keeps no data.
     Own,
 }
 
@@ -251,8 +257,8 @@ impl Contents {
         }
     }
 
-    /// Keys with a value after `key`, or all if there is none, in ascending order, with their Redis types. Takes no
-    /// time for earlier keys.
+    /// Keys with a value after `key`, or all if there is none, in ascending order, with their Redis
+    /// types. Takes no time for earlier keys.
     #[must_use]
     pub fn keys_after<'a>(
         &'a self,

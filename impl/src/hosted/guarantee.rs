@@ -1,4 +1,5 @@
-//! Computes how many followers are guaranteed to have an acknowledged update, for the Redis command `WAIT`.
+//! Computes how many followers are guaranteed to have an acknowledged update, for the Redis command
+//! `WAIT`.
 
 use holdfast_models::single_leader::{AckRule, AckTimeout, Eviction, SingleLeader};
 use holdfast_models::vocabulary::majority;

@@ -1,4 +1,5 @@
-//! Runs multi-leader replication with home regions on a node. Each key has a home region, which executes all updates of that key.
+//! Runs multi-leader replication with home regions on a node. Each key has a home region, which
+//! executes all updates of that key.
 
 use holdfast_models::multi_leader::home_region::{
     Change, Entry, HomeRegion, Message, RELAY, Record, Replica, Stamp, Timer, Told,
@@ -12,7 +13,8 @@ use super::{Carried, Contents, Coordination, Facts, Hosted, Observation, RegionF
 use crate::bounds::CLIENTS_OF_A_REPLICA;
 use crate::config::{Patience, Timers};
 
-/// A bound on numbers of decisions, times and epochs: at a billion a second it is reached after thirty years.
+/// A bound on numbers of decisions, times and epochs: at a billion a second it is reached after
+/// thirty years.
 const LATEST: u64 = 1 << 60;
 
 impl Hosted for HomeRegion {

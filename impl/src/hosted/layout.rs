@@ -1,4 +1,5 @@
-//! A test that pins the encoding of single-leader messages, so that the encoding cannot change without a new wire version.
+//! A test that pins the encoding of single-leader messages, so that the encoding cannot change
+//! without a new wire version.
 
 use holdfast_models::single_leader::{Message, Registry, SingleLeader};
 use holdfast_models::vocabulary::{
@@ -69,8 +70,8 @@ fn messages() -> Vec<Message> {
     ]
 }
 
-/// If a digest changes, replicas of the previous release cannot read these messages: raise `VERSION`, and keep
-/// writing the old layout to old replicas.
+/// If a digest changes, replicas of the previous release cannot read these messages: raise
+/// `VERSION`, and keep writing the old layout to old replicas.
 #[test]
 fn messages_are_laid_out_as_the_version_says() {
     let written = |message: &Message| {

@@ -25,8 +25,8 @@ impl Hosted for Leaderless {
         message.number()
     }
 
-    /// A node has one alarm for each kind of timer, for all requests that it coordinates. It fires often enough, and
-    /// the state machine gives each request its own deadline.
+    /// A node has one alarm for each kind of timer, for all requests that it coordinates. It fires
+    /// often enough, and the state machine gives each request its own deadline.
     fn paced(self, timers: &Timers) -> Self {
         let (fallback, deadline) =
             (timers.in_ticks(timers.fallback), timers.in_ticks(timers.deadline));
@@ -51,8 +51,8 @@ impl Hosted for Leaderless {
         timer == Timer::Resend
     }
 
-    /// Hints and tombstones expire after a time without updates, so each update postpones that. Other timers are not
-    /// postponed, however many requests come.
+    /// Hints and tombstones expire after a time without updates, so each update postpones that.
+    /// Other timers are not postponed, however many requests come.
     fn is_put_off(&self, timer: Timer) -> bool {
         match timer {
             Timer::ExpireHints | Timer::Reap => true,
@@ -145,7 +145,8 @@ impl Hosted for Leaderless {
         }
     }
 
-    /// Any replica coordinates, and no number of others is guaranteed to hold an acknowledged update.
+    /// Any replica coordinates, and no number of others is guaranteed to hold an acknowledged
+    /// update.
     fn service(&self) -> Service {
         Service { coordination: Coordination::Anyone, guaranteed_followers: 0 }
     }

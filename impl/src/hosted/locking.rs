@@ -7,7 +7,8 @@ use holdfast_models::vocabulary::{ClientId, Refusal, ReplicaId, Request, Request
 use super::{Contents, Coordination, Facts, Hosted, LockFacts, Observation, Service};
 use crate::config::{Patience, Timers};
 
-/// A bound on logical times and lock counts: at a billion a second it is reached after thirty years.
+/// A bound on logical times and lock counts: at a billion a second it is reached after thirty
+/// years.
 const LATEST: u64 = 1 << 60;
 
 impl Hosted for Locking {
@@ -97,8 +98,8 @@ impl Hosted for Locking {
         }
     }
 
-    /// The replica that gets a request coordinates it, and all remember the decision. At an acknowledgement every
-    /// replica has applied the update, or is prepared to.
+    /// The replica that gets a request coordinates it, and all remember the decision. At an
+    /// acknowledgement every replica has applied the update, or is prepared to.
     fn service(&self) -> Service {
         let guaranteed_followers = usize::from(self.replicas).saturating_sub(1);
         Service { coordination: Coordination::Leader, guaranteed_followers }

@@ -1,5 +1,5 @@
-//! Adapts each protocol so that a node can run it. Besides the state machine, a node needs some further functions from each
-//! protocol, and this module defines the interface for them.
+//! Adapts each protocol so that a node can run it. Besides the state machine, a node needs some
+//! further functions from each protocol, and this module defines the interface for them.
 
 mod cells;
 mod convergent;
@@ -57,7 +57,8 @@ pub struct Carried {
 /// A store, and the log entries after it.
 pub type Snapshot<'a> = (&'a mut StateMachine, &'a mut Sequence<LogEntry>);
 
-/// How the next step should compact the log. It depends on bytes, which only the driver counts, and on followers that are catching up.
+/// How the next step should compact the log. It depends on bytes, which only the driver counts, and
+/// on followers that are catching up.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Pace {
     /// The policy's own rule.
@@ -73,9 +74,10 @@ pub enum Pace {
 
 /// A protocol that a node can run.
 ///
-/// No method decides an outcome. A method that receives a replica only reads it, and receives no input. A method that receives a message
-/// or a request receives no replica. It can only describe the message, reject an impossible one, or call a transformation from the
-/// protocol's own package. `spec-docs/ARCHITECTURE.md` says what these amount to in the model.
+/// No method decides an outcome. A method that receives a replica only reads it, and receives no
+/// input. A method that receives a message or a request receives no replica. It can only describe
+/// the message, reject an impossible one, or call a transformation from the protocol's own package.
+/// `spec-docs/ARCHITECTURE.md` says what these amount to in the model.
 pub trait Hosted:
     Protocol<
         Durable: Journal,
@@ -95,8 +97,9 @@ pub trait Hosted:
     /// Whether keys can have deadlines, in ticks of the leader's clock.
     const EXPIRES: bool = false;
 
-    /// Whether merging relies on unique ids that replicas give their updates. A replica that has run on an old copy of its disk has
-    /// used some ids twice, so it has to recover from an empty state, as if it had lost its disk.
+    /// Whether merging relies on unique ids that replicas give their updates. A replica that has
+    /// run on an old copy of its disk has used some ids twice, so it has to recover from an empty
+    /// state, as if it had lost its disk.
     const NAMES_UPDATES: bool = false;
 
     /// [`Self::KINDS`], also for protocols that derive the names at run time.
@@ -120,19 +123,20 @@ pub trait Hosted:
         self
     }
 
-    /// Whether replica `me` has to take part with `durable` without recovering first, because the other replicas cannot make
-    /// progress without it.
+    /// Whether replica `me` has to take part with `durable` without recovering first, because the
+    /// other replicas cannot make progress without it.
     fn is_needed(&self, _me: ReplicaId, _durable: &Self::Durable) -> bool {
         false
     }
 
-    /// The replica's durable state, if that always equals the state that it persisted last. The driver then keeps no clone between steps,
-    /// which avoids the cost of copy-on-write.
+    /// The replica's durable state, if that always equals the state that it persisted last. The
+    /// driver then keeps no clone between steps, which avoids the cost of copy-on-write.
     fn durable(&self, _replica: &Self::Replica) -> Option<Self::Durable> {
         None
     }
 
-    /// Whether the replica is recovering from a possible loss of synced data. [`Self::observe`] reports the same.
+    /// Whether the replica is recovering from a possible loss of synced data. [`Self::observe`]
+    /// reports the same.
     fn is_in_doubt(_replica: &Self::Replica) -> bool {
         false
     }
@@ -142,7 +146,8 @@ pub trait Hosted:
         false
     }
 
-    /// Whether the state machine has chosen a compaction point: the position up to which it will compact its log.
+    /// Whether the state machine has chosen a compaction point: the position up to which it will
+    /// compact its log.
     fn has_mark(_replica: &Self::Replica) -> bool {
         false
     }
@@ -162,8 +167,8 @@ pub trait Hosted:
         None
     }
 
-    /// The writes that replica `me` has acknowledged and that some other replica may lack. The node saves them before it empties
-    /// its disk: see [`Self::NAMES_UPDATES`].
+    /// The writes that replica `me` has acknowledged and that some other replica may lack. The node
+    /// saves them before it empties its disk: see [`Self::NAMES_UPDATES`].
     fn saved_writes(
         &self,
         _me: ReplicaId,
@@ -174,7 +179,8 @@ pub trait Hosted:
         Vec::new()
     }
 
-    /// A message that makes a peer send its whole state, if such a state can show that a replica which has lost data equals that peer.
+    /// A message that makes a peer send its whole state, if such a state can show that a replica
+    /// which has lost data equals that peer.
     fn state_request(&self) -> Option<Self::Message> {
         None
     }
@@ -184,7 +190,8 @@ pub trait Hosted:
         None
     }
 
-    /// Whether a peer that had this state holds the same data as the replica. Only readiness depends on it.
+    /// Whether a peer that had this state holds the same data as the replica. Only readiness
+    /// depends on it.
     fn reconciles(&self, _replica: &Self::Replica, _peer: ReplicaId, _state: &crdt::Told) -> bool {
         false
     }
@@ -199,8 +206,8 @@ pub trait Hosted:
         Repetitions::default()
     }
 
-    /// The acknowledged writes that other replicas may lack, if the requests on an old copy of the disk were numbered from `recent` on.
-    /// Nodes call [`Self::saved_writes`] instead.
+    /// The acknowledged writes that other replicas may lack, if the requests on an old copy of the
+    /// disk were numbered from `recent` on. Nodes call [`Self::saved_writes`] instead.
     fn unreplicated(
         _durable: &Self::Durable,
         _me: ReplicaId,
@@ -210,26 +217,28 @@ pub trait Hosted:
         Vec::new()
     }
 
-    /// The number of updates of replica `author` that the state has applied. Returns `None` during a recovery, and if the protocol
-    /// does not [number its updates](Self::NAMES_UPDATES).
+    /// The number of updates of replica `author` that the state has applied. Returns `None` during
+    /// a recovery, and if the protocol does not [number its updates](Self::NAMES_UPDATES).
     fn applied_updates(_durable: &Self::Durable, _author: ReplicaId) -> Option<u64> {
         None
     }
 
-    /// How many single-use numbers the replica has consumed, such as the epochs in which it has voted. A replica on an old copy of its
-    /// disk uses them again, so its peers can hold different data under the same number.
+    /// How many single-use numbers the replica has consumed, such as the epochs in which it has
+    /// voted. A replica on an old copy of its disk uses them again, so its peers can hold different
+    /// data under the same number.
     fn used_numbers(durable: &Self::Durable, me: ReplicaId) -> Option<u64> {
         Self::applied_updates(durable, me)
     }
 
-    /// Whether a message may rest on the absence of a record. A node drops it until all peers have confirmed that its disk is not an old
-    /// copy.
+    /// Whether a message may rest on the absence of a record. A node drops it until all peers have
+    /// confirmed that its disk is not an old copy.
     fn needs_whole_disk(_message: &Self::Message) -> bool {
         false
     }
 
-    /// The baseline that replica `me` has to store before it serves clients from a disk that may be an old copy. Returns `None` if
-    /// the `stored` one is still valid, or if the protocol needs none.
+    /// The baseline that replica `me` has to store before it serves clients from a disk that may be
+    /// an old copy. Returns `None` if the `stored` one is still valid, or if the protocol needs
+    /// none.
     fn new_baseline(
         _durable: &Self::Durable,
         _me: ReplicaId,
@@ -238,12 +247,14 @@ pub trait Hosted:
         None
     }
 
-    /// Whether a replica that has recovered lacks a saved write. Nodes call [`Self::repetitions`] instead.
+    /// Whether a replica that has recovered lacks a saved write. Nodes call [`Self::repetitions`]
+    /// instead.
     fn lacks(&self, _replica: &Self::Replica, _write: &SavedWrite) -> bool {
         false
     }
 
-    /// The client request that repeats a saved write, unless it would change nothing. Nodes do not call this method.
+    /// The client request that repeats a saved write, unless it would change nothing. Nodes do not
+    /// call this method.
     fn repetition(_replica: &Self::Replica, _write: &SavedWrite) -> Option<(ClientId, Request)> {
         None
     }
@@ -263,7 +274,8 @@ pub trait Hosted:
     /// The duration of `timer`.
     fn patience(&self, timer: Self::Timer, timers: &Timers) -> Patience;
 
-    /// Whether `timer` only retransmits requests that may be lost. On a busy machine it fires later: repetitions would delay the answers.
+    /// Whether `timer` only retransmits requests that may be lost. On a busy machine it fires
+    /// later: repetitions would delay the answers.
     fn asks_again(&self, _timer: Self::Timer) -> bool {
         false
     }
@@ -279,25 +291,27 @@ pub trait Hosted:
     /// Whether a message is so long that only one at a time is sent, and repetitions are dropped.
     fn is_bulky(message: &Self::Message) -> bool;
 
-    /// The store and the log entries in a bulky message that is a snapshot. They travel in pieces, so no limit applies
-    /// to their length.
+    /// The store and the log entries in a bulky message that is a snapshot. They travel in pieces,
+    /// so no limit applies to their length.
     fn snapshot_in(_message: &mut Self::Message) -> Option<Snapshot<'_>> {
         None
     }
 
-    /// Removes the sender's store from a bulky message of a protocol without a common log. The node sends only the ranges of
-    /// keys in which it differs from the receiver's [contents](Self::contents).
+    /// Removes the sender's store from a bulky message of a protocol without a common log. The node
+    /// sends only the ranges of keys in which it differs from the receiver's
+    /// [contents](Self::contents).
     fn take_store(_message: &mut Self::Message) -> Option<Contents> {
         None
     }
 
-    /// The inverse of [`Self::take_store`]. Returns `None` if the message has no place for such a store.
+    /// The inverse of [`Self::take_store`]. Returns `None` if the message has no place for such a
+    /// store.
     fn with_store(_message: Self::Message, _store: Contents) -> Option<Self::Message> {
         None
     }
 
-    /// A message with a page of the sender's store, without the keys and values of that page. The node sends this with a digest,
-    /// since the receiver often holds the same page.
+    /// A message with a page of the sender's store, without the keys and values of that page. The
+    /// node sends this with a digest, since the receiver often holds the same page.
     fn without_page(_message: &Self::Message) -> Option<Self::Message> {
         None
     }
@@ -307,13 +321,15 @@ pub trait Hosted:
         None
     }
 
-    /// Whether a message is a short one that is of use before earlier data has arrived, such as a vote. It overtakes that data.
+    /// Whether a message is a short one that is of use before earlier data has arrived, such as a
+    /// vote. It overtakes that data.
     fn is_control(_message: &Self::Message) -> bool {
         false
     }
 
-    /// A heartbeat to send in place of a message, while a bulky message is in transit or the sender waits for its disk. The protocol
-    /// itself must be able to send this heartbeat, and duplicates of it must be safe.
+    /// A heartbeat to send in place of a message, while a bulky message is in transit or the sender
+    /// waits for its disk. The protocol itself must be able to send this heartbeat, and duplicates
+    /// of it must be safe.
     fn sign_of_life(_message: &Self::Message) -> Option<Self::Message> {
         None
     }
@@ -326,17 +342,20 @@ pub trait Hosted:
     /// Removes the first `count` log entries from a message. Without entries it is a heartbeat.
     fn leave_out(_message: &mut Self::Message, _count: usize) {}
 
-    /// Splits a message with several log entries or updates in two. Leaves the first part in place, and returns the second.
+    /// Splits a message with several log entries or updates in two. Leaves the first part in place,
+    /// and returns the second.
     fn split(_message: &mut Self::Message) -> Option<Self::Message> {
         None
     }
 
-    /// Whether no client waits for a message, and the protocol sends it again if it is still needed. Such messages may come in bursts.
+    /// Whether no client waits for a message, and the protocol sends it again if it is still
+    /// needed. Such messages may come in bursts.
     fn is_background(_message: &Self::Message) -> bool {
         false
     }
 
-    /// The client's request that a message passes on, if the protocol resends such messages until they are answered.
+    /// The client's request that a message passes on, if the protocol resends such messages until
+    /// they are answered.
     fn request_in(_message: &Self::Message) -> Option<Author> {
         None
     }
@@ -351,8 +370,8 @@ pub trait Hosted:
         false
     }
 
-    /// Merges `later` into `earlier`, the message to the same replica before it, if the protocol can and the result
-    /// takes at most `room` bytes. Returns what has to be sent separately.
+    /// Merges `later` into `earlier`, the message to the same replica before it, if the protocol
+    /// can and the result takes at most `room` bytes. Returns what has to be sent separately.
     fn coalesce(
         &self,
         _earlier: &mut Self::Message,
@@ -362,20 +381,22 @@ pub trait Hosted:
         Some(later)
     }
 
-    /// Whether a replica of this cluster could have sent the message. An impossible one could violate the state
-    /// machine's invariants.
+    /// Whether a replica of this cluster could have sent the message. An impossible one could
+    /// violate the state machine's invariants.
     fn is_plausible(&self, message: &Self::Message) -> bool;
 
     /// Which replicas answer clients, and what an acknowledgement guarantees.
     fn service(&self) -> Service;
 
-    /// Whether a replica can serve clients while it hears only the replicas in `heard`, itself included. This is always true if replicas
-    /// do not need each other, or exchange no messages without requests.
+    /// Whether a replica can serve clients while it hears only the replicas in `heard`, itself
+    /// included. This is always true if replicas do not need each other, or exchange no messages
+    /// without requests.
     fn can_serve(&self, _replica: &Self::Replica, _heard: ReplicaSet) -> bool {
         true
     }
 
-    /// Whether clients may send this request. An unsupported one is refused by every replica, every time.
+    /// Whether clients may send this request. An unsupported one is refused by every replica, every
+    /// time.
     ///
     /// # Errors
     /// With the refusal for the client.
@@ -387,8 +408,8 @@ pub trait Hosted:
     /// The store of a replica, as its readers see it.
     fn contents(replica: &Self::Replica) -> Contents;
 
-    /// The store as this node's clients see it at the time `now`. In a store with a log, the register of the cluster time is brought up
-    /// to date.
+    /// The store as this node's clients see it at the time `now`. In a store with a log, the
+    /// register of the cluster time is brought up to date.
     fn contents_at(&self, replica: &Self::Replica, _now: Timestamp) -> Contents {
         Self::contents(replica)
     }
@@ -406,13 +427,13 @@ pub struct Service {
 /// Which replicas answer requests, and where a client may retry one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Coordination {
-    /// All replicas remember outcomes, so a request may be retried at any replica. Depending on the protocol, one replica answers or all
-    /// do.
+    /// All replicas remember outcomes, so a request may be retried at any replica. Depending on the
+    /// protocol, one replica answers or all do.
     Leader,
-    /// Any replica coordinates, and remembers its outcomes in memory. An update may be retried only at its coordinator, and only until
-    /// that restarts.
+    /// Any replica coordinates, and remembers its outcomes in memory. An update may be retried only
+    /// at its coordinator, and only until that restarts.
     Anyone,
-    /// Any replica coordinates, and remembers its outcomes on disk. An update may be retried only at its coordinator, even after a
-    /// restart.
+    /// Any replica coordinates, and remembers its outcomes on disk. An update may be retried only
+    /// at its coordinator, even after a restart.
     Keeper,
 }

@@ -1,4 +1,5 @@
-//! Statistics about a replica's keys and values. They are updated incrementally, from the changes since they were last computed.
+//! Statistics about a replica's keys and values. They are updated incrementally, from the changes
+//! since they were last computed.
 
 use std::collections::hash_map::DefaultHasher;
 use std::hash::{Hash, Hasher};
@@ -34,7 +35,8 @@ impl Observer {
     }
 }
 
-/// A digest that is the same in every process of one build. The register's causal context does not count.
+/// A digest that is the same in every process of one build. The register's causal context does not
+/// count.
 fn digest(key: &Key, register: &Register) -> u64 {
     let mut hasher = DefaultHasher::new();
     (key, &register.cells).hash(&mut hasher);

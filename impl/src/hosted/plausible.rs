@@ -1,5 +1,6 @@
-//! Rejects impossible messages between convergent (CRDT) replicas, because such a message would do lasting damage. For example, a
-//! timestamp far in the future wins over all later writes, and an update that claims to have seen future updates hides those updates.
+//! Rejects impossible messages between convergent (CRDT) replicas, because such a message would do
+//! lasting damage. For example, a timestamp far in the future wins over all later writes, and an
+//! update that claims to have seen future updates hides those updates.
 
 use holdfast_models::multi_leader::convergent::{
     Between, Cell, Change, Convergent, CounterRule, Event, Limit, RegisterRule, Stamp, Told, Want,
@@ -37,7 +38,8 @@ impl Plausible<'_> {
         [between.left, between.right].into_iter().flatten().all(|name| self.stamp(name))
     }
 
-    /// Each replica gives its clients ids from a range of its own: so the memory for clients is bounded.
+    /// Each replica gives its clients ids from a range of its own: so the memory for clients is
+    /// bounded.
     fn client(self, client: ClientId) -> bool {
         is_given_out(client, usize::from(self.policy.replicas))
     }

@@ -137,7 +137,8 @@ impl Hosted for SingleLeader {
         self.hands_over().then_some(Timer::HandOver(successor))
     }
 
-    /// A message from the leader restarts the election timeout; a message to a follower postpones the next heartbeat.
+    /// A message from the leader restarts the election timeout; a message to a follower postpones
+    /// the next heartbeat.
     fn is_put_off(&self, _: Timer) -> bool {
         true
     }
@@ -177,7 +178,8 @@ impl Hosted for SingleLeader {
         matches!(message, Message::NotAppended { .. })
     }
 
-    /// Where clients are answered before replication, each message would carry little more than its header.
+    /// Where clients are answered before replication, each message would carry little more than its
+    /// header.
     fn may_linger(&self, message: &Message) -> bool {
         match message {
             Message::Append { .. } | Message::Appended { .. } => self.ack == AckRule::Asynchronous,

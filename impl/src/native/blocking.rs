@@ -35,8 +35,8 @@ pub struct Heard {
     pub context: Context,
 }
 
-/// A blocking client of one cluster, which sends one request at a time. Its session token prevents stale reads where the read policy uses
-/// tokens.
+/// A blocking client of one cluster, which sends one request at a time. Its session token prevents
+/// stale reads where the read policy uses tokens.
 ///
 /// # Examples
 /// ```no_run
@@ -74,7 +74,8 @@ impl Client {
     /// Creates a client from the replicas' client addresses, in the order of their ids.
     ///
     /// # Errors
-    /// If there are no addresses or more than 16, if IPv4 and IPv6 are mixed, or if no socket can be opened.
+    /// If there are no addresses or more than 16, if IPv4 and IPv6 are mixed, or if no socket can
+    /// be opened.
     pub fn new(replicas: Vec<SocketAddr>, key: ClientKey) -> Result<Self, ClientError> {
         if replicas.is_empty() || replicas.len() > 16 {
             return Err(ClientError::Addresses(replicas.len()));
@@ -109,11 +110,12 @@ impl Client {
         u8::try_from(self.replicas.len()).expect("at most 16 replicas")
     }
 
-    /// Sends a request to the leader or to this client's coordinator, and repeats it until it is answered or
-    /// `patience` has passed.
+    /// Sends a request to the leader or to this client's coordinator, and repeats it until it is
+    /// answered or `patience` has passed.
     ///
     /// # Errors
-    /// If there is no outcome. Only [`Failure::Indeterminate`] leaves open whether an update took effect.
+    /// If there is no outcome. Only [`Failure::Indeterminate`] leaves open whether an update took
+    /// effect.
     pub fn perform(&mut self, operation: Operation, patience: Duration) -> Result<Heard, Failure> {
         self.perform_on(Terms::knowing(Context::default()), operation, patience)
     }
@@ -205,7 +207,8 @@ impl Client {
         }
     }
 
-    /// Sends a request to one replica without retries, and returns the reply even if it is a refusal.
+    /// Sends a request to one replica without retries, and returns the reply even if it is a
+    /// refusal.
     ///
     /// # Errors
     /// If it does not answer within `patience`.
@@ -255,13 +258,15 @@ impl Client {
             Ok(outcome) => {
                 self.at = from;
                 if self.coordination != Coordination::Leader && from != self.opened_by {
-                    // The replica that issued the client id is silent: the next update gets an id from another.
+                    // The replica that issued the client id is silent: the next update gets an id
+                    // from another.
                     self.numbers = None;
                 }
                 Ok(Heard { outcome, from, token: self.token, context })
             }
             Err(failure) => {
-                // The id may expire and go to another client, and this one would get no more answers.
+                // The id may expire and go to another client, and this one would get no more
+                // answers.
                 if matches!(failure, Failure::Indeterminate | Failure::Unanswered) {
                     self.numbers = None;
                 }

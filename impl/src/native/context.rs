@@ -1,5 +1,5 @@
-//! Encodes causal contexts (the versions that a read has seen) as text tokens, which a stateless client can pass from a read to a
-//! later write.
+//! Encodes causal contexts (the versions that a read has seen) as text tokens, which a stateless
+//! client can pass from a read to a later write.
 
 use std::fmt::Write;
 
@@ -22,8 +22,8 @@ pub fn context_token(key: &Key, context: &Context) -> String {
 /// The causal context in `token`.
 ///
 /// # Errors
-/// If the token is malformed or belongs to another key. A write with such a token would overwrite siblings that its author has never
-/// seen.
+/// If the token is malformed or belongs to another key. A write with such a token would overwrite
+/// siblings that its author has never seen.
 pub fn known_by(key: &Key, token: &str) -> Result<Context, &'static str> {
     let wrong = "no context token of this key";
     let digits = |at: usize| {

@@ -14,7 +14,8 @@ pub(super) struct Cursor {
 /// The element that a cursor stays next to when others insert at its place.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Stays {
-    /// The cursor stays after the element that was typed last, so that the next keystroke continues the word.
+    /// The cursor stays after the element that was typed last, so that the next keystroke continues
+    /// the word.
     #[default]
     After,
     /// The cursor stays before the element to which it was moved.
@@ -43,8 +44,8 @@ impl Cursor {
         *self = Self { place: place + inserted + before, stays: Stays::After };
     }
 
-    /// Follows a change by others from `older` to `newer`. If the cursor's element is erased, it stays with the
-    /// nearest on the same side.
+    /// Follows a change by others from `older` to `newer`. If the cursor's element is erased, it
+    /// stays with the nearest on the same side.
     pub(super) fn follow(&mut self, older: &[Value], newer: &[Value]) {
         let changes = capture_diff_slices(Algorithm::Myers, older, newer);
         let mut kept = changes.iter().filter_map(|change| match *change {
@@ -105,15 +106,15 @@ mod tests {
         }
     }
 
-    /// Random changes by others to a text of ten elements: which elements stay, and how many are inserted before
-    /// each.
+    /// Random changes by others to a text of ten elements: which elements stay, and how many are
+    /// inserted before each.
     fn changes() -> impl Strategy<Value = (Vec<bool>, Vec<usize>)> {
         (prop::collection::vec(any::<bool>(), 10), prop::collection::vec(0..3_usize, 11))
     }
 
     proptest! {
-        /// Elements before the cursor stay before it, elements after it stay after it, and it stays next to the
-        /// nearest one on its side.
+        /// Elements before the cursor stay before it, elements after it stay after it, and it stays
+        /// next to the nearest one on its side.
         #[test]
         fn changes_by_others_move_no_element_across_the_cursor(
             (is_left, inserted) in changes(),

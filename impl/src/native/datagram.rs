@@ -12,8 +12,8 @@
 //!   |<-------------------------------|
 //! ```
 //!
-//! The client protocol needs no anti-replay window. A replica recognises a repeated request by its number, and a client ignores a
-//! second answer.
+//! The client protocol needs no anti-replay window. A replica recognises a repeated request by its
+//! number, and a client ignores a second answer.
 
 use holdfast_models::vocabulary::{
     ClientId, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Timed, Value,
@@ -25,7 +25,8 @@ use super::Numbers;
 use crate::bounds::{MAX_KEY, MAX_VALUE};
 use crate::hosted::Coordination;
 
-/// The longest UDP datagram over IPv4. Longer messages than the network's MTU may be split: see `parcels`.
+/// The longest UDP datagram over IPv4. Longer messages than the network's MTU may be split: see
+/// `parcels`.
 pub const MAX_DATAGRAM: usize = 65_507;
 
 /// The longest encoded outcome, in bytes.
@@ -75,8 +76,8 @@ pub enum Body {
         /// The request's number.
         request: RequestId,
     },
-    /// The replica has not issued this client id since its boot, and only the issuer coordinates for a client. This copy had no effect;
-    /// an earlier one may have had.
+    /// The replica has not issued this client id since its boot, and only the issuer coordinates
+    /// for a client. This copy had no effect; an earlier one may have had.
     Stranger {
         /// The replica that answers.
         from: ReplicaId,
@@ -137,8 +138,8 @@ impl Body {
 /// The overhead of an encoded register, in bytes at most.
 const LENGTHS: usize = 8;
 
-/// What a transaction may name beside the longest value. A command on one key names that key three times: to write it, to write its
-/// TTL, and as a condition.
+/// What a transaction may name beside the longest value. A command on one key names that key three
+/// times: to write it, to write its TTL, and as a condition.
 pub(crate) const NAMED_BESIDE: usize = 4 * MAX_KEY;
 
 /// Whether keys and values of the operation are within the limits.
@@ -179,7 +180,8 @@ pub fn fits_within(operation: &Operation, longest: usize) -> bool {
         Operation::Custom(request) => (length(request), 0),
     };
     let mut keys = operation.keys().map(|key| {
-        // The internal key that stores a deadline is longer than the client's key, and only the client's key counts.
+        // The internal key that stores a deadline is longer than the client's key, and only the
+        // client's key counts.
         key.timed().map_or(key.as_bytes().len(), |key| key.as_bytes().len())
     });
     keys.all(|key| key <= MAX_KEY) && value <= longest && expected <= longest

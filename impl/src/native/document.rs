@@ -1,8 +1,9 @@
-//! A shared text as one of its authors sees it: the last version received from the node, plus the author's own edits since then.
+//! A shared text as one of its authors sees it: the last version received from the node, plus the
+//! author's own edits since then.
 //!
-//! The position of an edit refers to the text on the author's screen, and the edit carries the causal context of that text. So edits
-//! that were made offline keep their order and their meaning, however late they are sent, and the text of other authors stays where
-//! they typed it.
+//! The position of an edit refers to the text on the author's screen, and the edit carries the
+//! causal context of that text. So edits that were made offline keep their order and their meaning,
+//! however late they are sent, and the text of other authors stays where they typed it.
 
 use std::collections::VecDeque;
 
@@ -131,8 +132,8 @@ impl Document {
         (Terms::knowing(self.context.clone()), operation, Typed(self.typed))
     }
 
-    /// Handles the answer to the request from the moment `at`. The screen shows the node's text, unless the author
-    /// has edited since: places in those edits refer to the old screen.
+    /// Handles the answer to the request from the moment `at`. The screen shows the node's text,
+    /// unless the author has edited since: places in those edits refer to the old screen.
     ///
     /// # Errors
     /// If the key holds another type of data, or an unexpected outcome.

@@ -4,7 +4,8 @@ use std::{fmt, io};
 
 use holdfast_models::vocabulary::Refusal;
 
-/// Why an operation has no outcome. All but [`Self::Indeterminate`] mean that the update has no effect, now or later.
+/// Why an operation has no outcome. All but [`Self::Indeterminate`] mean that the update has no
+/// effect, now or later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Failure {
     /// The update took effect, or will, or never will: the client cannot know.

@@ -1,7 +1,9 @@
-//! The client side of membership changes: the procedures behind `kv join`, `kv leave` and `kv replace`.
+//! The client side of membership changes: the procedures behind `kv join`, `kv leave` and
+//! `kv replace`.
 //!
-//! `kv replace` adds the new replica before it removes the lost one, so that a failed join changes nothing. This has a price in a
-//! cluster of three: if the new replica is also lost between the two steps, the remaining members have no majority.
+//! `kv replace` adds the new replica before it removes the lost one, so that a failed join changes
+//! nothing. This has a price in a cluster of three: if the new replica is also lost between the two
+//! steps, the remaining members have no majority.
 
 use std::time::{Duration, Instant};
 
@@ -24,7 +26,8 @@ const FIRST_PROBE: Duration = Duration::from_millis(100);
 /// The pause after a temporary refusal.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// The number of refusals in a row after which too few replicas are taken to be available. One may be due to timing.
+/// The number of refusals in a row after which too few replicas are taken to be available. One may
+/// be due to timing.
 const UNAVAILABLE: u32 = 10;
 
 /// The connection through which a procedure reaches a cluster: a [`Client`], or a simulation.
@@ -59,8 +62,9 @@ pub enum Procedure {
         /// Whether to remove the member even if no majority of the remaining members answers.
         is_forced: bool,
     },
-    /// A new replica joins, and then a member leaves. So the cluster never has fewer live members than before. If the member is
-    /// down and the addition cannot commit without it, as with `ack = "all"`, the member leaves first.
+    /// A new replica joins, and then a member leaves. So the cluster never has fewer live members
+    /// than before. If the member is down and the addition cannot commit without it, as with
+    /// `ack = "all"`, the member leaves first.
     Replace {
         /// The member to replace.
         lost: ReplicaId,
@@ -70,8 +74,9 @@ pub enum Procedure {
 }
 
 impl Procedure {
-    /// Refuses a replacement if the cluster file shows that the old replica cannot be removed, or that the other one is not new. Call it
-    /// before [`Self::execute`], which would add the new replica first and fail only afterwards.
+    /// Refuses a replacement if the cluster file shows that the old replica cannot be removed, or
+    /// that the other one is not new. Call it before [`Self::execute`], which would add the new
+    /// replica first and fail only afterwards.
     ///
     /// # Errors
     /// With the reason in words.
@@ -157,7 +162,8 @@ fn has_fixed_leader(family: &Family) -> bool {
     }
 }
 
-/// Decides whether to put off a change that the leader keeps refusing because too few replicas answer.
+/// Decides whether to put off a change that the leader keeps refusing because too few replicas
+/// answer.
 type GivesWay<'a> = &'a dyn Fn(&mut dyn Operator) -> bool;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -166,8 +172,8 @@ enum Ending {
     GaveWay,
 }
 
-/// Whether a replica answers before the deadline. With `joining = "at-once"`, the leader would add an unreachable replica, which stalls a
-/// cluster that has already lost a member.
+/// Whether a replica answers before the deadline. With `joining = "at-once"`, the leader would add
+/// an unreachable replica, which stalls a cluster that has already lost a member.
 fn runs(operator: &mut dyn Operator, replica: ReplicaId, deadline: Instant) -> bool {
     while operator.now() < deadline {
         if answers(operator, replica) {

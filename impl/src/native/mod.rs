@@ -1,8 +1,9 @@
 //! The native client protocol over UDP.
 //!
-//! A client resends a request to the current leader or coordinator until it gets an answer or the deadline passes. Every copy has
-//! the same request number, so the request takes effect at most once. An update that gets no answer may still have taken effect, so
-//! it ends as [`Failure::Indeterminate`], never as a definite failure.
+//! A client resends a request to the current leader or coordinator until it gets an answer or the
+//! deadline passes. Every copy has the same request number, so the request takes effect at most
+//! once. An update that gets no answer may still have taken effect, so it ends as
+//! [`Failure::Indeterminate`], never as a definite failure.
 
 mod attempts;
 mod blocking;

@@ -1,12 +1,14 @@
 //! Authentication and encryption of client datagrams.
 //!
-//! A datagram consists of a header and a body. The header has 4 bytes that name the protocol, the version, and a 16-byte HMAC tag over
-//! the version and the body. The HMAC key is derived from the cluster's name and its client key. If the cluster has no client key, the
-//! HMAC key depends only on the name, which prevents accidents but not attacks. Datagrams that one node forwards to another use the
-//! secret that the two replicas share.
+//! A datagram consists of a header and a body. The header has 4 bytes that name the protocol, the
+//! version, and a 16-byte HMAC tag over the version and the body. The HMAC key is derived from the
+//! cluster's name and its client key. If the cluster has no client key, the HMAC key depends only
+//! on the name, which prevents accidents but not attacks. Datagrams that one node forwards to
+//! another use the secret that the two replicas share.
 //!
-//! In version 2 of the datagram format, the body is also encrypted with AES-256-GCM, under a key that is derived from the body's HMAC
-//! tag. So two different bodies never share a key, and sending the same body again produces the same datagram.
+//! In version 2 of the datagram format, the body is also encrypted with AES-256-GCM, under a key
+//! that is derived from the body's HMAC tag. So two different bodies never share a key, and sending
+//! the same body again produces the same datagram.
 
 use std::fmt;
 
@@ -67,8 +69,8 @@ impl fmt::Debug for ClientKey {
 }
 
 impl ClientKey {
-    /// The key of the cluster called `cluster`, whose clients share `secret`. Without a secret, the name is enough to
-    /// be a client.
+    /// The key of the cluster called `cluster`, whose clients share `secret`. Without a secret, the
+    /// name is enough to be a client.
     #[must_use]
     pub fn derive(cluster: &str, secret: Option<&[u8]>) -> Self {
         Self::of(secret.unwrap_or_default(), b"holdfast client protocol 1\0", cluster)
@@ -94,7 +96,8 @@ impl ClientKey {
         }
     }
 
-    /// Sets whether the key encrypts the bodies that it seals. It always opens both encrypted and plain datagrams.
+    /// Sets whether the key encrypts the bodies that it seals. It always opens both encrypted and
+    /// plain datagrams.
     #[must_use]
     pub fn encrypting(self, encrypts: bool) -> Self {
         Self { encrypts, ..self }

@@ -2,8 +2,9 @@
 
 use holdfast_models::vocabulary::ReplicaId;
 
-/// A round-robin position among the replicas. A redirect does not move the position. Otherwise a client could alternate for ever between
-/// a dead leader and a former member that still redirects to it.
+/// A round-robin position among the replicas. A redirect does not move the position. Otherwise a
+/// client could alternate for ever between a dead leader and a former member that still redirects
+/// to it.
 pub(super) struct Turn {
     last: ReplicaId,
     replicas: u8,

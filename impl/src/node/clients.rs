@@ -1,4 +1,5 @@
-//! Starts the part of a node that serves clients (the *gateway*), if the cluster file lists addresses for clients.
+//! Starts the part of a node that serves clients (the *gateway*), if the cluster file lists
+//! addresses for clients.
 
 use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::sync::Arc;
@@ -58,8 +59,8 @@ impl Welcome {
         })
     }
 
-    /// The settings for a node whose data folder has this label. A folder of an earlier release keeps that release's
-    /// access.
+    /// The settings for a node whose data folder has this label. A folder of an earlier release
+    /// keeps that release's access.
     pub(super) fn to(self, member: &Member, label: Label) -> Self {
         let is_said = self.users.is_some() || self.are_certified || self.are_all;
         let is_near = |address: SocketAddr| member.own(address).ip().is_loopback();
@@ -137,8 +138,8 @@ pub(super) fn serve_clients(
     Gateway::start(sockets, config, submitter).map(Some).map_err(StartError::Clients)
 }
 
-/// The keys of the gateway. Without a secret, the cluster's name is enough for native clients, but never for
-/// replicas.
+/// The keys of the gateway. Without a secret, the cluster's name is enough for native clients, but
+/// never for replicas.
 fn seals<F>(cluster: &Cluster<F>, keys: &Keys, me: ReplicaId) -> Seals {
     // Otherwise the network between nodes would show what TLS hides.
     let encrypts = cluster.tls.is_some();
@@ -156,8 +157,8 @@ fn client_key<F>(cluster: &Cluster<F>, secret: Option<&Secret>) -> ClientKey {
         .encrypting(cluster.tls.is_some())
 }
 
-/// The number of connections that leaves the node enough open files, if the limit is known: a node that cannot open
-/// its log would stop.
+/// The number of connections that leaves the node enough open files, if the limit is known: a node
+/// that cannot open its log would stop.
 fn room_for_connections() -> Option<usize> {
     let limits = std::fs::read_to_string("/proc/self/limits").ok()?;
     let files = limits.lines().find_map(|line| line.strip_prefix("Max open files"))?;

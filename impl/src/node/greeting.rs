@@ -1,14 +1,19 @@
-//! The greeting: the questions that a starting node asks its peers before it takes part in the protocol.
+//! The greeting: the questions that a starting node asks its peers before it takes part in the
+//! protocol.
 //!
-//! At its first start, a replica asks for the peers' configuration. Peers with a different configuration would drop its messages, and
-//! several new replicas with the same wrong file would form a separate cluster, which serves clients without having the data. The peers
-//! also report whether they have heard from this replica before. If they have, the replica is not new, but has lost its disk.
+//! At its first start, a replica asks for the peers' configuration. Peers with a different
+//! configuration would drop its messages, and several new replicas with the same wrong file would
+//! form a separate cluster, which serves clients without having the data. The peers also report
+//! whether they have heard from this replica before. If they have, the replica is not new, but has
+//! lost its disk.
 //!
-//! At every start but the first, a replica asks its peers how many records it had reported as synced. If its disk has fewer, the disk
-//! has lost data, even if it looks intact. The replica keeps asking slow peers while it runs.
+//! At every start but the first, a replica asks its peers how many records it had reported as
+//! synced. If its disk has fewer, the disk has lost data, even if it looks intact. The replica
+//! keeps asking slow peers while it runs.
 //!
-//! A replica whose disk was restored asks for the highest boot number (its restart counter) that the peers have seen from it. It needs
-//! that number because the peers drop messages with a lower number.
+//! A replica whose disk was restored asks for the highest boot number (its restart counter) that
+//! the peers have seen from it. It needs that number because the peers drop messages with a lower
+//! number.
 
 use std::time::Duration;
 
@@ -21,11 +26,12 @@ use crate::wire::{Header, VERSION, Wire};
 /// The maximum number of greetings to silent peers, which may be starting too.
 const GREETINGS: usize = 20;
 
-/// The maximum number of greetings while a peer sends messages but has not answered, and so is probably busy. Earlier releases do not
-/// answer a replica that they do not know.
+/// The maximum number of greetings while a peer sends messages but has not answered, and so is
+/// probably busy. Earlier releases do not answer a replica that they do not know.
 const GREETINGS_TO_BUSY: usize = 100;
 
-/// The divisor of both limits for an ordinary restart, which should be quick even while a peer is down.
+/// The divisor of both limits for an ordinary restart, which should be quick even while a peer is
+/// down.
 const HASTE: usize = 4;
 
 /// How long the node waits for answers after each greeting.
@@ -63,7 +69,8 @@ impl Greeting {
     /// Handles a datagram, of any origin.
     ///
     /// # Errors
-    /// If a new replica hears from a peer with a different configuration. A replica that is not new reports the mismatch once it runs.
+    /// If a new replica hears from a peer with a different configuration. A replica that is not new
+    /// reports the mismatch once it runs.
     pub(super) fn datagram(&mut self, datagram: &mut [u8], now: Moment) -> Result<(), StartError> {
         if let Some(with) = self.wire.disagreeing(datagram) {
             (self.sent, self.due) = (GREETINGS_TO_BUSY, now);
@@ -79,7 +86,8 @@ impl Greeting {
 
     /// Greets the others again if that is due. Returns whether the exchange goes on.
     pub(super) fn go_on(&mut self, now: Moment, transmit: impl FnMut(ReplicaId, &[u8])) -> bool {
-        // Peers may send ordinary messages before they answer, and those reveal nothing about an earlier boot.
+        // Peers may send ordinary messages before they answer, and those reveal nothing about an
+        // earlier boot.
         let answered = self.wire.answered();
         let (is_enough, haste) = match self.question {
             Question::IsNew => (self.wire.is_outlived(), 1),

@@ -1,8 +1,10 @@
-//! Determines the members of a cluster whose cluster file has been edited since the cluster first started.
+//! Determines the members of a cluster whose cluster file has been edited since the cluster first
+//! started.
 //!
-//! Quorums consist of the initial members until the log records a membership change. If replicas that were added to the cluster file
-//! later counted themselves as members, they could outvote the replicas that have the data. The same danger arises if the file lists a
-//! former witness (a replica that votes but stores no data) as a full replica.
+//! Quorums consist of the initial members until the log records a membership change. If replicas
+//! that were added to the cluster file later counted themselves as members, they could outvote the
+//! replicas that have the data. The same danger arises if the file lists a former witness (a
+//! replica that votes but stores no data) as a full replica.
 
 use std::borrow::Cow;
 use std::sync::mpsc::{Sender, channel};
@@ -19,7 +21,8 @@ pub(super) fn first_of(cluster: &Cluster<impl Chosen>) -> ReplicaSet {
     cluster.family.first_members(cluster.members.len() as u8)
 }
 
-/// The configuration with the initial members that the data folder records, which override the cluster file.
+/// The configuration with the initial members that the data folder records, which override the
+/// cluster file.
 ///
 /// # Errors
 /// If the protocol does not allow the file to list other members, or the replica was a witness.
@@ -55,8 +58,8 @@ pub(super) fn as_begun<'a, F: Chosen + Clone>(
     Ok(Cow::Owned(Cluster { family, ..cluster.clone() }))
 }
 
-/// Records on disk which peers have sent messages, so that a peer that later claims to be new is known to have lost its disk. A separate
-/// thread writes the file, because the disk may hang.
+/// Records on disk which peers have sent messages, so that a peer that later claims to be new is
+/// known to have lost its disk. A separate thread writes the file, because the disk may hang.
 pub(super) struct Meetings(Option<(Sender<ReplicaId>, JoinHandle<()>)>);
 
 impl Meetings {
@@ -93,7 +96,8 @@ pub(super) fn met(options: &Options) -> ReplicaSet {
     heard(&label(options))
 }
 
-/// The data folder's label, or an empty string if it cannot be read. Opening the folder reports that error.
+/// The data folder's label, or an empty string if it cannot be read. Opening the folder reports
+/// that error.
 fn label(options: &Options) -> String {
     std::fs::read_to_string(options.data.join(LABEL)).unwrap_or_default()
 }

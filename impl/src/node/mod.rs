@@ -1,4 +1,5 @@
-//! Assembles a node, which is one replica together with its disk, its sockets, its server for clients and its admin pages.
+//! Assembles a node, which is one replica together with its disk, its sockets, its server for
+//! clients and its admin pages.
 
 mod clients;
 mod error;
@@ -49,7 +50,8 @@ pub struct Options {
     pub me: ReplicaId,
     /// The data folder.
     pub data: PathBuf,
-    /// Whether the replica never ran. The operator has to say so: an empty folder may be a lost disk.
+    /// Whether the replica never ran. The operator has to say so: an empty folder may be a lost
+    /// disk.
     pub is_new: bool,
     /// The folder for step traces, if they are written.
     pub traces: Option<PathBuf>,
@@ -92,8 +94,8 @@ pub struct Node {
 type Drive = Box<dyn FnOnce(&Submitter, &Board, &AtomicBool) -> Result<(), NodeError> + Send>;
 
 impl Node {
-    /// Opens the disk, the sockets and the trace of a replica, and starts its state machine. With `names`, its timers are held, and
-    /// only those fire whose names arrive.
+    /// Opens the disk, the sockets and the trace of a replica, and starts its state machine. With
+    /// `names`, its timers are held, and only those fire whose names arrive.
     pub(crate) fn open_with(
         configuration: &Configuration,
         options: &Options,
@@ -213,7 +215,8 @@ impl Node {
         Ok(Self { submitter, board, gateway, drive })
     }
 
-    /// Asks the peers what they have seen from this replica, in order to choose the boot number and to detect a loss of synced data.
+    /// Asks the peers what they have seen from this replica, in order to choose the boot number and
+    /// to detect a loss of synced data.
     fn announce<P: Hosted>(
         protocol: &P,
         cluster: &Cluster<impl Chosen>,
@@ -256,8 +259,8 @@ impl Node {
     /// Runs until `stop` is set or the disk fails.
     ///
     /// # Errors
-    /// If the disk fails, or turns out to [have lost synced data](DiskError::has_forgotten). The replica then has to be opened
-    /// again.
+    /// If the disk fails, or turns out to [have lost synced data](DiskError::has_forgotten). The
+    /// replica then has to be opened again.
     pub fn run(self, stop: &AtomicBool) -> Result<(), NodeError> {
         let ended = (self.drive)(&self.submitter, &self.board, stop);
         // The gateway sends the driver's last answers, and then closes its connections.
@@ -268,7 +271,8 @@ impl Node {
     }
 }
 
-/// The replica's addresses and keys, its clients, and the names of timers that may fire if timers are held.
+/// The replica's addresses and keys, its clients, and the names of timers that may fire if timers
+/// are held.
 type Surroundings<'a> = (&'a Member, &'a Keys, Access, Option<Receiver<String>>);
 
 /// The access of clients, and the certificates for operators.
@@ -318,7 +322,8 @@ fn submitter<F>(
     (submitter, submitted)
 }
 
-/// Creates a trace file for this boot. Each boot has its own, because a crash may have torn the previous file.
+/// Creates a trace file for this boot. Each boot has its own, because a crash may have torn the
+/// previous file.
 fn tracer<P: Hosted>(
     folder: &Path,
     cluster: &Cluster<impl Chosen>,

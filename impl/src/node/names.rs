@@ -1,5 +1,5 @@
-//! Resolves the host names of peers repeatedly. This is needed because a restarted container often gets a new address, and a
-//! container that has not started yet often has none.
+//! Resolves the host names of peers repeatedly. This is needed because a restarted container often
+//! gets a new address, and a container that has not started yet often has none.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -16,8 +16,9 @@ const LOOKED_UP_EVERY: Duration = Duration::from_secs(5);
 /// The interval between DNS lookups while some name has never resolved.
 const AWAITED_EVERY: Duration = Duration::from_secs(1);
 
-/// Starts a thread that resolves the host names repeatedly until the node stops, and passes changed addresses to the driver and the
-/// gateway. Names that do not resolve yet are reported to the board, for `/readyz`. `own` is the address from which the node sends.
+/// Starts a thread that resolves the host names repeatedly until the node stops, and passes changed
+/// addresses to the driver and the gateway. Names that do not resolve yet are reported to the
+/// board, for `/readyz`. `own` is the address from which the node sends.
 pub(super) fn follow(
     mut names: Vec<Named>,
     relocate: impl Fn(ReplicaId, SocketAddr) + Send + 'static,

@@ -1,5 +1,5 @@
-//! Restarts a replica on a disk that may have lost synced data. Such a replica is *recovering* (*in doubt* in the code) until it has
-//! caught up from its peers.
+//! Restarts a replica on a disk that may have lost synced data. Such a replica is *recovering* (*in
+//! doubt* in the code) until it has caught up from its peers.
 
 use std::time::Duration;
 
@@ -14,8 +14,8 @@ use crate::time;
 /// An empty file in a folder that `node restore` has made, until its first boot.
 pub(crate) const RESTORED: &str = "restored";
 
-/// Lets the protocol put the durable state into recovery if the disk may have lost data, and syncs that state before the replica
-/// starts.
+/// Lets the protocol put the durable state into recovery if the disk may have lost data, and syncs
+/// that state before the replica starts.
 pub(super) fn rejoin<P: Hosted, D: Disk>(
     protocol: &P,
     me: ReplicaId,
@@ -56,8 +56,8 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     store.sync()
 }
 
-/// Whether the disk has lost data, and no recovery is sure to make the replicas equal again. `heard` is the number of synced records that
-/// peers have seen.
+/// Whether the disk has lost data, and no recovery is sure to make the replicas equal again.
+/// `heard` is the number of synced records that peers have seen.
 pub(super) fn has_diverged<P: Hosted, D: Disk>(
     protocol: &P,
     me: ReplicaId,
@@ -75,7 +75,8 @@ pub(super) fn has_diverged<P: Hosted, D: Disk>(
     cannot_recover || has_misled
 }
 
-/// Saves the replica's own updates and empties its state, if it has made updates on an old copy. Returns whether it has done so.
+/// Saves the replica's own updates and empties its state, if it has made updates on an old copy.
+/// Returns whether it has done so.
 fn prepare_repetition<P: Hosted, D: Disk>(
     protocol: &P,
     me: ReplicaId,
@@ -86,7 +87,8 @@ fn prepare_repetition<P: Hosted, D: Disk>(
     if let Some(saved) =
         store.saved_writes::<SavedWrite>()?.filter(|_| !is_recovering || store.evidence().is_some())
     {
-        // After a recovery, these writes were repeated. During one, the original of this copy may have repeated them.
+        // After a recovery, these writes were repeated. During one, the original of this copy may
+        // have repeated them.
         store.set_aside(if is_recovering { &saved[..] } else { &[] })?;
         store.remove_saved_writes()?;
     }
@@ -105,8 +107,9 @@ fn prepare_repetition<P: Hosted, D: Disk>(
     store.sync().map(|()| true)
 }
 
-/// Stores a baseline of the replica's counters, unless every peer has confirmed that the disk is up to date. A peer that answers
-/// later may report that the disk is an old copy. The node then needs the baseline to repeat the additions that it has acknowledged.
+/// Stores a baseline of the replica's counters, unless every peer has confirmed that the disk is up
+/// to date. A peer that answers later may report that the disk is an old copy. The node then needs
+/// the baseline to repeat the additions that it has acknowledged.
 pub(super) fn keep_baseline<P: Hosted, D: Disk>(
     me: ReplicaId,
     store: &Store<D, P::Durable>,
@@ -120,8 +123,9 @@ pub(super) fn keep_baseline<P: Hosted, D: Disk>(
     baseline.map_or(Ok(()), |baseline| store.save_baseline(&baseline))
 }
 
-/// The durable state with which a replica returns after losing its disk: an empty state in recovery. Returns `None` if the protocol
-/// cannot recover from that. The models cover this case, because an empty disk is the oldest copy that they restore.
+/// The durable state with which a replica returns after losing its disk: an empty state in
+/// recovery. Returns `None` if the protocol cannot recover from that. The models cover this case,
+/// because an empty disk is the oldest copy that they restore.
 pub fn blank_in_doubt<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
     let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(0));
     doubting.filter(|doubting| !protocol.is_needed(me, doubting))
@@ -138,8 +142,8 @@ fn first<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
     effects.persist.map(|persist| persist.durable)
 }
 
-/// An upper bound on the boot number of a lost disk: the hours since 1970. Peers accept messages only from the highest boot number, and
-/// request numbers begin with it.
+/// An upper bound on the boot number of a lost disk: the hours since 1970. Peers accept messages
+/// only from the highest boot number, and request numbers begin with it.
 pub(super) fn starts_before() -> u64 {
     let since = time::of_day();
     since.as_secs() / 3_600
@@ -155,8 +159,9 @@ pub(super) fn nonce(random: u64) -> u64 {
     nonce_at(time::of_day(), random)
 }
 
-/// A recovery nonce for the time `now`. Nonces increase even within one second, because peers ignore messages from before a replica's
-/// latest boot. The random part covers a clock that was set back.
+/// A recovery nonce for the time `now`. Nonces increase even within one second, because peers
+/// ignore messages from before a replica's latest boot. The random part covers a clock that was set
+/// back.
 fn nonce_at(now: Duration, random: u64) -> u64 {
     const RANDOM_BITS: u32 = 16;
     let nanoseconds = u64::from(now.subsec_nanos()) >> RANDOM_BITS << RANDOM_BITS;

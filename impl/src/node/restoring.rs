@@ -1,4 +1,5 @@
-//! The main logic of `node restore`: computes and writes the contents of a new disk for a replica that has lost its own.
+//! The main logic of `node restore`: computes and writes the contents of a new disk for a replica
+//! that has lost its own.
 
 use holdfast_models::multi_leader::convergent::{self, Convergent};
 use holdfast_models::protocol::Protocol;
@@ -9,12 +10,13 @@ use super::rejoin::{nonce, starts_before};
 use crate::disk::{Disk, DiskError, DiskIdentity, Journal, Store, Writing, succeed};
 use crate::gateway::latest_start;
 
-/// Converts the durable state of another convergent replica into a state for the `lost` replica, which continues numbering after the
-/// lost replica's last update. Also returns the highest boot number of the lost replica that appears in that state. Returns `None`
-/// if the state has seen an update of the lost replica that it has not delivered.
+/// Converts the durable state of another convergent replica into a state for the `lost` replica,
+/// which continues numbering after the lost replica's last update. Also returns the highest boot
+/// number of the lost replica that appears in that state. Returns `None` if the state has seen an
+/// update of the lost replica that it has not delivered.
 ///
-/// The new state is in recovery, because peers may still buffer updates of the lost replica that arrived out of order, and whose ids
-/// it would reuse.
+/// The new state is in recovery, because peers may still buffer updates of the lost replica that
+/// arrived out of order, and whose ids it would reuse.
 #[must_use]
 pub fn successor(
     policy: &Convergent,
@@ -28,8 +30,8 @@ pub fn successor(
     is_complete.then(|| (policy.doubting(&durable, true, nonce(0)).unwrap_or(durable), started))
 }
 
-/// Writes `durable` to an unused disk. The state holds request numbers from boots up to `started`, so the replica has to continue with a
-/// higher boot number.
+/// Writes `durable` to an unused disk. The state holds request numbers from boots up to `started`,
+/// so the replica has to continue with a higher boot number.
 ///
 /// # Errors
 /// If the disk fails.

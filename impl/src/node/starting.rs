@@ -1,8 +1,9 @@
-//! Handles the phase of a replica's start between opening its disk and the first step of its state machine. The replica asks its peers
-//! what they have seen from it, in order to choose its boot number (its restart counter) and to detect a loss of synced data.
+//! Handles the phase of a replica's start between opening its disk and the first step of its state
+//! machine. The replica asks its peers what they have seen from it, in order to choose its boot
+//! number (its restart counter) and to detect a loss of synced data.
 //!
-//! This module only decides what to ask the peers, and what the answers mean. Its caller owns the sockets, and sends and receives the
-//! datagrams.
+//! This module only decides what to ask the peers, and what the answers mean. Its caller owns the
+//! sockets, and sends and receives the datagrams.
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -38,7 +39,8 @@ pub struct Starting<P: Hosted, D> {
     wire_of: Box<dyn Fn(u64) -> Wire>,
     replicas: usize,
     greeting: Option<Greeting>,
-    /// The wire that has sent greetings under this boot number, if any. It has to be kept, because a new wire would reuse its nonces.
+    /// The wire that has sent greetings under this boot number, if any. It has to be kept, because
+    /// a new wire would reuse its nonces.
     greeted: Option<Wire>,
     /// The highest boot number that a peer has seen from this replica.
     known: u64,
@@ -118,7 +120,8 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         self.greeting.as_mut().map_or(Ok(()), |greeting| greeting.datagram(datagram, now))
     }
 
-    /// Sends the greetings that are due. Returns when to call again, or `None` once the replica may [start](Self::finish).
+    /// Sends the greetings that are due. Returns when to call again, or `None` once the replica may
+    /// [start](Self::finish).
     ///
     /// # Errors
     /// If the replica was started as new, but a peer knows an earlier boot of it.
@@ -150,8 +153,8 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         Ok(self.greeting.as_ref().map(|greeting| greeting.due))
     }
 
-    /// Records this boot on disk, and lets the protocol enter recovery if the disk may have lost data. `random` goes into the nonce
-    /// that identifies that recovery.
+    /// Records this boot on disk, and lets the protocol enter recovery if the disk may have lost
+    /// data. `random` goes into the nonce that identifies that recovery.
     ///
     /// # Errors
     /// If the disk fails.
@@ -165,10 +168,12 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         }
         rejoin::rejoin(protocol, origin.me, &mut store, random)?;
         let is_anew = origin.is_restored || store.evidence().is_some();
-        // A new wire inquires about the new lineage. With the same count it would use the nonces of the greeting again.
+        // A new wire inquires about the new lineage. With the same count it would use the nonces of
+        // the greeting again.
         store.count_from(counted + u64::from(is_anew && greeted.is_some()))?;
         store.begin_run(store.durable().and_then(|it| P::used_numbers(it, origin.me)).unwrap_or(0));
-        // This must wait until the recovery state is synced, because the peers' numbers may be the only evidence of the loss.
+        // This must wait until the recovery state is synced, because the peers' numbers may be the
+        // only evidence of the loss.
         if is_anew {
             store.enter_anew(origin.salt, rejoin::records_before().max(heard))?;
         } else {

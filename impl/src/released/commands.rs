@@ -1,7 +1,8 @@
 //! Translates Redis commands into operations of the store.
 //!
-//! A [`Planner`] says how each command of a connection is executed. Commands about the connection are answered from a [`Session`]. A
-//! command on keys becomes a [`Task`], which names the operations to run, but does no I/O itself.
+//! A [`Planner`] says how each command of a connection is executed. Commands about the connection
+//! are answered from a [`Session`]. A command on keys becomes a [`Task`], which names the
+//! operations to run, but does no I/O itself.
 
 use super::resp::{Arguments, Response, inner, outer};
 pub use super::table::{COMMANDS, Command, Meaning, find};
@@ -49,7 +50,8 @@ impl Plan {
     }
 }
 
-/// Decides how each Redis command of one connection is executed, and queues the commands between `MULTI` and `EXEC`.
+/// Decides how each Redis command of one connection is executed, and queues the commands between
+/// `MULTI` and `EXEC`.
 ///
 /// # Examples
 /// The caller executes the operations that a task asks for, and passes their outcomes back:

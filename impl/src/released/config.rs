@@ -1,4 +1,5 @@
-//! The public functions that read a cluster file and open a node. They only know the settings that [`Cluster`] has.
+//! The public functions that read a cluster file and open a node. They only know the settings that
+//! [`Cluster`] has.
 
 use std::path::Path;
 use std::sync::mpsc::Receiver;
@@ -14,7 +15,8 @@ fn with_defaults<F: Clone>(cluster: &Cluster<F>) -> Configuration<F> {
 }
 
 impl Cluster {
-    /// Reads a cluster file. Host names without an address are not an error: see [`Named::is_found`](crate::config::Named::is_found).
+    /// Reads a cluster file. Host names without an address are not an error: see
+    /// [`Named::is_found`](crate::config::Named::is_found).
     ///
     /// # Errors
     /// If it cannot be read, or is invalid.
@@ -30,7 +32,8 @@ impl Cluster {
         Ok(Configuration::load(path, HostNames::Resolved)?.cluster)
     }
 
-    /// Parses a cluster file without resolving host names. `path` is for errors, and for the path of the key file.
+    /// Parses a cluster file without resolving host names. `path` is for errors, and for the path
+    /// of the key file.
     ///
     /// # Errors
     /// If it is invalid.
@@ -40,7 +43,8 @@ impl Cluster {
 }
 
 impl<F> Cluster<F> {
-    /// Reads the cluster file of a user-defined protocol. `choose` makes the configuration from the policies and the number of replicas.
+    /// Reads the cluster file of a user-defined protocol. `choose` makes the configuration from the
+    /// policies and the number of replicas.
     ///
     /// # Errors
     /// If the file cannot be read, or is invalid.
@@ -63,8 +67,8 @@ impl Node {
     }
 
     /// Like [`Self::open`], but a timer fires only after its name arrives on `names`: see
-    /// [`Driver::hold_timers`](crate::driver::Driver::hold_timers). As in the model's networks, messages are not bound to one boot of
-    /// their receiver.
+    /// [`Driver::hold_timers`](crate::driver::Driver::hold_timers). As in the model's networks,
+    /// messages are not bound to one boot of their receiver.
     ///
     /// # Errors
     /// As [`Self::open`].
@@ -76,7 +80,8 @@ impl Node {
         Self::open_with(&with_defaults(cluster), options, Some(names))
     }
 
-    /// Like [`Self::open`], for a user-defined protocol. With `names`, timers are held as in [`Self::open_directed`].
+    /// Like [`Self::open`], for a user-defined protocol. With `names`, timers are held as in
+    /// [`Self::open_directed`].
     ///
     /// # Errors
     /// As [`Self::open`].

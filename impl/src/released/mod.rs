@@ -1,7 +1,9 @@
-//! The released API, where it differs from the types that the node uses. A reader of the node can skip this module.
+//! The released API, where it differs from the types that the node uses. A reader of the node can
+//! skip this module.
 //!
-//! A public type with public fields or variants cannot grow without breaking programs. So the node has private types for commands,
-//! responses and its configuration, and this module converts between the two.
+//! A public type with public fields or variants cannot grow without breaking programs. So the node
+//! has private types for commands, responses and its configuration, and this module converts
+//! between the two.
 
 pub mod commands;
 mod config;

@@ -2,8 +2,9 @@
 
 use crate::redis::command::{self, Kind, Local, TimeForm};
 
-/// Identifies a command. Newer commands reuse the variant of the most similar command, and differ in [`Command::name`]. `SCRIPT` uses
-/// `Command`, `SENTINEL` uses `Role`, and commands that run as transactions, such as `EVAL` and `HSET`, use `Exec`.
+/// Identifies a command. Newer commands reuse the variant of the most similar command, and differ
+/// in [`Command::name`]. `SCRIPT` uses `Command`, `SENTINEL` uses `Role`, and commands that run as
+/// transactions, such as `EVAL` and `HSET`, use `Exec`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names of the commands, which the table explains")]
 pub enum Meaning {
@@ -75,7 +76,8 @@ pub struct Command {
     pub arity: i64,
     /// The command's category, such as a read or a write.
     pub kind: Kind,
-    /// The index of the first key, that of the last one (from the end if negative), and the step. All 0 without keys.
+    /// The index of the first key, that of the last one (from the end if negative), and the step.
+    /// All 0 without keys.
     pub keys: (i64, i64, i64),
     /// The syntax of the arguments, as the manual shows it.
     pub usage: &'static str,

@@ -57,7 +57,8 @@ impl Task {
     }
 
     pub(super) fn transaction(transaction: Box<Transaction>) -> Self {
-        // The released API does not require callers to report the log position of such a command's read.
+        // The released API does not require callers to report the log position of such a command's
+        // read.
         if let Some(task) = transaction.as_task() {
             return Self::plain(task.clone());
         }
@@ -79,8 +80,8 @@ impl Task {
         }
     }
 
-    /// Whether this task may start before `earlier` has finished: both read or both update, and they have no key in common. A task
-    /// without keys conflicts with every other task.
+    /// Whether this task may start before `earlier` has finished: both read or both update, and
+    /// they have no key in common. A task without keys conflicts with every other task.
     #[must_use]
     pub fn may_overlap(&self, earlier: &Self) -> bool {
         self.footprint().may_overlap(earlier.footprint())
@@ -107,8 +108,8 @@ impl Task {
         }
     }
 
-    /// Adds the keys of an answered `WATCH`. A key that is watched already keeps its older position. Returns whether
-    /// the limit is kept.
+    /// Adds the keys of an answered `WATCH`. A key that is watched already keeps its older
+    /// position. Returns whether the limit is kept.
     #[must_use]
     pub fn put_watched(&self, watched: &mut Watched) -> bool {
         if let Form::Plain(task) = &self.form { task.put_watched(watched) } else { true }
@@ -166,7 +167,8 @@ impl Alone {
         match (next, self.lane.take_ended().pop()) {
             (Next::Ask(operation, ..), _) => Step::Ask(vec![operation]),
             (_, Some((_, Ended::Answered(response, ..)))) => Step::Answer(outer(response)),
-            // Without scripts, other jobs and a limit on room, a lane neither needs a thread nor returns its job.
+            // Without scripts, other jobs and a limit on room, a lane neither needs a thread nor
+            // returns its job.
             (Next::Run(..) | Next::End, _) => {
                 Step::Answer(Response::error("the task is not running"))
             }

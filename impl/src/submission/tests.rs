@@ -1,4 +1,5 @@
-//! Tests of the queue between the code that serves clients (gateways) and the node's event loop (the driver).
+//! Tests of the queue between the code that serves clients (gateways) and the node's event loop
+//! (the driver).
 
 use std::sync::atomic::AtomicUsize;
 

@@ -1,4 +1,5 @@
-//! TLS for clients and operators: certificates that are renewed without a restart, and encrypted connections.
+//! TLS for clients and operators: certificates that are renewed without a restart, and encrypted
+//! connections.
 
 mod stream;
 mod validity;
@@ -25,7 +26,8 @@ const LOOKED_EVERY: Duration = Duration::from_secs(1);
 pub enum Clients {
     /// The handshake fails unless the client presents a certificate.
     Identified,
-    /// Clients may connect without a certificate. [`Stream::is_identified`] returns whether a client has presented one.
+    /// Clients may connect without a certificate. [`Stream::is_identified`] returns whether a
+    /// client has presented one.
     Any,
 }
 
@@ -80,7 +82,8 @@ impl Certificates {
         Arc::clone(&self.current().config)
     }
 
-    /// The present content of the files. If they have changed and are invalid or expired, the earlier content stays.
+    /// The present content of the files. If they have changed and are invalid or expired, the
+    /// earlier content stays.
     fn current(&self) -> MutexGuard<'_, Current> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.looked.elapsed() >= LOOKED_EVERY {

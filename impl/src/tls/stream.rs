@@ -11,8 +11,8 @@ const HANDSHAKE: u8 = 0x16;
 
 /// A socket, with TLS if the node has a certificate.
 ///
-/// A client that speaks TLS to a node without it, or the reverse, gets no answer: the first read fails with
-/// [`ErrorKind::InvalidData`], as after every error of TLS.
+/// A client that speaks TLS to a node without it, or the reverse, gets no answer: the first read
+/// fails with [`ErrorKind::InvalidData`], as after every error of TLS.
 #[derive(Debug)]
 pub struct Stream<S> {
     socket: S,
@@ -37,7 +37,8 @@ impl<S: Read + Write> Stream<S> {
         &mut self.socket
     }
 
-    /// Whether the connection uses TLS. If so, one read of the socket may supply several reads of this stream.
+    /// Whether the connection uses TLS. If so, one read of the socket may supply several reads of
+    /// this stream.
     pub const fn is_encrypted(&self) -> bool {
         self.tls.is_some()
     }
@@ -57,7 +58,8 @@ impl<S: Read + Write> Stream<S> {
         self.tls.as_ref().is_some_and(|tls| tls.peer_certificates().is_some())
     }
 
-    /// Signals to the client that no more data follows. Errors are ignored, because the socket is closed in any case.
+    /// Signals to the client that no more data follows. Errors are ignored, because the socket is
+    /// closed in any case.
     pub fn finish(&mut self) {
         if let Some(tls) = &mut self.tls
             && !tls.is_handshaking()
@@ -67,7 +69,8 @@ impl<S: Read + Write> Stream<S> {
         }
     }
 
-    /// Reads the first bytes into `buffer`, and compares them with what this node speaks. Returns their number.
+    /// Reads the first bytes into `buffer`, and compares them with what this node speaks. Returns
+    /// their number.
     fn begin(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let length = self.socket.read(buffer)?;
         self.has_begun = true;
@@ -95,13 +98,15 @@ impl<S: Read + Write> Read for Stream<S> {
         loop {
             match tls.reader().read(buffer) {
                 Err(error) if error.kind() == ErrorKind::WouldBlock => {}
-                // Many clients close the socket only. Requests have lengths, so none is cut off unnoticed.
+                // Many clients close the socket only. Requests have lengths, so none is cut off
+                // unnoticed.
                 Err(error) if error.kind() == ErrorKind::UnexpectedEof => return Ok(0),
                 done => return done,
             }
             tls.read_tls(&mut self.socket)?;
             let processed = tls.process_new_packets();
-            // An answer of the handshake, or the reason for its failure. What the socket does not take now is pending.
+            // An answer of the handshake, or the reason for its failure. What the socket does not
+            // take now is pending.
             let _ = send(tls, &mut self.socket);
             processed.map_err(invalid)?;
         }

@@ -1,5 +1,5 @@
-//! Reads the validity period of a certificate. rustls does not expose it, and an X.509 library would be as large as all of our TLS
-//! code.
+//! Reads the validity period of a certificate. rustls does not expose it, and an X.509 library
+//! would be as large as all of our TLS code.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -60,7 +60,8 @@ fn time(tag: u8, text: &str) -> Option<SystemTime> {
     UNIX_EPOCH.checked_add(Duration::from_secs(days.checked_mul(86_400)?.checked_add(seconds)?))
 }
 
-/// Days in the Gregorian calendar, whose years begin here in March (Hinnant 2013, *chrono-compatible date algorithms*).
+/// Days in the Gregorian calendar, whose years begin here in March (Hinnant 2013,
+/// *chrono-compatible date algorithms*).
 fn days_since_1970(year: u64, month: u64, day: u64) -> Option<u64> {
     let year = if month <= 2 { year.checked_sub(1)? } else { year };
     let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day.checked_sub(1)?;

@@ -1,5 +1,5 @@
-//! A digest that is the same in every build, unlike that of the standard library (FNV-1a, Fowler et al.). It detects
-//! differences, but it is not cryptographic.
+//! A digest that is the same in every build, unlike that of the standard library (FNV-1a, Fowler et
+//! al.). It detects differences, but it is not cryptographic.
 
 use std::hash::{Hash, Hasher};
 

@@ -1,10 +1,11 @@
-//! Step traces. A trace records the inputs of one replica with digests of their effects, so that the run can be replayed and
-//! compared.
+//! Step traces. A trace records the inputs of one replica with digests of their effects, so that
+//! the run can be replayed and compared.
 //!
-//! A trace is a sequence of checksummed records. Each boot of the node has a record with the durable state, and each step has a record
-//! with its input and a digest of its effects. Only some steps also have a digest of the whole state, because computing it takes time
-//! proportional to the size of the store. Disk writes and replies to clients have their own records, because the node, and not the state
-//! machine, decides when they happen.
+//! A trace is a sequence of checksummed records. Each boot of the node has a record with the
+//! durable state, and each step has a record with its input and a digest of its effects. Only some
+//! steps also have a digest of the whole state, because computing it takes time proportional to the
+//! size of the store. Disk writes and replies to clients have their own records, because the node,
+//! and not the state machine, decides when they happen.
 
 mod hasher;
 mod joined;
@@ -47,7 +48,8 @@ enum Entry<P: Hosted> {
         input: Given<P>,
         digests: Digests,
     },
-    /// The durable state after the last step was written. Earlier releases did not go on before it was synced.
+    /// The durable state after the last step was written. Earlier releases did not go on before it
+    /// was synced.
     Wrote { is_synced: bool },
     /// A reply left for its client.
     Replied { to: ClientId, digest: u64 },

@@ -1,5 +1,5 @@
-//! Checks a recorded trace for one rule: the node may report a completed sync to the state machine only after the disk has really
-//! synced that data.
+//! Checks a recorded trace for one rule: the node may report a completed sync to the state machine
+//! only after the disk has really synced that data.
 
 use std::collections::VecDeque;
 
@@ -8,7 +8,8 @@ use crate::hosted::Hosted;
 pub(super) struct OwnDisk<P: Hosted> {
     /// The latest durable state, if it was not written yet.
     persisted: Option<P::Durable>,
-    /// For each unsynced write, the message that the state machine receives once that write is synced.
+    /// For each unsynced write, the message that the state machine receives once that write is
+    /// synced.
     unsynced: VecDeque<Option<P::Message>>,
     /// The message about a completed sync that the state machine may receive now.
     synced: Option<P::Message>,

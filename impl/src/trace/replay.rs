@@ -42,7 +42,8 @@ impl std::error::Error for Divergence {}
 const CONTRADICTION: &str =
     "the state machine panicked, for example because its state is inconsistent";
 
-/// The result of `run`, unless it panics. Inputs of a node are checked, but an edited trace may have any.
+/// The result of `run`, unless it panics. Inputs of a node are checked, but an edited trace may
+/// have any.
 fn caught<T>(run: impl FnOnce() -> T) -> Option<T> {
     std::panic::catch_unwind(std::panic::AssertUnwindSafe(run)).ok()
 }
@@ -70,7 +71,8 @@ pub(super) struct Happened<P: Hosted> {
     pub(super) sent: Vec<(ReplicaId, P::Message)>,
 }
 
-/// Replays a trace as [`replay`] does, and shows each step to `look`. Also returns the number of replies that left.
+/// Replays a trace as [`replay`] does, and shows each step to `look`. Also returns the number of
+/// replies that left.
 pub(super) fn replayed<P: Hosted>(
     protocol: &P,
     configuration: u64,

@@ -1,5 +1,5 @@
-//! Checks the replies to clients in a trace. The state machine must have produced each reply, and the state that the reply depends
-//! on must have been on disk before the reply was sent.
+//! Checks the replies to clients in a trace. The state machine must have produced each reply, and
+//! the state that the reply depends on must have been on disk before the reply was sent.
 
 use std::collections::VecDeque;
 

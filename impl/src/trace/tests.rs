@@ -42,7 +42,8 @@ fn write(request: u64, value: &str) -> Input<SingleLeader> {
     Input::Request { from: ClientId(1), request }
 }
 
-/// The trace of a leader with twenty updates. Every `state_every` steps it has a digest of the state.
+/// The trace of a leader with twenty updates. Every `state_every` steps it has a digest of the
+/// state.
 fn trace(state_every: u64) -> Vec<u8> {
     trace_that_ends_with(|_, _| (), state_every)
 }

@@ -1,8 +1,10 @@
-//! What a replica knows about a peer's earlier boots, and how a starting replica asks its peers for that knowledge.
+//! What a replica knows about a peer's earlier boots, and how a starting replica asks its peers for
+//! that knowledge.
 //!
-//! A replica has two ways to ask what its peers have seen from it. A *greeting* is sent only while the node starts, so a peer that is
-//! down never answers it. An *inquiry* is repeated until the peer answers, however late, and until then the two replicas exchange no
-//! protocol messages. So a replica that has lost synced data never works with a peer that has seen that data.
+//! A replica has two ways to ask what its peers have seen from it. A *greeting* is sent only while
+//! the node starts, so a peer that is down never answers it. An *inquiry* is repeated until the
+//! peer answers, however late, and until then the two replicas exchange no protocol messages. So a
+//! replica that has lost synced data never works with a peer that has seen that data.
 
 use std::time::Duration;
 
@@ -20,22 +22,24 @@ const LONGEST_INQUIRY_PAUSE: Duration = Duration::from_millis(500);
 pub(super) struct Acquaintance {
     /// Whether the peer has ever been heard, apart from the greetings of a new replica.
     pub(super) is_known: bool,
-    /// The latest boot in which the peer has reported how much its disk has synced. The peer has already been sent what this replica
-    /// knew of the boot before that one.
+    /// The latest boot in which the peer has reported how much its disk has synced. The peer has
+    /// already been sent what this replica knew of the boot before that one.
     pub(super) heard: Option<Start>,
-    /// The greeting, or answer to a greeting, that the next flush sends. It is encoded as a reserved transfer number, with an
-    /// optional extra value.
+    /// The greeting, or answer to a greeting, that the next flush sends. It is encoded as a
+    /// reserved transfer number, with an optional extra value.
     note: Option<(u64, Option<u32>)>,
     pub(super) answer: Option<Answer>,
     inquiry: Option<Inquiry>,
-    /// The boot whose inquiry the next flush answers, and the number of a later boot of that peer, if one is known.
+    /// The boot whose inquiry the next flush answers, and the number of a later boot of that peer,
+    /// if one is known.
     inquirer: Option<(Salt, Option<u64>)>,
     pub(super) updates: Updates,
 }
 
-/// Counts of updates, in a protocol whose replicas number their own updates. If a peer has more of them than their author, the author's
-/// disk is an old copy. That matters where [`Acquaintance::heard`] is too low: a peer of release 0.3.0 loses it at a restart, and any
-/// peer may have got the updates from a third replica.
+/// Counts of updates, in a protocol whose replicas number their own updates. If a peer has more of
+/// them than their author, the author's disk is an old copy. That matters where
+/// [`Acquaintance::heard`] is too low: a peer of release 0.3.0 loses it at a restart, and any peer
+/// may have got the updates from a third replica.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Updates {
     /// The number of the peer's updates that this replica has applied.
@@ -49,13 +53,15 @@ pub(super) struct Updates {
 /// The peer's answer to a greeting. A peer that is itself starting reports nothing.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Answer {
-    /// The highest boot number that the peer has seen from this replica. It is 0 if the peer knows only that the replica has run before.
+    /// The highest boot number that the peer has seen from this replica. It is 0 if the peer knows
+    /// only that the replica has run before.
     pub(super) outlived: Option<u64>,
     /// The number of synced records that this replica had last reported to the peer.
     pub(super) synced: u64,
 }
 
-/// The state of an inquiry, which asks whether the peer has seen more from this replica than the disk holds.
+/// The state of an inquiry, which asks whether the peer has seen more from this replica than the
+/// disk holds.
 struct Inquiry {
     lineage: Lineage,
     due: Moment,
@@ -69,8 +75,8 @@ impl Acquaintance {
         self.note = Some((GREETING, None));
     }
 
-    /// Answers a greeting. `was_known` says whether the peer has run before, and `later` is a higher boot number of that peer, if one is
-    /// known.
+    /// Answers a greeting. `was_known` says whether the peer has run before, and `later` is a
+    /// higher boot number of that peer, if one is known.
     pub(super) fn answer_greeting(&mut self, was_known: bool, later: Option<u64>) {
         let later =
             later.max(self.heard.map(|heard| heard.count)).and_then(|start| start.try_into().ok());
@@ -78,14 +84,16 @@ impl Acquaintance {
             Some(if was_known { (OUTLIVED, later) } else { (UNDERSTOOD, Some(NEVER_HEARD)) });
     }
 
-    /// Handles a peer's greeting. The peer is itself starting, so its greeting also counts as its answer.
+    /// Handles a peer's greeting. The peer is itself starting, so its greeting also counts as its
+    /// answer.
     pub(super) fn on_greeting(&mut self, was_known: bool) {
         self.answer_greeting(was_known, None);
         self.answered();
     }
 
-    /// Handles a peer's answer that this replica has run before. `marks` has the peer's wire version, followed by the latest boot
-    /// number that the peer has seen from this replica, if it knows that number.
+    /// Handles a peer's answer that this replica has run before. `marks` has the peer's wire
+    /// version, followed by the latest boot number that the peer has seen from this replica, if it
+    /// knows that number.
     pub(super) fn on_outlived(&mut self, marks: &[u32]) {
         self.answered().outlived = Some(marks.get(1).map_or(0, |start| u64::from(*start)));
     }

@@ -10,7 +10,8 @@ use super::frame::Frame;
 use super::transfer::{GIVE_UP_AFTER, MESSAGES_AT_MOST, SPREAD, UNBUNDLED_AT_MOST};
 use crate::moment::Moment;
 
-/// The minimum length of a piece that is not the last: even the shortest datagrams have room for more.
+/// The minimum length of a piece that is not the last: even the shortest datagrams have room for
+/// more.
 const SHORTEST_PIECE: usize = 128;
 
 /// Incomplete long messages from one peer.
@@ -26,12 +27,13 @@ pub(crate) struct Arriving {
     early: BTreeMap<u64, (Vec<u8>, Moment)>,
     /// The numbers of the bundles that are not delivered yet.
     bundles: BTreeSet<u64>,
-    /// The highest delivered message number. It is tracked only if messages wait for predecessors that were lost entirely.
+    /// The highest delivered message number. It is tracked only if messages wait for predecessors
+    /// that were lost entirely.
     delivered: Option<u64>,
 }
 
-/// How long a complete message waits for an earlier one of which no further piece arrives. Messages have to keep their order:
-/// a follower would reject all entries behind a gap.
+/// How long a complete message waits for an earlier one of which no further piece arrives. Messages
+/// have to keep their order: a follower would reject all entries behind a gap.
 const ORDERED_WITHIN: Duration = REPEAT_AFTER_AT_MOST.saturating_mul(3);
 
 /// The maximum number of pieces of a message that later ones wait for. A longer one is a snapshot.
@@ -59,12 +61,14 @@ impl Arriving {
         }
     }
 
-    /// Makes messages also wait for earlier ones of which all pieces were lost. This suits a sender whose datagrams keep arriving.
+    /// Makes messages also wait for earlier ones of which all pieces were lost. This suits a sender
+    /// whose datagrams keep arriving.
     pub(crate) fn missing_lost_ones(self) -> Self {
         Self { delivered: Some(0), ..self }
     }
 
-    /// Makes room for the messages of a [widened](super::Leaving::widen) sender. The limit in bytes stays.
+    /// Makes room for the messages of a [widened](super::Leaving::widen) sender. The limit in bytes
+    /// stays.
     pub(crate) const fn widen(&mut self) {
         self.most_messages = UNBUNDLED_AT_MOST;
     }
@@ -92,7 +96,8 @@ impl Arriving {
         complete
     }
 
-    /// Whether no piece has arrived of a message before `transfer`, which is the first complete one.
+    /// Whether no piece has arrived of a message before `transfer`, which is the first complete
+    /// one.
     fn misses_before(&self, transfer: u64) -> bool {
         let Some(delivered) = self.delivered.filter(|delivered| *delivered < transfer) else {
             return false;
@@ -119,7 +124,8 @@ impl Arriving {
             return Ok(());
         }
         if self.last == 0 || transfer >= self.last.saturating_add(SPREAD) {
-            // Earlier messages were for this replica before its restart, or the sender has given them up.
+            // Earlier messages were for this replica before its restart, or the sender has given
+            // them up.
             self.delivered = self.delivered.map(|_| transfer.saturating_sub(1));
             self.messages.clear();
         }

@@ -1,5 +1,6 @@
-//! Detects from growing round-trip times that the message fragments sent to a peer are waiting in a router's queue, as LEDBAT does
-//! (RFC 6817). Heartbeats wait in the same queue, so the sender has to keep that queue short.
+//! Detects from growing round-trip times that the message fragments sent to a peer are waiting in a
+//! router's queue, as LEDBAT does (RFC 6817). Heartbeats wait in the same queue, so the sender has
+//! to keep that queue short.
 
 use std::time::Duration;
 
@@ -58,13 +59,15 @@ impl Delay {
         self.queued
     }
 
-    /// Starts a new round of the duration `lasts` if the current one is over. Returns whether it did.
+    /// Starts a new round of the duration `lasts` if the current one is over. Returns whether it
+    /// did.
     pub(super) fn next_round(&mut self, lasts: Duration, now: Moment) -> bool {
         if now < self.round.ends_at {
             return false;
         }
         let ended = std::mem::replace(&mut self.round, Round::until(now + lasts.max(BURST)));
-        // A narrow link spaces acknowledgements out. A busy peer sends them late but together, and a smaller window would not help.
+        // A narrow link spaces acknowledgements out. A busy peer sends them late but together, and
+        // a smaller window would not help.
         let is_spaced = 2 * ended.largest_burst < ended.count;
         self.queued = if is_spaced { ended.shortest - self.base } else { Duration::ZERO };
         true

@@ -1,16 +1,17 @@
-//! Implements congestion control for long messages, which are sent in fragments (*pieces*). It sets how many pieces may be in
-//! flight to a peer, and their retransmission timeout.
+//! Implements congestion control for long messages, which are sent in fragments (*pieces*). It sets
+//! how many pieces may be in flight to a peer, and their retransmission timeout.
 //!
-//! The window grows with acknowledgements and halves after a loss, as in TCP (RFC 5681, §3.1). It also shrinks while pieces
-//! [wait in a queue](super::delay), because a deep queue delays heartbeats long before it loses anything.
+//! The window grows with acknowledgements and halves after a loss, as in TCP (RFC 5681, §3.1). It
+//! also shrinks while pieces [wait in a queue](super::delay), because a deep queue delays
+//! heartbeats long before it loses anything.
 
 use std::time::Duration;
 
 use super::delay::{Delay, TARGET};
 use crate::moment::Moment;
 
-/// The initial window, in bytes. Packet loss by itself never shrinks the window below this, because a lossy link is not necessarily
-/// congested.
+/// The initial window, in bytes. Packet loss by itself never shrinks the window below this, because
+/// a lossy link is not necessarily congested.
 const FIRST_BYTES: usize = 32 << 10;
 
 /// The maximum window, in pieces.
@@ -49,7 +50,8 @@ pub(super) struct Acknowledgement {
     pub(super) round_trip: Duration,
     /// The time since the last transmission of the piece, if it was retransmitted.
     pub(super) since_repeated: Option<Duration>,
-    /// Whether the sender fills its window. An unused window says nothing about the link, and does not grow (RFC 7661).
+    /// Whether the sender fills its window. An unused window says nothing about the link, and does
+    /// not grow (RFC 7661).
     pub(super) is_window_used: bool,
 }
 
@@ -75,7 +77,8 @@ impl Flow {
 
     pub(super) fn on_acknowledgement(&mut self, acknowledgement: Acknowledgement, now: Moment) {
         let Acknowledgement { round_trip, since_repeated, is_window_used } = acknowledgement;
-        // Only the answer to a single transmission shows for sure that the peer is faster than it was.
+        // Only the answer to a single transmission shows for sure that the peer is faster than it
+        // was.
         let weight = if since_repeated.is_none() && round_trip < self.round_trip { 2 } else { 8 };
         let sum = self.round_trip * (weight - 1) + round_trip.min(REPEAT_AFTER_AT_MOST);
         self.round_trip = sum / weight;
@@ -106,7 +109,8 @@ impl Flow {
         }
     }
 
-    /// Shrinks the window by the pieces that wait in a queue beyond the target delay, and at most by half.
+    /// Shrinks the window by the pieces that wait in a queue beyond the target delay, and at most
+    /// by half.
     fn drain_queue(&mut self) {
         let (base, queued) = (self.delay.base(), self.delay.queued());
         if queued <= TARGET {
@@ -120,7 +124,8 @@ impl Flow {
         self.before_loss = None;
     }
 
-    /// Handles the loss of a piece that was sent at `sent_at`. The losses of one window count once (RFC 6582).
+    /// Handles the loss of a piece that was sent at `sent_at`. The losses of one window count once
+    /// (RFC 6582).
     pub(super) fn on_loss(&mut self, sent_at: Moment, now: Moment) {
         if sent_at >= self.halved_at {
             self.halved_at = now;
@@ -144,7 +149,8 @@ impl Flow {
         (self.round_trip / 4).max(REORDERED_WITHIN)
     }
 
-    /// The retransmission timeout, after the peer has acknowledged nothing for the time of `silence`.
+    /// The retransmission timeout, after the peer has acknowledged nothing for the time of
+    /// `silence`.
     pub(super) fn timeout(&self, silence: Duration) -> Duration {
         let least = REPEAT_AFTER.max(self.round_trip * 2).min(REPEAT_AFTER_AT_MOST);
         (silence / 4).clamp(least, REPEAT_AFTER_AT_MOST)
@@ -192,7 +198,8 @@ mod tests {
         assert!(flow.timeout(Duration::ZERO) > DISTANT * 3 / 2);
     }
 
-    /// The windows in each of 30 round trips that have become long. Acknowledgements arrive `spacing` apart.
+    /// The windows in each of 30 round trips that have become long. Acknowledgements arrive
+    /// `spacing` apart.
     fn windows_once_delayed(spacing: Duration) -> Vec<usize> {
         let (mut flow, mut now) = (Flow::new(1_100), Moment(1));
         flow.on_acknowledgement(after(SOON), now);

@@ -30,9 +30,11 @@ pub(super) enum Frame<'a> {
     },
     /// The number of records that the sender's disk has synced. Later frames may depend on them.
     Synced(u64),
-    /// Part of the answer to a greeting: the last `Synced` number that the sender has seen from the receiver.
+    /// Part of the answer to a greeting: the last `Synced` number that the sender has seen from the
+    /// receiver.
     HeardSynced(u64),
-    /// The boot of the receiver that the sender knows. Any other boot ignores the datagram's messages.
+    /// The boot of the receiver that the sender knows. Any other boot ignores the datagram's
+    /// messages.
     For(Salt),
     /// The answer to an inquiry.
     Known {
@@ -43,7 +45,8 @@ pub(super) enum Frame<'a> {
         /// The last boot of the receiver that has sent `Synced`, with the greatest such number.
         heard: Option<Start>,
     },
-    /// A piece of a bundle: a long message that is a series of frames `Message`. Its fields are those of `Piece`.
+    /// A piece of a bundle: a long message that is a series of frames `Message`. Its fields are
+    /// those of `Piece`.
     Bundled {
         /// The number of the sender's long message.
         transfer: u64,
@@ -55,7 +58,8 @@ pub(super) enum Frame<'a> {
         #[serde(serialize_with = "as_bytes")]
         bytes: &'a [u8],
     },
-    /// Part of the answer to an inquiry, before `Known`: the number of the receiver's updates that the sender has applied.
+    /// Part of the answer to an inquiry, before `Known`: the number of the receiver's updates that
+    /// the sender has applied.
     Applied(u64),
 }
 
@@ -69,31 +73,37 @@ impl Salt {
     }
 }
 
-/// A reserved transfer number, with which a replica announces its newest wire version. Older releases take it for a late acknowledgement.
+/// A reserved transfer number, with which a replica announces its newest wire version. Older
+/// releases take it for a late acknowledgement.
 pub(super) const UNDERSTOOD: u64 = 0;
 
-/// The reserved transfer number of a greeting. The answers show the peers' configuration, and what they know of the sender's earlier
-/// boots.
+/// The reserved transfer number of a greeting. The answers show the peers' configuration, and what
+/// they know of the sender's earlier boots.
 pub(super) const GREETING: u64 = u64::MAX;
 
-/// The reserved transfer number of the answer to a greeting from a replica that has run before. The highest known boot number follows the
-/// version. Earlier releases neither send nor read that number.
+/// The reserved transfer number of the answer to a greeting from a replica that has run before. The
+/// highest known boot number follows the version. Earlier releases neither send nor read that
+/// number.
 pub(super) const OUTLIVED: u64 = u64::MAX - 1;
 
-/// A flag next to the version, in the answer to a greeting from a replica that was never heard before. The version by itself would
-/// not identify such an answer, because other datagrams also carry it. Earlier releases neither send nor read this flag.
+/// A flag next to the version, in the answer to a greeting from a replica that was never heard
+/// before. The version by itself would not identify such an answer, because other datagrams also
+/// carry it. Earlier releases neither send nor read this flag.
 pub(super) const NEVER_HEARD: u32 = u32::MAX;
 
-/// A flag next to the version, in every datagram of a replica whose inquiry has not been answered yet. Earlier releases ignore it.
+/// A flag next to the version, in every datagram of a replica whose inquiry has not been answered
+/// yet. Earlier releases ignore it.
 pub(super) const INQUIRING: u32 = u32::MAX - 1;
 
 /// The maximum length of the content of `Known`, together with the frame `Applied` before it.
 pub(super) const KNOWN_LENGTH: usize = 61;
 
-/// The maximum length of a frame without its content, together with the frames that begin every datagram.
+/// The maximum length of a frame without its content, together with the frames that begin every
+/// datagram.
 pub(super) const FRAME_OVERHEAD: usize = 48;
 
-/// The maximum number of pieces in one acknowledgement: each takes up to five bytes, and the shortest datagrams have room for them.
+/// The maximum number of pieces in one acknowledgement: each takes up to five bytes, and the
+/// shortest datagrams have room for them.
 pub(super) const RECEIVED_AT_MOST: usize = 24;
 
 fn as_bytes<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Error> {

@@ -16,16 +16,20 @@ pub(super) const WITH_SYNCS: u8 = 2;
 /// The first version in which messages that wait for their turn travel together.
 pub(super) const WITH_BUNDLES: u8 = 3;
 
-/// The first version in which messages are bound to a start of their receiver, and replicas answer inquiries.
+/// The first version in which messages are bound to a start of their receiver, and replicas answer
+/// inquiries.
 pub(crate) const WITH_BINDING: u8 = 3;
 
-/// The first version in which a store without a common log travels as its differences to the receiver's store.
+/// The first version in which a store without a common log travels as its differences to the
+/// receiver's store.
 pub(crate) const WITH_DIFFERENCES: u8 = 4;
 
-/// The first version in which a page of a leaderless replica's store is first offered by its digest.
+/// The first version in which a page of a leaderless replica's store is first offered by its
+/// digest.
 pub(crate) const WITH_PAGES: u8 = 5;
 
-/// The first version in which the answer to an inquiry says how many of the inquirer's updates were applied.
+/// The first version in which the answer to an inquiry says how many of the inquirer's updates were
+/// applied.
 pub(super) const WITH_APPLIED: u8 = 5;
 
 /// The first version in which a key range or a page that differs travels as a patch.
@@ -45,7 +49,8 @@ pub const TAG_LENGTH: usize = 16;
 
 const MAGIC: [u8; 4] = *b"HFST";
 
-/// An identifier of a boot of a replica: the count on its disk, and a random number in case the disk was replaced by an older copy.
+/// An identifier of a boot of a replica: the count on its disk, and a random number in case the
+/// disk was replaced by an older copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Boot {
     /// The boot number, which counts the boots on this disk.
@@ -54,8 +59,8 @@ pub struct Boot {
     pub salt: u64,
 }
 
-/// The boot number with which a new replica greets its peers. It is below the first real boot number, so that a failed first boot does
-/// not count.
+/// The boot number with which a new replica greets its peers. It is below the first real boot
+/// number, so that a failed first boot does not count.
 pub(crate) const GREETED_AT: u64 = 0;
 
 /// The header of a datagram.
@@ -97,7 +102,8 @@ impl Header {
     /// Decodes the header of `datagram`.
     ///
     /// # Errors
-    /// If the datagram is of another protocol, or its version is unsupported or later than `newest`.
+    /// If the datagram is of another protocol, or its version is unsupported or later than
+    /// `newest`.
     pub fn read(datagram: &[u8], newest: u8) -> Result<Self, Dropped> {
         if datagram.len() < HEADER_LENGTH + TAG_LENGTH {
             return Err(Dropped::TooShort);

@@ -1,7 +1,9 @@
-//! Encryption with AES-256-GCM. There is one key for each ordered pair of replicas and each boot of the sender.
+//! Encryption with AES-256-GCM. There is one key for each ordered pair of replicas and each boot of
+//! the sender.
 //!
-//! A key is derived from the pair's secret by HKDF-SHA256, with the sender, the receiver and the sender's boot number as context. The
-//! nonce is the datagram's sequence number. Because each boot has its own key, no combination of key and nonce is ever used twice.
+//! A key is derived from the pair's secret by HKDF-SHA256, with the sender, the receiver and the
+//! sender's boot number as context. The nonce is the datagram's sequence number. Because each boot
+//! has its own key, no combination of key and nonce is ever used twice.
 
 use holdfast_models::vocabulary::ReplicaId;
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};

@@ -44,13 +44,16 @@ pub(super) struct Link {
 /// How a message is ordered relative to other messages to the same peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Way {
-    /// A control message, such as a heartbeat or a vote. If it fits a datagram, it never waits for other messages.
+    /// A control message, such as a heartbeat or a vote. If it fits a datagram, it never waits for
+    /// other messages.
     Control,
-    /// The message waits for the first transmission of earlier long messages, while the peer acknowledges pieces.
+    /// The message waits for the first transmission of earlier long messages, while the peer
+    /// acknowledges pieces.
     Usual,
     /// The message is of no use before the long messages that were sent earlier.
     InOrder,
-    /// A short message of a burst that no client waits for. It is under flow control, and is dropped if the queue is long.
+    /// A short message of a burst that no client waits for. It is under flow control, and is
+    /// dropped if the queue is long.
     Background,
     /// A large transfer, which other messages may overtake.
     Bulk,
@@ -131,7 +134,8 @@ impl Link {
         self.incoming.as_ref().map(|known| known.boot)
     }
 
-    /// Whether this is an authentic datagram of the peer, although it is dropped. A greeting or an inquiry gets an answer.
+    /// Whether this is an authentic datagram of the peer, although it is dropped. A greeting or an
+    /// inquiry gets an answer.
     pub(super) fn hear_stranger(
         &mut self,
         header: &Header,
@@ -195,7 +199,8 @@ impl Link {
         self.read(header, (boot, newest), body, now, delivered)
     }
 
-    /// Handles the frames of an authentic datagram at the boot `me`, which supports the version `newest`.
+    /// Handles the frames of an authentic datagram at the boot `me`, which supports the version
+    /// `newest`.
     fn read(
         &mut self,
         header: &Header,
@@ -229,7 +234,8 @@ impl Link {
                     acquaintance.show_up();
                 }
                 Frame::Known { to, later, heard } if to == Salt::of(me) => {
-                    // A boot keeps its salt when it raises its number, so the "later" boot that a peer reports may be the current one.
+                    // A boot keeps its salt when it raises its number, so the "later" boot that a
+                    // peer reports may be the current one.
                     acquaintance.on_known(me, later.filter(|_| !knows_me), heard);
                 }
                 Frame::Received { transfer: GREETING, .. } => acquaintance.on_greeting(was_known),
@@ -345,8 +351,8 @@ impl Link {
         self.sequence - sequence
     }
 
-    /// Writes the frames that begin each datagram: the `newest` version until the peer uses it, the peer's boot, and the number of
-    /// `synced` records.
+    /// Writes the frames that begin each datagram: the `newest` version until the peer uses it, the
+    /// peer's boot, and the number of `synced` records.
     fn write_preamble(&mut self, version: u8, (newest, synced): (u8, u64)) {
         self.preamble.clear();
         let mark = self.acquaintance.inquires_at().map(|_| INQUIRING);

@@ -7,18 +7,22 @@
 //!                                                  of one, or an acknowledgement
 //! ```
 //!
-//! Replicas are identified by their keys, not by their addresses. Each ordered pair of replicas has a key, which is derived from the
-//! pair's secret and the sender's restart counter (boot number). So a nonce (the sequence number) is never reused with the same key.
-//! Invalid datagrams are counted and dropped, and only authentic datagrams change any state.
+//! Replicas are identified by their keys, not by their addresses. Each ordered pair of replicas has
+//! a key, which is derived from the pair's secret and the sender's restart counter (boot number).
+//! So a nonce (the sequence number) is never reused with the same key. Invalid datagrams are
+//! counted and dropped, and only authentic datagrams change any state.
 //!
-//! Replicas of different releases can communicate. Each begins with the oldest wire version and announces the newest one that it
-//! supports. Both then continue with the newest version that they have in common.
+//! Replicas of different releases can communicate. Each begins with the oldest wire version and
+//! announces the newest one that it supports. Both then continue with the newest version that they
+//! have in common.
 //!
-//! Each message is addressed to one boot of its receiver: the latest one that the sender knows. As with a TCP connection, a replica that
-//! has restarted therefore never receives the answer to a question from before the restart.
+//! Each message is addressed to one boot of its receiver: the latest one that the sender knows. As
+//! with a TCP connection, a replica that has restarted therefore never receives the answer to a
+//! question from before the restart.
 //!
-//! Short messages to the same peer share a datagram. A long message is split into pieces, with acknowledgements and flow control:
-//! see `transfer`. The protocols tolerate message loss, so a message is dropped if the queue is full.
+//! Short messages to the same peer share a datagram. A long message is split into pieces, with
+//! acknowledgements and flow control: see `transfer`. The protocols tolerate message loss, so a
+//! message is dropped if the queue is full.
 
 mod acquaintance;
 mod arriving;
@@ -101,7 +105,8 @@ pub struct Wire {
 pub type Delivery = (ReplicaId, Vec<u8>);
 
 impl Wire {
-    /// Links to all other replicas, with datagrams of at most `datagram` and messages of at most `message` bytes.
+    /// Links to all other replicas, with datagrams of at most `datagram` and messages of at most
+    /// `message` bytes.
     #[must_use]
     pub fn new(identity: Identity, keys: &Keys, datagram: usize, message: usize) -> Self {
         let link = |other: ReplicaId| {
@@ -122,7 +127,8 @@ impl Wire {
         }
     }
 
-    /// Supports no version later than `newest` from now on, like a replica that is not upgraded yet: for tests.
+    /// Supports no version later than `newest` from now on, like a replica that is not upgraded
+    /// yet: for tests.
     pub fn forget_versions_after(&mut self, newest: u8) {
         self.newest = newest.clamp(VERSION_OLDEST, VERSION);
     }
@@ -175,13 +181,14 @@ impl Wire {
         link.open(&header, (me, boot, self.newest), datagram, now, delivered)
     }
 
-    /// Queues a greeting to every peer for the next [`Self::flush`]. The answers show the peers' configuration.
+    /// Queues a greeting to every peer for the next [`Self::flush`]. The answers show the peers'
+    /// configuration.
     pub(crate) fn greet(&mut self) {
         self.links.iter_mut().flatten().for_each(|link| link.acquaintance.greet());
     }
 
-    /// Asks each other replica whether it has heard of more than `lineage` has, until it answers. The two exchange no messages
-    /// before.
+    /// Asks each other replica whether it has heard of more than `lineage` has, until it answers.
+    /// The two exchange no messages before.
     pub(crate) fn inquire(&mut self, lineage: &Lineage) {
         let links = self.links.iter_mut().flatten().filter(|_| self.newest >= WITH_BINDING);
         links.for_each(|link| link.acquaintance.inquire(lineage.clone()));
@@ -194,7 +201,8 @@ impl Wire {
             .filter_map(|(link, id)| Some((ReplicaId(id), &link.as_ref()?.acquaintance)))
     }
 
-    /// The boots of this replica that peers have heard, and that its lineage lacks in whole or in part.
+    /// The boots of this replica that peers have heard, and that its lineage lacks in whole or in
+    /// part.
     pub(crate) fn lacking(&self) -> Vec<(ReplicaId, Start)> {
         self.acquaintances().filter_map(|(peer, it)| Some((peer, it.lacking()?))).collect()
     }
@@ -246,7 +254,8 @@ impl Wire {
         self.held = peers;
     }
 
-    /// The replica of this cluster with another configuration that sent a datagram, if it is authentic.
+    /// The replica of this cluster with another configuration that sent a datagram, if it is
+    /// authentic.
     pub(crate) fn disagreeing(&mut self, datagram: &mut [u8]) -> Option<ReplicaId> {
         let Identity { me, cluster, configuration, .. } = self.identity;
         let header = Header::read(datagram, self.newest).ok()?;
@@ -285,7 +294,8 @@ impl Wire {
         self.links.iter().flatten().filter_map(|link| link.acquaintance.answer)
     }
 
-    /// Sets the number of updates that this replica has of each replica, itself included. Inquiries compare these numbers.
+    /// Sets the number of updates that this replica has of each replica, itself included. Inquiries
+    /// compare these numbers.
     pub(crate) fn report_updates(&mut self, count: impl Fn(ReplicaId) -> Option<u64>) {
         let own = count(self.identity.me);
         for (link, id) in self.links.iter_mut().zip(0..) {
@@ -321,7 +331,8 @@ impl Wire {
         self.datagram_limit - HEADER_LENGTH - TAG_LENGTH - FRAME_OVERHEAD
     }
 
-    /// Counts a dropped datagram. If the reason indicates a configuration error, logs the first, tenth, hundredth drop and so on.
+    /// Counts a dropped datagram. If the reason indicates a configuration error, logs the first,
+    /// tenth, hundredth drop and so on.
     pub fn reject(&mut self, reason: Dropped) {
         self.counters.count(reason);
         let count = self.counters.dropped(reason);

@@ -233,8 +233,8 @@ fn each_pair_of_replicas_has_its_own_key() {
     assert_eq!(open(&mut one, &said(&mut liar, b"hello")), Err(Dropped::Forged));
 }
 
-/// Exchanges datagrams between two replicas for a number of milliseconds. Those that do not pass `survives` are lost.
-/// Returns the messages that arrived at replica 1.
+/// Exchanges datagrams between two replicas for a number of milliseconds. Those that do not pass
+/// `survives` are lost. Returns the messages that arrived at replica 1.
 fn exchange(
     zero: &mut Wire,
     one: &mut Wire,

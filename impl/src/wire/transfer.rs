@@ -1,9 +1,12 @@
-//! Splits messages that exceed a datagram into pieces, and sends them with a sliding window and an acknowledgement for each piece.
+//! Splits messages that exceed a datagram into pieces, and sends them with a sliding window and an
+//! acknowledgement for each piece.
 //!
-//! Only lost pieces are retransmitted. The window keeps the sender from sending, say, a thousand pieces in one burst, of which most
-//! would be lost. To bound memory and time on both sides, only a few messages are in flight at once. That would limit a distant peer
-//! to a few messages per round trip, so the waiting messages are sent together as one *bundle*, as in Nagle's algorithm (RFC 896).
-//! The client protocol has no bundles, so between nodes it allows as many messages as fill the window.
+//! Only lost pieces are retransmitted. The window keeps the sender from sending, say, a thousand
+//! pieces in one burst, of which most would be lost. To bound memory and time on both sides, only a
+//! few messages are in flight at once. That would limit a distant peer to a few messages per round
+//! trip, so the waiting messages are sent together as one *bundle*, as in Nagle's algorithm (RFC
+//! 896). The client protocol has no bundles, so between nodes it allows as many messages as fill
+//! the window.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
@@ -14,7 +17,8 @@ use super::flow::{Acknowledgement, Flow, MOST};
 use super::frame::Frame;
 use crate::moment::Moment;
 
-/// How long a peer counts as reachable after an acknowledgement. Short messages to other peers do not queue behind long ones.
+/// How long a peer counts as reachable after an acknowledgement. Short messages to other peers do
+/// not queue behind long ones.
 const NEAR: Duration = Duration::from_millis(50);
 
 /// How long a message without new acknowledgements is kept.
@@ -23,7 +27,8 @@ pub(super) const GIVE_UP_AFTER: Duration = Duration::from_secs(5);
 /// The maximum number of messages of several pieces in flight to one peer.
 pub(super) const MESSAGES_AT_MOST: usize = 8;
 
-/// The limit on messages in flight without bundles. This many messages of two pieces fill the largest window.
+/// The limit on messages in flight without bundles. This many messages of two pieces fill the
+/// largest window.
 pub(super) const UNBUNDLED_AT_MOST: usize = MOST / 2;
 
 /// The maximum number of messages in flight to one peer, with those of one piece.
@@ -35,7 +40,8 @@ const BUNDLE: usize = 96 << 10;
 /// The size of the queue of long messages, in bytes. A single message may exceed it.
 const WAITING_AT_MOST: usize = 64 << 20;
 
-/// A link is congested if it needs this long for the bytes that wait, and these are more than a few messages.
+/// A link is congested if it needs this long for the bytes that wait, and these are more than a few
+/// messages.
 const CONGESTED_FROM: (Duration, usize) = (Duration::from_millis(500), 256 << 10);
 
 /// Background messages do not join a queue that takes this long.
@@ -44,11 +50,12 @@ const BUSY_FROM: Duration = Duration::from_millis(100);
 /// The number of pieces that are retransmitted after a timeout.
 const PROBES: usize = 2;
 
-/// The time after which the round trip counts as unknown, if no piece that was sent once is acknowledged.
+/// The time after which the round trip counts as unknown, if no piece that was sent once is
+/// acknowledged.
 const UNMEASURED: Duration = Duration::from_secs(1);
 
-/// The maximum distance between the numbers of messages in flight. So late pieces are recognised: earlier messages are complete or have
-/// timed out.
+/// The maximum distance between the numbers of messages in flight. So late pieces are recognised:
+/// earlier messages are complete or have timed out.
 pub(super) const SPREAD: u64 = 1_024;
 
 /// The place of a long message among those to one peer, in the order in which they were queued.
@@ -88,7 +95,8 @@ pub(crate) struct Leaving {
 struct Departure {
     transfer: u64,
     message: Vec<u8>,
-    /// The message's ticket. A bundle has the ticket of its first message. A bulky message has none.
+    /// The message's ticket. A bundle has the ticket of its first message. A bulky message has
+    /// none.
     ticket: Option<Ticket>,
     is_bundle: bool,
     /// Pieces in flight.
@@ -151,7 +159,8 @@ impl Leaving {
         }
     }
 
-    /// Makes transfer numbers begin after `last`. This is for a peer that has no other way to distinguish the boots of this process.
+    /// Makes transfer numbers begin after `last`. This is for a peer that has no other way to
+    /// distinguish the boots of this process.
     pub(crate) fn numbered_after(self, last: u64) -> Self {
         Self { last, ..self }
     }
@@ -201,7 +210,8 @@ impl Leaving {
 
     /// Whether a short message would overtake long ones to a reachable peer.
     pub(crate) fn would_be_overtaken(&self, now: Moment) -> bool {
-        // During a snapshot, heartbeats must not wait, and other messages are of no use before it is installed.
+        // During a snapshot, heartbeats must not wait, and other messages are of no use before it
+        // is installed.
         let is_there = !self.has_bulk() && self.heard_at.is_some_and(|at| now < at + NEAR);
         is_there && self.has_backlog()
     }
@@ -218,7 +228,8 @@ impl Leaving {
         self.waiting_length + pieces * self.piece_length
     }
 
-    /// Whether the bytes that wait for their first transmission need more than two round trips, and more than [`BUSY_FROM`].
+    /// Whether the bytes that wait for their first transmission need more than two round trips, and
+    /// more than [`BUSY_FROM`].
     pub(super) fn has_long_queue(&self) -> bool {
         let (round_trips, round_trip) =
             (self.unsent() / (self.flow.window() * self.piece_length), self.flow.round_trip());
@@ -230,7 +241,8 @@ impl Leaving {
         Ticket(self.issued.0 + 1)
     }
 
-    /// Whether so many bytes wait for their first transmission that further ones should be held back.
+    /// Whether so many bytes wait for their first transmission that further ones should be held
+    /// back.
     pub(crate) fn is_congested(&self) -> bool {
         let waiting = self.unsent();
         let round_trips = waiting / (self.flow.window() * self.piece_length);
@@ -243,8 +255,8 @@ impl Leaving {
         self.in_transit().is_some()
     }
 
-    /// The tickets from the first unacknowledged message that is not bulky to the last queued message. Earlier ones have arrived, or were
-    /// given up.
+    /// The tickets from the first unacknowledged message that is not bulky to the last queued
+    /// message. Earlier ones have arrived, or were given up.
     pub(crate) fn in_transit(&self) -> Option<RangeInclusive<Ticket>> {
         self.tickets().flatten().next().map(|first| first..=self.issued)
     }
@@ -300,8 +312,9 @@ impl Leaving {
         self.peer_heard_at = now;
     }
 
-    /// Returns true once if full-size datagrams seem to be blocked. The sign is a message that is about to time out with its first piece
-    /// unacknowledged, although the peer sends datagrams or has acknowledged the short last piece.
+    /// Returns true once if full-size datagrams seem to be blocked. The sign is a message that is
+    /// about to time out with its first piece unacknowledged, although the peer sends datagrams or
+    /// has acknowledged the short last piece.
     pub(super) fn take_blocked(&mut self, now: Moment) -> bool {
         let is_blocked = self.messages.iter().any(|of| {
             let has_last = of.unsent == of.count && !of.under_way.contains_key(&(of.count - 1));
@@ -347,7 +360,8 @@ impl Leaving {
         due
     }
 
-    /// The pieces that were sent and are not acknowledged, each with the index of its message and its own.
+    /// The pieces that were sent and are not acknowledged, each with the index of its message and
+    /// its own.
     fn unacknowledged(&self) -> impl DoubleEndedIterator<Item = ((usize, u32), Sent)> {
         self.messages.iter().enumerate().flat_map(|(message, of)| {
             of.under_way.iter().map(move |(index, sent)| ((message, *index), *sent))
@@ -365,7 +379,8 @@ impl Leaving {
         self.flow.window().saturating_sub(in_flight)
     }
 
-    /// When the retransmission timeout ends. Each acknowledgement restarts it, because a narrow link spaces them out.
+    /// When the retransmission timeout ends. Each acknowledgement restarts it, because a narrow
+    /// link spaces them out.
     fn timeout_at(&self) -> Option<Moment> {
         let first = self.messages.iter().find(|of| !of.under_way.is_empty())?;
         let progress_at = self.heard_at.unwrap_or_default().max(first.progress_at);
@@ -373,16 +388,17 @@ impl Leaving {
         Some(since + self.flow.timeout(since - progress_at))
     }
 
-    /// Retransmits the last pieces. Their acknowledgements show which others are lost (RFC 8985, §7). Retransmitting all would
-    /// flood a link that is merely slow.
+    /// Retransmits the last pieces. Their acknowledgements show which others are lost (RFC 8985,
+    /// §7). Retransmitting all would flood a link that is merely slow.
     fn probe(&mut self, now: Moment) -> Vec<Due> {
         let mut last: Vec<_> = self.unacknowledged().rev().take(PROBES).collect();
         if self.messages.iter().filter(|of| of.count > 1).count() > MESSAGES_AT_MOST {
-            // Earlier releases refuse further messages while that many are incomplete, so one of those has to be completed.
+            // Earlier releases refuse further messages while that many are incomplete, so one of
+            // those has to be completed.
             let has_begun = |of: &Departure| of.under_way.len() < of.unsent as usize;
             let begun = self.unacknowledged().find(|((at, _), _)| has_begun(&self.messages[*at]));
-            // If all their acknowledgements were lost, the pieces are tried in turn. Not at once, because the acknowledgement of a
-            // repeated piece does not measure the round trip.
+            // If all their acknowledgements were lost, the pieces are tried in turn. Not at once,
+            // because the acknowledgement of a repeated piece does not measure the round trip.
             let first =
                 self.unacknowledged().next().filter(|(_, sent)| now < sent.first + UNMEASURED);
             last.extend(
@@ -422,7 +438,8 @@ impl Leaving {
                     if sent.count == 1 {
                         self.measured_at = now;
                     }
-                    // If nothing but probes is acknowledged for long, the timeout is too short: the first transmissions arrive.
+                    // If nothing but probes is acknowledged for long, the timeout is too short: the
+                    // first transmissions arrive.
                     let is_late = sent.is_probe && self.measured_at + UNMEASURED < now;
                     let measured = if is_late { sent.first } else { sent.last };
                     let acknowledgement = Acknowledgement {
@@ -439,7 +456,8 @@ impl Leaving {
 
     /// Drops all messages: the peer has restarted and lost its pieces, or is down.
     pub(crate) fn give_up(&mut self) {
-        // From the gap in the numbers, the peer knows that it need not wait for the dropped messages.
+        // From the gap in the numbers, the peer knows that it need not wait for the dropped
+        // messages.
         self.last += SPREAD;
         self.messages.clear();
         self.waiting.clear();

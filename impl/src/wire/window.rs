@@ -11,7 +11,8 @@ const WORDS: usize = (REPLAY_WINDOW / 64) as usize;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplayWindow {
     highest: u64,
-    /// Bit `n % REPLAY_WINDOW` is set if sequence number `n` was received, for each `n` in the window.
+    /// Bit `n % REPLAY_WINDOW` is set if sequence number `n` was received, for each `n` in the
+    /// window.
     seen: [u64; WORDS],
 }
 

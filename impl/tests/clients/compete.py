@@ -18,7 +18,8 @@ NEXT_TOKEN = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('i
 
 def compete(seed: int, ports: list[int], output: threading.Lock) -> None:
     chance = random.Random(seed)
-    # Half of the clients outwait a pause of the leader, so they reach it again after it has been replaced.
+    # Half of the clients outwait a pause of the leader, so they reach it again after it has been
+    # replaced.
     timeout = 30 if seed % 2 else 0.5
     sentinel = redis.Sentinel([("127.0.0.1", port) for port in ports], sentinel_kwargs={"socket_timeout": 0.3})
     store = sentinel.master_for("mymaster", socket_timeout=timeout)
@@ -33,7 +34,8 @@ def compete(seed: int, ports: list[int], output: threading.Lock) -> None:
             began = time.monotonic()
             token = next_token(["lock", "fence"], [lock.local.token]) or 0
             time.sleep(chance.uniform(0.02, 0.1))
-            # A client may rely on the lock until the TTL has passed since it asked, less a margin for the rates of clocks.
+            # A client may rely on the lock until the TTL has passed since it asked, less a margin
+            # for the rates of clocks.
             ended = min(time.monotonic(), asked + 0.98 * TTL_SECONDS)
             if began < ended:
                 with output:

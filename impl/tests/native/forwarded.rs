@@ -41,7 +41,8 @@ fn a_reply_reaches_its_client_from_any_replica() {
     let three = Three::start(SingleLeader::majority(3));
     // The leader answers nothing itself.
     three.cluster.silence(0);
-    // The first request number of a client id in the first boot. The number contains the boot time in seconds.
+    // The first request number of a client id in the first boot. The number contains the boot time
+    // in seconds.
     let first = |second: u64| RequestId((1 << 44) | (second % (1 << 19)) << 24);
     let requests: Vec<_> = (before..=second()).map(first).collect();
     for node in 0..3 {

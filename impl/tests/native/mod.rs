@@ -168,7 +168,8 @@ fn without_a_leader_nothing_is_changed() {
     let mut wire = three.connect(0);
     let none = "-NOLEADER no leader until the deadline, nothing was changed";
     for command in ["SET x 1", "GET x"] {
-        // A slow replica's refusal may arrive after the deadline; the error is then a different one.
+        // A slow replica's refusal may arrive after the deadline; the error is then a different
+        // one.
         let mut heard = (0..100).map(|_| wire.ask(command));
         assert!(heard.any(|heard| heard == none), "{command}");
     }

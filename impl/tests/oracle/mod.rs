@@ -298,7 +298,8 @@ fn responses_equal_those_of_redis() {
     }
 }
 
-/// Scripts whose responses show Redis's conversions of values and errors. They run with the key `a` and the argument `7`.
+/// Scripts whose responses show Redis's conversions of values and errors. They run with the key `a`
+/// and the argument `7`.
 const SCRIPTS: &[&str] = &[
     "return {1, 2.9, -2.9, 'text', true, false, {}, {{3}}, nil, 'after nil'}",
     "return nil",

@@ -1,4 +1,5 @@
-//! Random programs that mix all types on a few keys of several databases, as plain commands, transactions and scripts.
+//! Random programs that mix all types on a few keys of several databases, as plain commands,
+//! transactions and scripts.
 
 use std::net::SocketAddr;
 use std::process::Command;
@@ -129,7 +130,8 @@ fn random_programs_get_the_responses_of_the_last_release() {
     }
 }
 
-/// Whether `one` has the responses of `other` until an `EXEC` that watches an absent key returns nil.
+/// Whether `one` has the responses of `other` until an `EXEC` that watches an absent key returns
+/// nil.
 fn aborts_first(one: &str, other: &str) -> bool {
     one.split_once(":0\n+OK\n+QUEUED\n")
         .is_some_and(|(before, exec)| !exec.starts_with("*1") && other.starts_with(before))

@@ -1,5 +1,6 @@
-//! Compares the reference, which specifies the answers that clients may get, with Redis. One client runs random programs with `WATCH` and
-//! TTLs. The reference has to allow each answer of Redis, and to reject another TTL or the commit of an `EXEC` that Redis has aborted.
+//! Compares the reference, which specifies the answers that clients may get, with Redis. One client
+//! runs random programs with `WATCH` and TTLs. The reference has to allow each answer of Redis, and
+//! to reject another TTL or the commit of an `EXEC` that Redis has aborted.
 
 use std::time::{Duration, Instant};
 
@@ -18,7 +19,8 @@ const REFERENCE: Reference =
 /// A TTL that ends during a program, and one that does not, in milliseconds.
 const TTLS: [u64; 3] = [6, 6, 10_000_000];
 
-/// By how many milliseconds the clocks of Redis and of this test may seem to differ, because both round.
+/// By how many milliseconds the clocks of Redis and of this test may seem to differ, because both
+/// round.
 const ROUNDING: u64 = 2;
 
 /// A pause after which every short TTL has surely ended.
@@ -56,7 +58,8 @@ impl Client {
         response
     }
 
-    /// Sends `commands`, which mean `operation`. `outcomes` turns the response into its outcome, and perhaps into one that must be wrong.
+    /// Sends `commands`, which mean `operation`. `outcomes` turns the response into its outcome,
+    /// and perhaps into one that must be wrong.
     fn call(
         &mut self,
         commands: &str,

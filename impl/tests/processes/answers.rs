@@ -1,4 +1,5 @@
-//! Tests the answers of multi-key commands, `DBSIZE` and `/readyz`, and the limit on an answer's size.
+//! Tests the answers of multi-key commands, `DBSIZE` and `/readyz`, and the limit on an answer's
+//! size.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
@@ -53,7 +54,8 @@ fn commands_on_several_keys_are_atomic_with_a_common_log() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn commands_beyond_a_transaction_go_key_by_key_up_to_the_limit_of_an_answer() {
-    // An unoptimised node on a busy machine takes seconds for such values, and a repeated `DEL` would count fewer keys.
+    // An unoptimised node on a busy machine takes seconds for such values, and a repeated `DEL`
+    // would count fewer keys.
     let timers = "[clients]\ndeadline = \"60s\"\n[timers]\nsuspect = \"5s\"";
     let processes = started("single-leader", "long-answer", timers);
     let leader = processes.elected(&[0, 1, 2]);

@@ -1,4 +1,5 @@
-//! Transactions on several keys: `MULTI`, `WATCH` and `EXEC`, concurrent updates, and crashes of nodes.
+//! Transactions on several keys: `MULTI`, `WATCH` and `EXEC`, concurrent updates, and crashes of
+//! nodes.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 

@@ -1,5 +1,5 @@
-//! Crash tests: replicas are killed with `kill -9` at random times under load, and a relay loses a fifth of their
-//! datagrams, and repeats and reorders others.
+//! Crash tests: replicas are killed with `kill -9` at random times under load, and a relay loses a
+//! fifth of their datagrams, and repeats and reorders others.
 //!
 //! ```console
 //! $ ROUNDS=500 cargo test --release -p holdfast-node --test tests -- --ignored many_rounds_of_single --nocapture
@@ -57,7 +57,8 @@ fn operation(round: u64, session: usize, index: u64, random: &mut Random) -> Ope
     }
 }
 
-/// One round: clients send operations, one replica is killed and restarted, and in the end all keys are read.
+/// One round: clients send operations, one replica is killed and restarted, and in the end all keys
+/// are read.
 fn round(processes: &mut Processes, round: u64, random: &mut Random) -> History {
     let history = Arc::new(Mutex::new(History::new(CLIENTS + 1)));
     let clients: Vec<_> = (0..CLIENTS)
@@ -88,7 +89,8 @@ fn round(processes: &mut Processes, round: u64, random: &mut Random) -> History 
     locked(&history).clone()
 }
 
-/// Runs rounds behind a relay, and gives each history to `judge`. Most operations have to be answered.
+/// Runs rounds behind a relay, and gives each history to `judge`. Most operations have to be
+/// answered.
 fn chaos(mut processes: Processes, rounds: u64, seed: u64, mut judge: impl FnMut(u64, &History)) {
     println!("SEED={seed}");
     // A trace has a digest of the whole store for each step, and here the store grows.
@@ -145,7 +147,8 @@ fn locked_updates_survive_kill_9_and_heavy_packet_loss() {
     kept(locks("locked-chaos"), Guarantee::Linearizable, 3, 1);
 }
 
-/// The models predict this loss (`asynchronous-failover`), and the judge of the tests above finds it.
+/// The models predict this loss (`asynchronous-failover`), and the judge of the tests above finds
+/// it.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn updates_that_only_the_leader_has_are_lost_when_it_fails() {

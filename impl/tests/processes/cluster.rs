@@ -59,8 +59,8 @@ impl Processes {
         Self { folder, cluster, files, state_every: 1, is_traced: true, children }
     }
 
-    /// Lets replica `from` reach replica `to` at `addresses[from][to]`, with a cluster file for each replica.
-    /// Identities do not depend on addresses.
+    /// Lets replica `from` reach replica `to` at `addresses[from][to]`, with a cluster file for
+    /// each replica. Identities do not depend on addresses.
     pub(crate) fn reach_through(&mut self, addresses: &[Vec<SocketAddr>]) {
         let text = std::fs::read_to_string(self.file()).expect("it was written");
         for (from, row) in addresses.iter().enumerate() {
@@ -173,12 +173,14 @@ impl Processes {
         child.wait().expect("it is ours").success()
     }
 
-    /// Sends a Redis command to a replica. Returns the first line of the response that is not a length.
+    /// Sends a Redis command to a replica. Returns the first line of the response that is not a
+    /// length.
     pub(crate) fn ask(&self, replica: usize, words: &[&str]) -> std::io::Result<String> {
         ask(self.cluster.members[replica].resp.expect("it has one"), words)
     }
 
-    /// Repeats an idempotent command until it is answered: a busy machine may exceed the node's deadline.
+    /// Repeats an idempotent command until it is answered: a busy machine may exceed the node's
+    /// deadline.
     pub(crate) fn ask_again(&self, replica: usize, words: &[&str]) -> String {
         let mut answer = String::new();
         self.wait("an answer", |of| {
@@ -201,7 +203,8 @@ impl Processes {
         child.wait().expect("it is ours").success()
     }
 
-    /// Replays the traces of all replicas. Together they are a run of the cluster: every message was sent before it arrived.
+    /// Replays the traces of all replicas. Together they are a run of the cluster: every message
+    /// was sent before it arrived.
     pub(crate) fn assert_one_run(&self) {
         let traces = std::fs::read_dir(self.folder.join("traces")).expect("they were written");
         let traces = traces.map(|trace| trace.expect("it can be read").path());
@@ -230,7 +233,8 @@ impl Processes {
         serde_json::from_str(&body).ok()
     }
 
-    /// The status line and the text of the page `/readyz` of a replica; nothing if it does not answer.
+    /// The status line and the text of the page `/readyz` of a replica; nothing if it does not
+    /// answer.
     pub(crate) fn readiness(&self, replica: usize) -> (String, String) {
         let admin = self.cluster.members[replica].admin.expect("it has one");
         get(admin, "/readyz").unwrap_or_default()
@@ -264,8 +268,9 @@ impl Processes {
         }
     }
 
-    /// Waits until the leader among `live` no longer counts the answers of a killed replica. They count until its next check of
-    /// the quorum, 40 heartbeats at most. The nodes' own timers measure two such periods, however busy the machine is.
+    /// Waits until the leader among `live` no longer counts the answers of a killed replica. They
+    /// count until its next check of the quorum, 40 heartbeats at most. The nodes' own timers
+    /// measure two such periods, however busy the machine is.
     pub(crate) fn wait_until_missed(&self, live: &[usize]) {
         let fired = || live.iter().map(|it| self.counted(*it, "holdfast_timers_total ")).sum();
         let before: u64 = fired();

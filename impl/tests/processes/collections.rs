@@ -1,4 +1,5 @@
-//! Databases, hashes and sorted sets, where a comparison with one Redis server cannot show the right answer.
+//! Databases, hashes and sorted sets, where a comparison with one Redis server cannot show the
+//! right answer.
 
 use std::collections::BTreeSet;
 use std::thread::scope;

@@ -1,4 +1,5 @@
-//! Tests of `node demo`: the commands of the README, with a crash of the leader, and a leaderless cluster.
+//! Tests of `node demo`: the commands of the README, with a crash of the leader, and a leaderless
+//! cluster.
 
 use std::io::{BufRead, BufReader, Read};
 use std::net::{Ipv4Addr, TcpListener};
@@ -55,7 +56,8 @@ fn lines_of_the_readme() -> Vec<(String, String)> {
     lines
 }
 
-/// Runs a command of the README in `folder`. Without `redis-cli`, the test sends the Redis command itself.
+/// Runs a command of the README in `folder`. Without `redis-cli`, the test sends the Redis command
+/// itself.
 fn shell(command: &str, folder: &Path) -> String {
     let has_client = Command::new("redis-cli").arg("--version").output().is_ok();
     if let (Some(asked), false) = (command.strip_prefix("redis-cli -p "), has_client) {

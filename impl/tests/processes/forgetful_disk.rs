@@ -1,5 +1,6 @@
-//! Tests of disks that have lost synced writes: the end of the log is missing, or the folder is an older copy.
-//! Without the safeguard, two such replicas could elect a leader that lacks acknowledged updates.
+//! Tests of disks that have lost synced writes: the end of the log is missing, or the folder is an
+//! older copy. Without the safeguard, two such replicas could elect a leader that lacks
+//! acknowledged updates.
 
 use std::fs::{self, File};
 use std::io::ErrorKind;
@@ -12,8 +13,8 @@ use crate::support::used;
 /// Longer than the election timeout.
 const TIME_TO_ELECT: Duration = Duration::from_secs(2);
 
-/// Only the leader and another replica have the updates. That replica's disk loses them, the leader fails, and the
-/// third replica returns.
+/// Only the leader and another replica have the updates. That replica's disk loses them, the leader
+/// fails, and the third replica returns.
 fn assert_no_loss_with_a_forgetful_disk(
     mut processes: Processes,
     copy: fn(&Path),
@@ -93,7 +94,8 @@ fn no_acknowledged_update_is_lost_if_an_older_copy_is_written_over_the_files() {
     assert_no_loss_with_a_forgetful_disk(three("written-over", ""), copy, put_back);
 }
 
-/// Copies the folder of a running replica. The node is paused meanwhile, so the copy is like a snapshot of its machine's disk.
+/// Copies the folder of a running replica. The node is paused meanwhile, so the copy is like a
+/// snapshot of its machine's disk.
 fn copy_while_paused(processes: &Processes, replica: usize, copy: &Path) {
     processes.signal(replica, "STOP");
     copy_files(&processes.data(replica), copy);
@@ -132,7 +134,8 @@ fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers(
     }
 }
 
-/// The convergent replica also makes more updates on the copy than it has lost, so that counting them shows nothing.
+/// The convergent replica also makes more updates on the copy than it has lost, so that counting
+/// them shows nothing.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn an_old_copy_is_detected_although_all_peers_have_crashed() {
@@ -199,7 +202,8 @@ fn an_old_copy_that_has_elected_a_leader_is_not_ready() {
     processes.wait("it says why", |of| of.readiness(1).1.contains("replicas may differ"));
 }
 
-/// An undetected copy would give its next update the id of the lost one, and the peer would drop that update as a duplicate.
+/// An undetected copy would give its next update the id of the lost one, and the peer would drop
+/// that update as a duplicate.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_convergent_replica_detects_an_old_copy_although_its_only_reachable_peer_has_restarted() {
@@ -224,8 +228,8 @@ fn a_convergent_replica_detects_an_old_copy_although_its_only_reachable_peer_has
     assert_all_have(&processes, 0..4);
 }
 
-/// The event of the addition on the copy holds only the new total, 105. To repeat the addition of 5, the node needs the earlier
-/// total from the file `baseline`.
+/// The event of the addition on the copy holds only the new total, 105. To repeat the addition of
+/// 5, the node needs the earlier total from the file `baseline`.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn an_addition_on_an_old_copy_is_kept_although_the_node_restarts_before_it_detects_the_loss() {
@@ -277,7 +281,8 @@ fn assert_no_loss_with_an_older_copy(processes: Processes) {
     });
 }
 
-/// In these protocols, replicas number their own updates, and discard the updates that their peers have acknowledged.
+/// In these protocols, replicas number their own updates, and discard the updates that their peers
+/// have acknowledged.
 #[test]
 fn without_a_leader_a_replica_recovers_what_its_disk_has_forgotten() {
     for (name, protocol, policies) in [
@@ -341,8 +346,9 @@ fn assert_all_have(processes: &Processes, keys: std::ops::Range<usize>) {
     }
 }
 
-/// A node counts its boots in its folder. If it reused a boot number, its peers would ignore its messages, and would take its clients'
-/// new writes for retries, which are acknowledged without any effect.
+/// A node counts its boots in its folder. If it reused a boot number, its peers would ignore its
+/// messages, and would take its clients' new writes for retries, which are acknowledged without any
+/// effect.
 #[test]
 fn writes_take_effect_at_a_replica_whose_folder_is_from_before_its_last_start() {
     let mut processes = Processes::new("old-start", 3, "");

@@ -1,4 +1,5 @@
-//! Tests of cluster files that get more replicas. Those that have no data must not outvote those that have it.
+//! Tests of cluster files that get more replicas. Those that have no data must not outvote those
+//! that have it.
 
 use crate::processes::cluster::{Processes, node};
 
@@ -108,7 +109,8 @@ fn the_others_refuse_a_file_with_more_replicas() {
     }
 }
 
-/// A witness has an up-to-date log position but no data. As leader, it would erase the data of the other replicas.
+/// A witness has an up-to-date log position but no data. As leader, it would erase the data of the
+/// other replicas.
 #[test]
 fn a_witness_does_not_become_a_replica_with_data() {
     let mut processes = Processes::new("was-witness", 3, "witnesses = [2]");

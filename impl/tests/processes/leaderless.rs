@@ -65,7 +65,8 @@ fn one_stopped_node_is_tolerated_and_with_two_requests_fail() {
     assert!(String::from_utf8_lossy(&checked.stdout).contains("\nw = 2\n"));
 }
 
-/// A restarted coordinator has lost its outcomes. It ignores earlier request numbers, and its client gets a new id.
+/// A restarted coordinator has lost its outcomes. It ignores earlier request numbers, and its
+/// client gets a new id.
 #[test]
 fn an_update_numbered_before_a_restart_is_not_coordinated_after_it() {
     let mut processes = Processes::of("leaderless", "stranger", 1, "");
@@ -109,7 +110,8 @@ fn replicas_converge_within_two_passes_of_anti_entropy_after_a_partition() {
     });
     assert_eq!(state(&processes, 2, "registers"), 0, "it is cut off");
     let at_once = state(&processes, 0, "compared_at_once").as_u64().expect("it says so");
-    // Each round sends one message to each of the two others, and one more for each part that differs.
+    // Each round sends one message to each of the two others, and one more for each part that
+    // differs.
     let rounds =
         |of: &Processes| of.counted(0, "holdfast_messages_sent_total{kind=\"compare\"}") / 2;
     let before = rounds(&processes);
@@ -144,7 +146,8 @@ fn writes_for_a_stopped_replica_are_kept_as_hints_and_handed_over() {
     for key in 0..4 {
         let key = key.to_string();
         let (code, said) = processes.kv(&["--w", "3", "put", &key, "1"]);
-        // The key's replicas may be the three that run; otherwise two store it, and a stand-in keeps a hint.
+        // The key's replicas may be the three that run; otherwise two store it, and a stand-in
+        // keeps a hint.
         assert!(matches!(code, Some(0 | 3)), "{said}");
     }
     let sum = |of: &Processes, what: &str| -> u64 {

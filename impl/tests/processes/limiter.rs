@@ -44,7 +44,8 @@ fn discover(sentinel: SocketAddr) -> Option<TcpStream> {
     connect(SocketAddr::new(sentinel.ip(), port.parse().ok()?), Duration::from_secs(4))
 }
 
-/// Like Sentinel libraries, a client looks for another node only after it has lost its connection. It ends when `answers` is dropped.
+/// Like Sentinel libraries, a client looks for another node only after it has lost its connection.
+/// It ends when `answers` is dropped.
 fn start_client(client: usize, nodes: Vec<SocketAddr>, answers: &Arc<Mutex<Vec<Answer>>>) {
     let answers = Arc::downgrade(answers);
     // The first connections are direct, so that all three nodes run the script.

@@ -74,7 +74,8 @@ fn a_member_is_replaced_after_all_first_members_have_been() {
     write(&processes, 6, 0);
 }
 
-/// Such a replica could vote twice, and its peers would rely on acknowledgements of entries that it has lost.
+/// Such a replica could vote twice, and its peers would rely on acknowledgements of entries that it
+/// has lost.
 #[test]
 fn a_replica_with_a_lost_disk_is_not_new() {
     for protocol in ["single-leader", "leaderless"] {

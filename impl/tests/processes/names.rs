@@ -1,4 +1,5 @@
-//! Tests of host names in the cluster file: nodes start in any order, and a name can have another address later.
+//! Tests of host names in the cluster file: nodes start in any order, and a name can have another
+//! address later.
 
 use std::path::Path;
 use std::process::{Command, Stdio};

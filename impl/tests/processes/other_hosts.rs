@@ -7,7 +7,8 @@ use crate::processes::cluster::{Processes, ask};
 use crate::support::encryption::{Encrypted, file, install};
 use crate::support::{Wire, skipped};
 
-/// A host with one address: a network namespace that is linked to this one. It is removed when dropped.
+/// A host with one address: a network namespace that is linked to this one. It is removed when
+/// dropped.
 struct Host {
     name: String,
     ip: IpAddr,
@@ -54,8 +55,8 @@ impl Drop for Host {
     }
 }
 
-/// A node at `ip`, which `command` starts, refuses clients that do not come from a loopback address, until access is
-/// configured.
+/// A node at `ip`, which `command` starts, refuses clients that do not come from a loopback
+/// address, until access is configured.
 fn assert_refuses_others(name: &str, ip: IpAddr, command: &dyn Fn() -> Command) {
     let mut processes = Processes::new(name, 1, "");
     processes.edit("127.0.0.1", &ip.to_string());

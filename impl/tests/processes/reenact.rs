@@ -34,7 +34,8 @@ text = "Replica 1 suspects the leader"
 act.fire = { replica = 1, timer = "Suspect", after = 0 }
 "#;
 
-/// Runs `counterexample` on nodes. Returns whether the run completed, its output, and what the clients read.
+/// Runs `counterexample` on nodes. Returns whether the run completed, its output, and what the
+/// clients read.
 fn reenacted(name: &str, counterexample: &str) -> (bool, String, Vec<Value>) {
     // Two runs that start together could choose the same free ports.
     static PORTS: Mutex<()> = Mutex::new(());

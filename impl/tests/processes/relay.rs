@@ -27,7 +27,8 @@ pub(crate) struct Relay {
     /// The address at which replica `from` reaches replica `to`: `[from][to]`.
     pub(crate) addresses: Vec<Vec<SocketAddr>>,
     stop: Arc<AtomicBool>,
-    /// A bit mask of the replicas that cannot send. The bits from [`DEAF`] on mark the replicas that cannot receive.
+    /// A bit mask of the replicas that cannot send. The bits from [`DEAF`] on mark the replicas
+    /// that cannot receive.
     isolated: Arc<AtomicU64>,
     threads: Vec<JoinHandle<()>>,
 }

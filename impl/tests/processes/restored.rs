@@ -1,4 +1,5 @@
-//! Tests of folders that `node backup` and `node restore` make, and of logs that have lost all their records.
+//! Tests of folders that `node backup` and `node restore` make, and of logs that have lost all
+//! their records.
 
 use std::path::Path;
 use std::process::Command;

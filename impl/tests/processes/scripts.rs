@@ -1,4 +1,5 @@
-//! What libraries for locks, rate limits and caches need from a cluster: scripts, `SCAN`, `SENTINEL` and a timely answer.
+//! What libraries for locks, rate limits and caches need from a cluster: scripts, `SCAN`,
+//! `SENTINEL` and a timely answer.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -39,8 +40,8 @@ fn scripts_of_many_clients_at_all_nodes_count_each_increment_of_one_key_once() {
     }
 }
 
-/// Transaction `at` of a pipeline, and its reply. It appends a byte to `own`, so the reply shows its place in the order. Most kinds
-/// drop out of their batch for some reason.
+/// Transaction `at` of a pipeline, and its reply. It appends a byte to `own`, so the reply shows
+/// its place in the order. Most kinds drop out of their batch for some reason.
 fn transaction(own: &str, at: usize, random: &mut Random) -> (String, String) {
     let script = |before: &str, reply: &str| {
         let code = format!(
@@ -52,7 +53,8 @@ fn transaction(own: &str, at: usize, random: &mut Random) -> (String, String) {
     let count = encode(&["EVAL", "redis.call('incr', KEYS[1])", "1", "hot"]);
     match random.below(32) {
         0 => (script(&format!("redis.call('get', 'undeclared-{at}')"), "n"), length),
-        // The script runs on a thread of low priority, which on a busy machine would lose each conflict on the hot key.
+        // The script runs on a thread of low priority, which on a busy machine would lose each
+        // conflict on the hot key.
         1 => {
             let slow = "local x = 'x' for _ = 1, 21 do x = x .. x end return redis.call('append', KEYS[1], '.')";
             (encode(&["EVAL", slow, "1", own]) + &count, length + "$-1\r\n")

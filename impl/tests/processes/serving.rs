@@ -1,5 +1,5 @@
-//! Tests of clients' requests to real processes: over IPv6, with appointed leaders, during a stop, and after clearing
-//! the store.
+//! Tests of clients' requests to real processes: over IPv6, with appointed leaders, during a stop,
+//! and after clearing the store.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{Ipv6Addr, TcpStream};

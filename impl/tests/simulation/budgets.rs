@@ -1,4 +1,5 @@
-//! The budgets for a cluster's traffic and delays. `spec-docs/running.md` states the same constants.
+//! The budgets for a cluster's traffic and delays. `spec-docs/running.md` states the same
+//! constants.
 
 use std::time::Duration;
 
@@ -16,7 +17,8 @@ const IDLE: u64 = 10_000;
 /// The time after the last request from which a cluster has to be idle.
 const IDLE_AFTER: Duration = Duration::from_secs(3);
 
-/// The round trips that a message of 512 KiB, which is already under way then, needs with a window of 32 KiB.
+/// The round trips that a message of 512 KiB, which is already under way then, needs with a window
+/// of 32 KiB.
 const LAST_MESSAGE: u32 = 16;
 
 /// How many times the missing bytes a link may carry.
@@ -67,11 +69,13 @@ impl Meter {
     }
 }
 
-/// Lets the cluster come to rest, and demands that its `members` then get little more than heartbeats.
+/// Lets the cluster come to rest, and demands that its `members` then get little more than
+/// heartbeats.
 pub(crate) fn idle_is_quiet<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) -> Outcome {
     world.settle(IDLE_AFTER + world.plan.round_trip() * LAST_MESSAGE);
     let outcome = is_quiet(world, members);
-    // The oldest wire version carries eight long messages in a round trip, so a queue of duplicates can outlast convergence.
+    // The oldest wire version carries eight long messages in a round trip, so a queue of duplicates
+    // can outlast convergence.
     if outcome.is_err() && world.sites.iter().any(Site::is_old_release) {
         world.settle(Duration::from_mins(1));
         return is_quiet(world, members);

@@ -53,7 +53,8 @@ fn certification_keeps_its_guarantees_through_crashes_partitions_and_packet_loss
     assert_kept(super::sample());
 }
 
-/// The models predict write skew (`both-on-call-go`) if only write sets are certified. The simulation finds it, too.
+/// The models predict write skew (`both-on-call-go`) if only write sets are certified. The
+/// simulation finds it, too.
 #[test]
 fn certifying_write_sets_only_is_not_serializable() {
     let broken = (0..200).find(|seed| {
@@ -63,8 +64,9 @@ fn certifying_write_sets_only_is_not_serializable() {
     assert!(broken.is_some());
 }
 
-/// The models predict stale reads (`local-read-at-another-replica`) without a barrier. A restarted replica first
-/// catches up with its own log, so only a lagging one shows it, which takes more seeds.
+/// The models predict stale reads (`local-read-at-another-replica`) without a barrier. A restarted
+/// replica first catches up with its own log, so only a lagging one shows it, which takes more
+/// seeds.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn without_a_barrier_reads_are_not_linearizable() {

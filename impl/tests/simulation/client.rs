@@ -137,7 +137,8 @@ impl Client {
         let asking = self.asking.as_mut().filter(|asking| asking.request.id == reply.request)?;
         let is_full = reply.outcome == Outcome::Refused(Refusal::Full);
         if is_full && (may_be_duplicated || asking.asked_at != asking.since) {
-            // Another copy may have taken effect: the operation stays open, and the next one begins.
+            // Another copy may have taken effect: the operation stays open, and the next one
+            // begins.
             asking.is_abandoned = true;
             return None;
         }
@@ -146,8 +147,8 @@ impl Client {
             && !is_full
             && self.coordination == Coordination::Leader
         {
-            // Another copy of the request may have taken effect, so it is repeated. After a pause, since there may be
-            // no leader.
+            // Another copy of the request may have taken effect, so it is repeated. After a pause,
+            // since there may be no leader.
             if let Refusal::NotLeader { leader: Some(leader) } = refusal {
                 self.target = ReplicaId((leader.0 + self.replicas - 1) % self.replicas);
             }

@@ -34,7 +34,8 @@ pub(crate) struct Habits {
     /// How often the client switches nodes without need, per thousand responses.
     pub(crate) moves: u64,
     pub(crate) commands: Vec<&'static Command>,
-    /// The number of requests that the client sends at once, and the time from their responses to the next ones.
+    /// The number of requests that the client sends at once, and the time from their responses to
+    /// the next ones.
     pub(crate) pipelined: usize,
     pub(crate) pause: Duration,
     /// The length of the client's values, in bytes.
@@ -85,7 +86,8 @@ pub(crate) fn words(line: &str) -> Words {
     line.split(' ').map(str::to_owned).collect()
 }
 
-/// One command, or a transaction that has it. `value` is unique, and `token` the last that `SIBLINGS` has returned.
+/// One command, or a transaction that has it. `value` is unique, and `token` the last that
+/// `SIBLINGS` has returned.
 pub(crate) fn request(
     command: &Command,
     keys: &Keys,
@@ -180,8 +182,8 @@ pub(crate) fn is_typed(command: &Command) -> bool {
     command.meaning == Meaning::Exec && command.keys.0 > 0
 }
 
-/// A request for a command that [`is_typed`] accepts. A few commands stand for all: they differ only in what they compute from one value,
-/// and other tests compare that with Redis.
+/// A request for a command that [`is_typed`] accepts. A few commands stand for all: they differ
+/// only in what they compute from one value, and other tests compare that with Redis.
 fn typed(
     command: &Command,
     keys: &Keys,

@@ -1,5 +1,5 @@
-//! Simulations of convergent replication: replicas converge, and acknowledged updates survive as far as the policies
-//! guarantee it.
+//! Simulations of convergent replication: replicas converge, and acknowledged updates survive as
+//! far as the policies guarantee it.
 
 use std::collections::BTreeSet;
 
@@ -13,8 +13,8 @@ use holdfast_node::random::Random;
 use crate::simulation::judge::{self, Verdict};
 use crate::simulation::plan::{Plan, of_registers};
 
-/// Configurations with names and guarantees. All of them guarantee that no update takes effect twice, that replicas
-/// converge, and that no acknowledged update is missing.
+/// Configurations with names and guarantees. All of them guarantee that no update takes effect
+/// twice, that replicas converge, and that no acknowledged update is missing.
 pub(crate) fn promised() -> Vec<(&'static str, Convergent, &'static [Guarantee])> {
     const ONCE: &[Guarantee] = &[Guarantee::ExactlyOnce];
     let usual = Convergent::keeping_all(3);
@@ -182,7 +182,8 @@ fn replicas_converge_and_keep_acknowledged_updates_through_crashes_and_partition
     assert_kept(super::sample());
 }
 
-/// The models predict this loss (`clock-behind-loses`): a later write loses because of its slow clock. The simulation finds it, too.
+/// The models predict this loss (`clock-behind-loses`): a later write loses because of its slow
+/// clock. The simulation finds it, too.
 #[test]
 fn clock_skew_loses_acknowledged_writes() {
     let latest = RegisterRule::LastWriter { clock: Clock::Wall, ties: Ties::HigherReplica };

@@ -1,4 +1,5 @@
-//! Generates realistic scenarios: a protocol with its policies, Redis clients that never stop, and an operator.
+//! Generates realistic scenarios: a protocol with its policies, Redis clients that never stop, and
+//! an operator.
 
 use std::time::Duration;
 
@@ -20,7 +21,8 @@ use super::subject::Subject;
 /// The longest round trip for which the default timers are meant.
 const USUAL_ROUND_TRIP: Duration = Duration::from_millis(250);
 
-/// The longest round trip over which the wire's window carries all that simulated clients can write.
+/// The longest round trip over which the wire's window carries all that simulated clients can
+/// write.
 const NEAR: Duration = Duration::from_millis(50);
 
 impl<P: Subject> Plan<P> {
@@ -31,7 +33,8 @@ impl<P: Subject> Plan<P> {
         Self::running(seed, P::by_default(replicas, random), random)
     }
 
-    /// A plan with any policies that nodes accept. It may have a narrow link, clocks that are days apart, and procedures that overlap.
+    /// A plan with any policies that nodes accept. It may have a narrow link, clocks that are days
+    /// apart, and procedures that overlap.
     pub(crate) fn of_any_policy(seed: u64) -> Self {
         let random = &mut Random::new(Random::new(!seed).next());
         let nodes = any(random, &[2, 3, 3, 3, 3, 4, 4, 5, 5]);
@@ -46,7 +49,8 @@ impl<P: Subject> Plan<P> {
         let skew = any(random, &[Duration::from_mins(1), Duration::from_hours(72)]);
         let mut plan = Self { lines, skew, ..Self::running(seed, policy, random) };
         if plan.is_upgraded() && !plan.procedures.is_empty() {
-            // The oldest wire version carries eight long messages in a round trip, so a far learner needs slow clients.
+            // The oldest wire version carries eight long messages in a round trip, so a far learner
+            // needs slow clients.
             let pause = plan.round_trip() / 2;
             plan.sessions.iter_mut().for_each(|habits| habits.pause = habits.pause.max(pause));
         }
@@ -117,7 +121,8 @@ impl<P: Subject> Plan<P> {
         plan
     }
 
-    /// Whether most nodes begin as an earlier release, which does not report what it has seen from a peer.
+    /// Whether most nodes begin as an earlier release, which does not report what it has seen from
+    /// a peer.
     pub(crate) const fn is_upgraded(&self) -> bool {
         self.seed.is_multiple_of(3)
     }
@@ -136,8 +141,9 @@ impl<P: Subject> Plan<P> {
         }
     }
 
-    /// Adds collections, locks, steps of clocks, more pauses and old copies, and an operator's slip. They have random numbers of their
-    /// own, so that the plans of earlier failures can still be drawn.
+    /// Adds collections, locks, steps of clocks, more pauses and old copies, and an operator's
+    /// slip. They have random numbers of their own, so that the plans of earlier failures can still
+    /// be drawn.
     pub(crate) fn extended(mut self) -> Self {
         let (random, members) =
             (&mut Random::new(Random::new(self.seed ^ 0x71e).next()), self.policy.members());
@@ -181,7 +187,8 @@ impl<P: Subject> Plan<P> {
         self
     }
 
-    /// Rolls a disk back. Both of its histories may begin with a restart of all nodes, and each may miss half of the peers.
+    /// Rolls a disk back. Both of its histories may begin with a restart of all nodes, and each may
+    /// miss half of the peers.
     fn add_old_copy(&mut self, random: &mut Random) {
         let members = self.policy.members();
         let (at, after) = (millis(random, TROUBLE.as_millis() as u64 / 2), millis(random, 3_000));

@@ -8,7 +8,8 @@ use holdfast_node::disk::{CrashDamage, Injected};
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Fault {
-    /// A crash of the process, or of the machine if unsynced data is damaged. The replica restarts after a while.
+    /// A crash of the process, or of the machine if unsynced data is damaged. The replica restarts
+    /// after a while.
     Crash { replica: ReplicaId, damage: CrashDamage, down: Duration },
     /// A crash of all replicas at once.
     CrashAll { damage: CrashDamage, down: Duration },
@@ -32,7 +33,8 @@ pub(crate) enum Fault {
     SetClock { replica: Option<ReplicaId>, ahead: Duration },
     /// `node backup`, whose copy is put back later.
     PutBack { replica: ReplicaId, after: Duration },
-    /// A rollback to a copy that looks intact, such as the snapshot of a virtual machine. The replica is cut off when it starts on it.
+    /// A rollback to a copy that looks intact, such as the snapshot of a virtual machine. The
+    /// replica is cut off when it starts on it.
     WrittenOver { replica: ReplicaId, after: Duration, is_alone_for: Duration },
     /// A lost disk, for which `node restore` makes a new one.
     DiskLoss { replica: ReplicaId },

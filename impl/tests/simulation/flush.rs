@@ -27,7 +27,8 @@ fn restart<P: Subject>(world: &mut Simulation<P>, site: usize, version: u8) {
     world.settle(Duration::from_secs(5));
 }
 
-/// Fills two databases, and flushes one of them at `site`. Returns the number of log entries that the flush takes.
+/// Fills two databases, and flushes one of them at `site`. Returns the number of log entries that
+/// the flush takes.
 fn flush<P: Subject>(world: &mut Simulation<P>, site: usize, [flushed, spared]: [u8; 2]) -> u64 {
     let position = |world: &Simulation<P>| match world.sites[0].replica().map(P::contents) {
         Some(Contents::Log(store)) => store.applied.position.0,

@@ -6,8 +6,8 @@ use holdfast_models::multi_leader::home_region::{HomeRegion, Homing, ReadRule};
 use crate::simulation::judge::{self, Verdict};
 use crate::simulation::plan::Plan;
 
-/// Configurations with names and their guarantees for clients that send session tokens. No region takes over, so no
-/// home is wrongly replaced.
+/// Configurations with names and their guarantees for clients that send session tokens. No region
+/// takes over, so no home is wrongly replaced.
 pub(crate) fn promised() -> Vec<(&'static str, HomeRegion, &'static [Guarantee])> {
     const LINEARIZABLE: &[Guarantee] = &[Guarantee::Linearizable];
     const SESSIONS: &[Guarantee] = &[Guarantee::ReadYourWrites, Guarantee::MonotonicReads];
@@ -38,7 +38,8 @@ fn home_regions_keep_their_guarantees_through_crashes_partitions_and_packet_loss
     assert_kept(super::sample());
 }
 
-/// The models predict stale reads of copies (`copies-follow-one-key`). The simulation finds them, too.
+/// The models predict stale reads of copies (`copies-follow-one-key`). The simulation finds them,
+/// too.
 #[test]
 fn copies_are_not_linearizable() {
     let broken = (0..300).find(|seed| {

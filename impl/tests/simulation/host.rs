@@ -1,7 +1,7 @@
 //! What a simulated event loop sees of its machine during one round.
 //!
-//! A round cannot be suspended while the rest of the cluster goes on. So a round with a pause runs when the pause ends, and its first
-//! calls get the clocks and the inputs from before the pause.
+//! A round cannot be suspended while the rest of the cluster goes on. So a round with a pause runs
+//! when the pause ends, and its first calls get the clocks and the inputs from before the pause.
 
 use std::collections::VecDeque;
 use std::sync::mpsc::Receiver;

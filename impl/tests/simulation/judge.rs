@@ -23,8 +23,8 @@ pub(crate) enum Verdict {
 /// The time limit for all clients to finish, after the last fault.
 const RECOVERY: Duration = Duration::from_secs(40);
 
-/// The time limit for convergence. A candidate with an old log is refused, but it begins an epoch and delays the
-/// others: several elections may fail.
+/// The time limit for convergence. A candidate with an old log is refused, but it begins an epoch
+/// and delays the others: several elections may fail.
 const CONVERGENCE: Duration = Duration::from_secs(15);
 
 /// The history of the clients.
@@ -49,8 +49,9 @@ fn broken<P: Subject>(plan: &Plan<P>, history: &History, promised: &[Guarantee])
     })
 }
 
-/// Checks a whole run: replicas with intact disks start, clients finish after the last fault, replicas converge, the history satisfies
-/// the guarantees in `promised`, and the traces are one run of the cluster.
+/// Checks a whole run: replicas with intact disks start, clients finish after the last fault,
+/// replicas converge, the history satisfies the guarantees in `promised`, and the traces are one
+/// run of the cluster.
 pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
     shapes::forget();
     let verdict = catch_unwind(AssertUnwindSafe(|| run_unguarded(plan, promised)));

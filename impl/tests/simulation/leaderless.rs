@@ -75,8 +75,8 @@ fn reads_of_one_replica_are_not_linearizable() {
     assert_eq!(broken.take(4).count(), 4);
 }
 
-/// Clients use smaller quorums than configured, which weakens their guarantees. The judge has to take that into
-/// account.
+/// Clients use smaller quorums than configured, which weakens their guarantees. The judge has to
+/// take that into account.
 #[test]
 fn requests_with_smaller_quorums_have_weaker_guarantees() {
     let (_, majority, promised) = promised()[0];
@@ -87,7 +87,8 @@ fn requests_with_smaller_quorums_have_weaker_guarantees() {
     assert_eq!(broken.take(4).count(), 4);
 }
 
-/// The models predict this loss (`last-writer-wins`): one of two concurrent writes is dropped. The simulation finds it, too.
+/// The models predict this loss (`last-writer-wins`): one of two concurrent writes is dropped. The
+/// simulation finds it, too.
 #[test]
 fn last_writer_wins_loses_concurrent_writes() {
     let policy = Leaderless { anti_entropy: AntiEntropy::Ranges, ..Leaderless::majority(3) };

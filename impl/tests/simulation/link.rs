@@ -1,4 +1,5 @@
-//! The network link into one simulated machine: its capacity, its queue, and the bytes that it has carried.
+//! The network link into one simulated machine: its capacity, its queue, and the bytes that it has
+//! carried.
 
 use std::time::Duration;
 
@@ -14,7 +15,8 @@ const HEADERS: u64 = 28;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Capacity {
     pub(crate) bytes_a_second: u64,
-    /// A datagram that would have to wait longer than this is dropped, as by a router with a full buffer.
+    /// A datagram that would have to wait longer than this is dropped, as by a router with a full
+    /// buffer.
     pub(crate) queue: Duration,
 }
 
@@ -46,7 +48,8 @@ impl Link {
         Self { capacity, free_at: Moment(0), carried: 0 }
     }
 
-    /// Queues a datagram of `length` bytes. Returns the time until it has passed, unless it is dropped.
+    /// Queues a datagram of `length` bytes. Returns the time until it has passed, unless it is
+    /// dropped.
     pub(crate) fn carry(&mut self, length: usize, now: Moment) -> Option<Duration> {
         let bytes = length as u64 + HEADERS;
         if let Some(capacity) = self.capacity {

@@ -33,8 +33,8 @@ fn locking_keeps_its_guarantees_through_crashes_partitions_and_packet_loss() {
     assert_kept(super::sample());
 }
 
-/// The models predict stale reads of prepared keys (`reads-do-not-care-about-promises`): one replica has applied a decision, and another
-/// has not. The simulation finds them, too.
+/// The models predict stale reads of prepared keys (`reads-do-not-care-about-promises`): one
+/// replica has applied a decision, and another has not. The simulation finds them, too.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn reads_that_ignore_prepared_changes_are_stale() {

@@ -1,5 +1,5 @@
-//! Deterministic simulation of whole clusters: the nodes' driver with a simulated network, disks and clocks. A seed
-//! determines the whole run.
+//! Deterministic simulation of whole clusters: the nodes' driver with a simulated network, disks
+//! and clocks. A seed determines the whole run.
 //!
 //! A failing seed is shrunk to few faults and operations, and printed. To repeat it:
 //!
@@ -78,7 +78,8 @@ fn number(name: &str) -> Option<u64> {
     std::env::var(name).ok().map(|text| text.parse().expect("a number"))
 }
 
-/// One seed, which `SAMPLE` chooses, or three with the long tests. Each week, [`many_seeds`] takes 2,000.
+/// One seed, which `SAMPLE` chooses, or three with the long tests. Each week, [`many_seeds`] takes
+/// 2,000.
 fn sample() -> Range<u64> {
     let first = number("SAMPLE").unwrap_or_default();
     first..first + if cfg!(feature = "long-tests") { 3 } else { 1 }
@@ -173,8 +174,8 @@ fn the_same_seed_gives_the_same_run() {
     }
 }
 
-/// The models predict this loss (`asynchronous-failover`): an update that only the leader has is acknowledged, and lost in a failover.
-/// The simulation finds it, too.
+/// The models predict this loss (`asynchronous-failover`): an update that only the leader has is
+/// acknowledged, and lost in a failover. The simulation finds it, too.
 #[test]
 fn asynchronous_replication_loses_updates_in_some_failover() {
     let policy = SingleLeader {
@@ -191,7 +192,8 @@ fn asynchronous_replication_loses_updates_in_some_failover() {
     assert_eq!(broken.take(4).count(), 4);
 }
 
-/// The models predict this loss (`majority-on-lazy-disks`): a majority is not enough if their disks are synced later.
+/// The models predict this loss (`majority-on-lazy-disks`): a majority is not enough if their disks
+/// are synced later.
 #[test]
 fn acknowledgements_before_a_sync_are_lost_in_some_crash() {
     let policy = SingleLeader { persistence: Persistence::Lazy, ..SingleLeader::majority(3) };

@@ -34,7 +34,8 @@ enum Mode {
     Regression,
 }
 
-/// The violation in the run of a seed, if there is one. Half of the seeds are for the single leader, whose members change.
+/// The violation in the run of a seed, if there is one. Half of the seeds are for the single
+/// leader, whose members change.
 fn broken(seed: u64, policies: Policies, mode: Mode) -> Option<String> {
     let broken = match seed % 10 {
         0 => broken_with::<Leaderless>,
@@ -80,10 +81,12 @@ fn whole_nodes_make_progress_under_any_policy() {
     assert_each(seeds, |seed| broken(seed, Policies::Any, Mode::Usual));
 }
 
-/// Scenarios in which a defect was found, and which the usual seeds lack: a store whose client id is never idle, a far learner of long
-/// values, early updates of a lost disk, a restart after a restore, a burst of long updates for a far convergent replica, a far follower
-/// whose link has a long queue, far learners of many short entries, and a recovery beside a stream of long updates. Then a backlog that
-/// outlasts convergence, and learners with the oldest wire version. A change of what seeds draw needs new ones.
+/// Scenarios in which a defect was found, and which the usual seeds lack: a store whose client id
+/// is never idle, a far learner of long values, early updates of a lost disk, a restart after a
+/// restore, a burst of long updates for a far convergent replica, a far follower whose link has a
+/// long queue, far learners of many short entries, and a recovery beside a stream of long updates.
+/// Then a backlog that outlasts convergence, and learners with the oldest wire version. A change of
+/// what seeds draw needs new ones.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_worlds_are_kept() {
@@ -92,10 +95,12 @@ fn rare_worlds_are_kept() {
     assert_each(seeds.into_iter(), |seed| broken(seed, Policies::Default, Mode::Regression));
 }
 
-/// Regression scenarios with random policies: a recovering replica with a later epoch, a client of a controller under certification, a
-/// witness and an arbiter that join, and a convergent replica that goes on sending a backlog which the receiver already has. Then a star
-/// without its hub's disk, an inquiry that arrives late, the replacement of a fixed leader, and an asynchronous leader that leaves. Then
-/// a recovery in a ring, and four of the limits that `spec-docs/testing.md` lists.
+/// Regression scenarios with random policies: a recovering replica with a later epoch, a client of
+/// a controller under certification, a witness and an arbiter that join, and a convergent replica
+/// that goes on sending a backlog which the receiver already has. Then a star without its hub's
+/// disk, an inquiry that arrives late, the replacement of a fixed leader, and an asynchronous
+/// leader that leaves. Then a recovery in a ring, and four of the limits that
+/// `spec-docs/testing.md` lists.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_policies_are_kept() {
@@ -109,7 +114,8 @@ fn rare_policies_are_kept() {
     );
 }
 
-/// The copy lacks a commit record, and first reaches the one participant that has not heard of the commit.
+/// The copy lacks a commit record, and first reaches the one participant that has not heard of the
+/// commit.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_locking_coordinator_on_an_old_copy_presumes_no_abort() {
@@ -142,7 +148,8 @@ fn any_policy_with_new_seeds() {
     search(Policies::Any);
 }
 
-/// Runs seeds from `SEED` on, for `SECONDS`. Lists the seeds of each kind of violation, with the first one in words, or with all if `ALL=1`.
+/// Runs seeds from `SEED` on, for `SECONDS`. Lists the seeds of each kind of violation, with the
+/// first one in words, or with all if `ALL=1`.
 fn search(policies: Policies) {
     let (first, started) = (number("SEED").unwrap_or(1_000_000), Instant::now());
     let limit = Duration::from_secs(number("SECONDS").unwrap_or(3_600));

@@ -1,7 +1,9 @@
-//! The phases of a run with Redis clients: trouble, liveness, audit, emptying a full store, and rest.
+//! The phases of a run with Redis clients: trouble, liveness, audit, emptying a full store, and
+//! rest.
 //!
-//! The liveness phase follows TigerBeetle, *Simulation Testing for Liveness* (2023): a core of replicas is healed, and the
-//! faults of the others last. Otherwise a stuck cluster would be freed by the next random restart.
+//! The liveness phase follows TigerBeetle, *Simulation Testing for Liveness* (2023): a core of
+//! replicas is healed, and the faults of the others last. Otherwise a stuck cluster would be freed
+//! by the next random restart.
 
 use std::ops::ControlFlow;
 use std::time::Duration;
@@ -55,7 +57,8 @@ pub(crate) fn run<P: Subject>(world: &mut Simulation<P>) {
     {
         empty(world, desk.members, random);
     }
-    // While keys have TTLs, the log grows. If a compaction keeps no entry, the slowest follower then needs a snapshot.
+    // While keys have TTLs, the log grows. If a compaction keeps no entry, the slowest follower
+    // then needs a snapshot.
     let sends_snapshots = world.plan.lines.contains(&("compact-keeping", "0"));
     if world.violation.is_none()
         && !sends_snapshots
@@ -66,7 +69,8 @@ pub(crate) fn run<P: Subject>(world: &mut Simulation<P>) {
     }
 }
 
-/// Whether an old copy has worked with a peer that knew nothing of the lost data, and its node says so.
+/// Whether an old copy has worked with a peer that knew nothing of the lost data, and its node says
+/// so.
 fn needs_an_operator<P: Subject>(world: &Simulation<P>) -> bool {
     world.was_misled && world.sites.iter().any(Site::reports_divergence)
 }
@@ -92,7 +96,8 @@ fn trouble<P: Subject>(world: &mut Simulation<P>, desk: &mut Desk, random: &mut 
     world.settle(world.began + TROUBLE - world.now);
 }
 
-/// The core has to serve, whatever the others do. Clients go on. Breaks if the runbook says to begin a new cluster.
+/// The core has to serve, whatever the others do. Clients go on. Breaks if the runbook says to
+/// begin a new cluster.
 fn liveness<P: Subject>(
     world: &mut Simulation<P>,
     desk: &mut Desk,
@@ -125,7 +130,8 @@ fn liveness<P: Subject>(
     if needs_an_operator(world) {
         return ControlFlow::Break(());
     }
-    // The oldest wire version carries only eight long messages in a round trip, so a replica may never catch up with the clients.
+    // The oldest wire version carries only eight long messages in a round trip, so a replica may
+    // never catch up with the clients.
     world.clients_pause = world.sites.iter().any(Site::is_old_release);
     finish_procedures(world, desk, &fates)?;
     world.clients_pause = false;
@@ -155,8 +161,8 @@ fn liveness<P: Subject>(
     ControlFlow::Continue(())
 }
 
-/// With `rejoin = "always-in-doubt"`, crashes can leave too few replicas that vote. The runbook then says to restart all with
-/// `rejoin = "trusted"`.
+/// With `rejoin = "always-in-doubt"`, crashes can leave too few replicas that vote. The runbook
+/// then says to restart all with `rejoin = "trusted"`.
 fn trust_disks_if_needed<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) {
     let Some(trusting) = world.plan.policy.trusting() else { return };
     world.settle(BOUND / 4);
@@ -169,7 +175,8 @@ fn trust_disks_if_needed<P: Subject>(world: &mut Simulation<P>, members: Replica
     world.fail(Fault::CrashAll { damage: CrashDamage::Kept, down: RETRIED_AFTER });
 }
 
-/// Repeats the procedures that have failed. Breaks if one cannot replace a lost member, and the policy needs that member.
+/// Repeats the procedures that have failed. Breaks if one cannot replace a lost member, and the
+/// policy needs that member.
 fn finish_procedures<P: Subject>(
     world: &mut Simulation<P>,
     desk: &mut Desk,

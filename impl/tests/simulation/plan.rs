@@ -36,7 +36,8 @@ pub(crate) struct Plan<P> {
     /// The maximum distance between two clocks.
     pub(crate) skew: Duration,
     pub(crate) timers: Timers,
-    /// The limits of the replicas. Small ones make them compact by bytes, send snapshots in pieces, or fill their store.
+    /// The limits of the replicas. Small ones make them compact by bytes, send snapshots in pieces,
+    /// or fill their store.
     pub(crate) limits: Limits,
     /// The operations of each native client, in order.
     pub(crate) clients: Vec<Vec<Asked>>,
@@ -83,7 +84,8 @@ impl Asked {
 pub(crate) const TROUBLE: Duration = Duration::from_secs(8);
 
 impl<P: Subject> Plan<P> {
-    /// A plan with few operations of native clients, so that their history can be judged by any guarantee.
+    /// A plan with few operations of native clients, so that their history can be judged by any
+    /// guarantee.
     pub(crate) fn random(seed: u64, policy: P) -> Self {
         let mut random = Random::new(seed.wrapping_mul(0x2545_f491_4f6c_dd1d) ^ 1);
         let clients = (0..3).map(|client| {

@@ -6,7 +6,8 @@ use holdfast_node::random::Random;
 use super::chance::any;
 use super::subject::Subject;
 
-/// Values for the settings whose values have no names. A setting that is in neither group fails [`values`].
+/// Values for the settings whose values have no names. A setting that is in neither group fails
+/// [`values`].
 const VALUES: &[(&str, &[&str])] = &[
     ("ack", &["async", "k=1", "k=2", "all", "in-sync=2", "majority"]),
     ("read", &["leader", "lease=1500/2000", "read-index", "follower", "token"]),
@@ -35,7 +36,8 @@ pub(crate) enum Guarantees {
     MayBeGivenUp,
 }
 
-/// Up to four settings that a cluster of `nodes` nodes accepts together with the `given` ones, and the result.
+/// Up to four settings that a cluster of `nodes` nodes accepts together with the `given` ones, and
+/// the result.
 pub(crate) fn drawn<P: Subject>(
     nodes: u8,
     given: &[(&str, &str)],

@@ -1,7 +1,8 @@
 //! The reference model for Redis clients: a store on one machine, written from the manual of Redis.
 //!
-//! Each key has one client, so its commands have one order, however long the run is. Only `FLUSHALL` of another client and
-//! expiry leave open what a key holds, so each key has a few possible values.
+//! Each key has one client, so its commands have one order, however long the run is. Only
+//! `FLUSHALL` of another client and expiry leave open what a key holds, so each key has a few
+//! possible values.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -30,9 +31,11 @@ pub(crate) struct Reference {
     keys: BTreeMap<String, Known>,
     /// The time span of each `FLUSHALL` that was not refused. A span without a response never ends.
     pub(crate) flushes: Vec<Range<Moment>>,
-    /// The increments of the shared counter that were acknowledged, and those that may have happened.
+    /// The increments of the shared counter that were acknowledged, and those that may have
+    /// happened.
     pub(crate) increments: (i64, i64),
-    /// Whether the policy or a fault loses acknowledged writes by design: any writes, or those to some keys.
+    /// Whether the policy or a fault loses acknowledged writes by design: any writes, or those to
+    /// some keys.
     pub(crate) is_void: bool,
     pub(crate) excused: BTreeSet<String>,
     /// The number of updates that were acknowledged and judged.
@@ -50,7 +53,8 @@ struct Known {
 struct Item {
     text: String,
     members: BTreeSet<String>,
-    /// The fields of a hash with their values, or the members of a sorted set with their scores of one digit.
+    /// The fields of a hash with their values, or the members of a sorted set with their scores of
+    /// one digit.
     entries: Vec<[String; 2]>,
     /// Whether the key has a deadline, and whether that is near.
     expires_soon: Option<bool>,
@@ -197,7 +201,8 @@ impl Reference {
     }
 }
 
-/// Whether a response matches the expected one. A remaining TTL may differ, because it depends on the clock.
+/// Whether a response matches the expected one. A remaining TTL may differ, because it depends on
+/// the clock.
 fn fits(name: &str, expected: &Response, response: &Response) -> bool {
     let asks_time = name.ends_with("ttl") || name.ends_with("time");
     expected == response

@@ -1,5 +1,6 @@
-//! Keeps `shapes.txt` complete. That file lists the kinds of input that nodes give to each state machine, and `check` has to deliver them
-//! all. So a new feature of the gateway cannot bypass the model checker.
+//! Keeps `shapes.txt` complete. That file lists the kinds of input that nodes give to each state
+//! machine, and `check` has to deliver them all. So a new feature of the gateway cannot bypass the
+//! model checker.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;

@@ -24,7 +24,8 @@ pub(crate) fn shrunk<P: Subject>(
         };
     let (mut plan, mut reason) = (plan, reason);
     let kind = |reason: &str| reason.split_once(':').map(|(kind, _)| kind.to_owned());
-    // A round goes on where the last one has found something: earlier candidates seldom begin to fail.
+    // A round goes on where the last one has found something: earlier candidates seldom begin to
+    // fail.
     let (mut from, mut has_shrunk) = (0, false);
     loop {
         let smaller =

@@ -38,7 +38,8 @@ pub(crate) struct Site<P: Subject> {
     cluster: Arc<Cluster>,
     process: Process<P>,
     pub(crate) disk: FaultyDisk,
-    /// Whether the node has yet to complete its first boot, and whether `node restore` has created its disk.
+    /// Whether the node has yet to complete its first boot, and whether `node restore` has created
+    /// its disk.
     is_new: bool,
     pub(crate) is_restored: bool,
     /// Whether the disk was replaced, and no boot has detected that yet.
@@ -144,11 +145,13 @@ pub(crate) const CONFIGURATION: u64 = 2;
 /// How often the status of a replica is renewed, as on a node.
 const REPORTED_EVERY: Duration = Duration::from_millis(5);
 
-/// The time that the loop takes for each byte that it decodes or writes, and that a disk takes for each byte.
+/// The time that the loop takes for each byte that it decodes or writes, and that a disk takes for
+/// each byte.
 const HANDLING: Duration = Duration::from_nanos(20);
 const WRITING: Duration = Duration::from_nanos(5);
 
-/// The buffer that all connections of a node share for unread responses. It is small, so that one client can fill it.
+/// The buffer that all connections of a node share for unread responses. It is small, so that one
+/// client can fill it.
 pub(crate) const UNREAD: usize = 2 << 20;
 
 const KEYS: Keys = Keys::Cluster(Secret([7; 32]));
@@ -238,8 +241,9 @@ impl<P: Subject> Site<P> {
     /// The node after its greeting.
     fn host(&mut self, started: Started<P, FaultyDisk>, own: Moment) -> Result<Node<P>, Stopped> {
         let (Started { store, wire, boot }, me, cluster) = (started, self.me, &*self.cluster);
-        // A replica may recover once more than needed. After a second loss, a peer that answers late may know a boot of the disk in
-        // between. Some of the policies that are not live never sync, and so keep the evidence of the first loss.
+        // A replica may recover once more than needed. After a second loss, a peer that answers
+        // late may know a boot of the disk in between. Some of the policies that are not live never
+        // sync, and so keep the evidence of the first loss.
         let may_doubt_again = self.losses > u32::from(self.policy.is_live());
         let is_whole = !self.has_forgotten && !self.may_refuse && !may_doubt_again;
         if let Some(evidence) = store.evidence().filter(|_| is_whole) {
@@ -406,7 +410,8 @@ impl<P: Subject> Site<P> {
         Ok(())
     }
 
-    /// A round of the driver's thread between two of the gateway's. Returns the time until the next.
+    /// A round of the driver's thread between two of the gateway's. Returns the time until the
+    /// next.
     fn round(
         &mut self,
         node: &mut Node<P>,
@@ -447,7 +452,8 @@ impl<P: Subject> Site<P> {
         self.paused_until = now + lasts;
     }
 
-    /// Whether the node runs on an old copy, and works with a peer that knows nothing of the lost data.
+    /// Whether the node runs on an old copy, and works with a peer that knows nothing of the lost
+    /// data.
     pub(crate) fn misleads_a_peer(&self) -> bool {
         let has_received = |node: &Node<P>| {
             node.main.driver.messages().received.iter().any(|(_, count)| *count > 0)
@@ -455,7 +461,8 @@ impl<P: Subject> Site<P> {
         self.has_forgotten && self.node().is_some_and(has_received)
     }
 
-    /// Whether the node runs on an old copy whose messages such a peer would accept. A node cannot know whether any has arrived.
+    /// Whether the node runs on an old copy whose messages such a peer would accept. A node cannot
+    /// know whether any has arrived.
     pub(crate) fn may_mislead_a_peer(&self) -> bool {
         self.has_forgotten && self.node().is_some_and(|it| it.main.driver.is_trusted_by_a_peer())
     }
@@ -512,7 +519,8 @@ impl<P: Subject> Site<P> {
         self.node().is_some_and(|node| node.hindrance.is_none())
     }
 
-    /// Whether the node is not ready because it has run on an old copy, and says that replicas may differ.
+    /// Whether the node is not ready because it has run on an old copy, and says that replicas may
+    /// differ.
     pub(crate) fn reports_divergence(&self) -> bool {
         let hindrance = self.node().and_then(|node| node.hindrance);
         self.losses > 0 && hindrance.is_some_and(|it| it.starts_with("replicas may differ"))

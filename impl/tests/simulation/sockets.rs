@@ -22,7 +22,8 @@ pub(crate) fn instant(at: Moment) -> Instant {
     *BASE + (at - BEGINNING)
 }
 
-/// Sets the clocks that the node's code reads outside its event loop. The wall clock is ahead by `ahead`.
+/// Sets the clocks that the node's code reads outside its event loop. The wall clock is ahead by
+/// `ahead`.
 pub(crate) fn set_clock(now: Moment, ahead: Duration) {
     time::simulate(Some((instant(now), Duration::from_nanos(now.0) + ahead)));
 }

@@ -24,7 +24,8 @@ use crate::simulation::{convergent, terms};
 
 /// A protocol under simulation.
 pub(crate) trait Subject: Hosted + Deployed + Copy {
-    /// Whether reads at any node are linearizable with the defaults of nodes. Otherwise those of one connection are in order.
+    /// Whether reads at any node are linearizable with the defaults of nodes. Otherwise those of
+    /// one connection are in order.
     const IS_LINEARIZABLE: bool = true;
 
     /// Whether a write is acknowledged that only one disk has.
@@ -81,7 +82,8 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
         true
     }
 
-    /// The keys whose acknowledged writes may be gone with a `lost` disk, or nothing if that may be any key.
+    /// The keys whose acknowledged writes may be gone with a `lost` disk, or nothing if that may be
+    /// any key.
     fn keys_at_stake(
         &self,
         _lost: &Self::Durable,
@@ -154,8 +156,8 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
         vec![(history.clone(), promised.to_vec())]
     }
 
-    /// An acknowledged update that is missing in the end, after the replicas have converged and `refused` have failed
-    /// disks.
+    /// An acknowledged update that is missing in the end, after the replicas have converged and
+    /// `refused` have failed disks.
     fn forgotten(
         _plan: &Plan<Self>,
         _history: &History,
@@ -360,7 +362,8 @@ impl Subject for Convergent {
             .is_some_and(|cell| cell.value() == Some(value.into()))
     }
 
-    /// The keys whose content is on no other disk. Without events, a replica on an old copy cannot save its removals from sets.
+    /// The keys whose content is on no other disk. Without events, a replica on an old copy cannot
+    /// save its removals from sets.
     fn keys_at_stake(&self, lost: &Self::Durable, survivors: &[Self::Durable]) -> Option<Vec<Key>> {
         let is_copied =
             |key: &Key, cell| survivors.iter().any(|it| it.cells.get(key) == Some(cell));
@@ -373,8 +376,8 @@ impl Subject for Convergent {
         self.propagation == Propagation::Events && self.converges()
     }
 
-    /// Restores from a peer's copy once all peers have the same updates. That may never happen if the lost replica relayed updates
-    /// between them.
+    /// Restores from a peer's copy once all peers have the same updates. That may never happen if
+    /// the lost replica relayed updates between them.
     fn restored(
         &self,
         lost: ReplicaId,

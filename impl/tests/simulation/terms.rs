@@ -1,8 +1,8 @@
 //! Leaderless requests with their own quorums and causal contexts, and the guarantees that remain.
 //!
-//! Every update and every read is judged as a separate operation: a `take` is a read and a deletion at two times. An
-//! update that the next one may miss, because of its small quorum, removes all guarantees from its register: a later
-//! version may be based on an older one.
+//! Every update and every read is judged as a separate operation: a `take` is a read and a deletion
+//! at two times. An update that the next one may miss, because of its small quorum, removes all
+//! guarantees from its register: a later version may be based on an older one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -69,8 +69,8 @@ impl<'a> Terms<'a> {
     }
 }
 
-/// The histories to judge: all requests with at least the configured quorums; and reads with larger quorums, together
-/// with the updates that they always find.
+/// The histories to judge: all requests with at least the configured quorums; and reads with larger
+/// quorums, together with the updates that they always find.
 pub(crate) fn judged(
     plan: &Plan<Leaderless>,
     history: &History,
@@ -185,7 +185,8 @@ enum Replaced {
     Anything,
 }
 
-/// An acknowledged value that is missing in the end, although no client has knowingly overwritten it.
+/// An acknowledged value that is missing in the end, although no client has knowingly overwritten
+/// it.
 pub(crate) fn forgotten(
     plan: &Plan<Leaderless>,
     history: &History,

@@ -1,4 +1,5 @@
-//! Sends every Redis command to each protocol, to find the shapes of input that random clients do not give.
+//! Sends every Redis command to each protocol, to find the shapes of input that random clients do
+//! not give.
 
 use std::time::Duration;
 
@@ -17,7 +18,8 @@ use super::cost::calm;
 use super::shapes::{forget, unlisted};
 use super::subject::{Subject, deployed};
 
-/// Random clients use neither empty keys and values nor other databases, so this sends each command with them.
+/// Random clients use neither empty keys and values nor other databases, so this sends each command
+/// with them.
 fn tour<P: Subject>() -> Option<String> {
     forget();
     let mut world = Simulation::new(&calm(0, deployed::<P>(3, &[]), Duration::ZERO));

@@ -1,4 +1,5 @@
-//! A cluster within the process: real state machines on one thread, without disks, with immediate delivery.
+//! A cluster within the process: real state machines on one thread, without disks, with immediate
+//! delivery.
 
 use std::collections::{HashMap, VecDeque};
 use std::net::{SocketAddr, TcpListener, UdpSocket};

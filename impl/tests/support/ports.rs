@@ -3,8 +3,8 @@
 use std::net::{IpAddr, TcpListener, UdpSocket};
 use std::sync::atomic::{AtomicU16, Ordering};
 
-/// A free port below the range for outgoing connections: so it is still free when a node binds it, also after a
-/// restart.
+/// A free port below the range for outgoing connections: so it is still free when a node binds it,
+/// also after a restart.
 pub(crate) fn free_port(ip: IpAddr) -> u16 {
     static CHOSEN: AtomicU16 = AtomicU16::new(0);
     // Processes that start one after another use different ranges. Those of demos begin at 22,000.

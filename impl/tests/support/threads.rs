@@ -123,8 +123,8 @@ impl Drop for Threads {
     }
 }
 
-/// Opens a node, and retries while its folder is locked. A process that another test starts at this moment holds all open files, and so
-/// the folder's lock, until it runs its own program.
+/// Opens a node, and retries while its folder is locked. A process that another test starts at this
+/// moment holds all open files, and so the folder's lock, until it runs its own program.
 fn open(cluster: &Cluster, options: &Options) -> Node {
     let started = Instant::now();
     loop {
@@ -139,8 +139,8 @@ fn open(cluster: &Cluster, options: &Options) -> Node {
     }
 }
 
-/// Runs `clients` clients at replica 0, one request at a time each, while `goes_on` returns true for the number of
-/// finished updates. Returns that number.
+/// Runs `clients` clients at replica 0, one request at a time each, while `goes_on` returns true
+/// for the number of finished updates. Returns that number.
 pub(crate) fn load(
     cluster: &Threads,
     clients: u64,

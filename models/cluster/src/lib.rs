@@ -1,8 +1,10 @@
-//! The model of a cluster: the replicas of any protocol, together with a network, disks, clocks and clients.
+//! The model of a cluster: the replicas of any protocol, together with a network, disks, clocks and
+//! clients.
 //!
-//! Every search explores this one model. The model knows no particular protocol. It treats a replica as a value that
-//! [`Protocol::step`] changes, and then carries out the effects of that step in order. The number of faults that may still happen is
-//! part of the state, so every bound is explicit and the search never skips a behaviour silently.
+//! Every search explores this one model. The model knows no particular protocol. It treats a
+//! replica as a value that [`Protocol::step`] changes, and then carries out the effects of that
+//! step in order. The number of faults that may still happen is part of the state, so every bound
+//! is explicit and the search never skips a behaviour silently.
 //!
 //! | Folder or file | Holds | Begin with |
 //! |---|---|---|
@@ -96,8 +98,10 @@ use holdfast_contract::vocabulary::ReplicaId;
 
 /// A cluster to explore: configuration, environment, clients and properties.
 ///
-/// It is a [`stateright::Model`]: `Cluster::new(scenario).checker().spawn_bfs().join().assert_properties()` panics if a
-/// property is violated, also where the scenario claims that. `models/examples/stateright.rs` is a whole program.
+/// It is a [`stateright::Model`]:
+/// `Cluster::new(scenario).checker().spawn_bfs().join().assert_properties()` panics if a property
+/// is violated, also where the scenario claims that. `models/examples/stateright.rs` is a whole
+/// program.
 ///
 /// | Property | To Stateright |
 /// |---|---|

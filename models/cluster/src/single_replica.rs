@@ -1,13 +1,14 @@
 //! The single-replica check, which explores one replica in isolation.
 //!
-//! Each protocol has a safety theorem, which describes the protocol as abstract actions. Whether a step of the real code matches
-//! those actions depends only on the replica that takes the step, and on stable facts, which never become false again. The other
-//! replicas therefore need not run. Instead, one real replica receives every input that correct [`Peers`] could send, in every
-//! order and any number of times. A state consists only of that replica and its disk, without a network (Guerraoui and Yabandeh,
-//! *Model Checking a Networked System Without the Network*, 2011).
+//! Each protocol has a safety theorem, which describes the protocol as abstract actions. Whether a
+//! step of the real code matches those actions depends only on the replica that takes the step, and
+//! on stable facts, which never become false again. The other replicas therefore need not run.
+//! Instead, one real replica receives every input that correct [`Peers`] could send, in every order
+//! and any number of times. A state consists only of that replica and its disk, without a network
+//! (Guerraoui and Yabandeh, *Model Checking a Networked System Without the Network*, 2011).
 //!
-//! The single-replica check is implemented as an ordinary cluster whose other replicas never start. So the search, traces,
-//! Stateright's Explorer and mutation testing need no second model.
+//! The single-replica check is implemented as an ordinary cluster whose other replicas never start.
+//! So the search, traces, Stateright's Explorer and mutation testing need no second model.
 
 use std::fmt;
 use std::sync::Arc;
@@ -32,9 +33,11 @@ pub struct Alone<P: Protocol> {
     pub protocol: P,
     /// The replica that runs.
     pub me: ReplicaId,
-    /// Its faults. Each of [`FaultBudget::forgets`] lets it doubt its disk as it is: every older copy is the disk of another state.
+    /// Its faults. Each of [`FaultBudget::forgets`] lets it doubt its disk as it is: every older
+    /// copy is the disk of another state.
     pub environment: Environment,
-    /// What has to hold, and the witnesses that have to be reached. They see no other replica, and no history of clients.
+    /// What has to hold, and the witnesses that have to be reached. They see no other replica, and
+    /// no history of clients.
     pub properties: Vec<Property<P>>,
     /// How long it takes.
     pub tier: Tier,
@@ -67,8 +70,9 @@ impl<P: Protocol> Alone<P> {
         }
     }
 
-    /// The same world with a further client for each of `operations`. The replica takes up the requests of at most `most` of these
-    /// clients, so a limit of 2 explores every pair. `has_taken_up` says whether a client's request has left a trace in the replica.
+    /// The same world with a further client for each of `operations`. The replica takes up the
+    /// requests of at most `most` of these clients, so a limit of 2 explores every pair.
+    /// `has_taken_up` says whether a client's request has left a trace in the replica.
     #[must_use]
     pub fn asking_any(
         self,
@@ -134,7 +138,8 @@ impl<P: Protocol> Cluster<P> {
         self.isolation().is_some_and(|it| it.me != replica)
     }
 
-    /// Adds the actions that only a replica alone has. Returns whether it may take any: not beyond the bounds.
+    /// Adds the actions that only a replica alone has. Returns whether it may take any: not beyond
+    /// the bounds.
     pub(crate) fn single_replica_actions(
         &self,
         state: &State<P>,

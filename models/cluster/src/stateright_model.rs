@@ -1,11 +1,12 @@
 //! The cluster as a [`stateright::Model`], for Stateright's checkers and its Explorer.
 //!
-//! The actions of a state are listed in `model/enabled.rs`, and `model/transition.rs` computes the next state. This file only passes
-//! Stateright's calls on to them.
+//! The actions of a state are listed in `model/enabled.rs`, and `model/transition.rs` computes the
+//! next state. This file only passes Stateright's calls on to them.
 //!
-//! Stateright's `eventually` accounts for neither faults nor fairness, so a liveness property is given to Stateright as an
-//! invariant of quiescent states. A scenario may also expect that a state is unreachable. `Property` is a released type without a
-//! field for that, so [`Cluster::new`] marks such a property in its description.
+//! Stateright's `eventually` accounts for neither faults nor fairness, so a liveness property is
+//! given to Stateright as an invariant of quiescent states. A scenario may also expect that a state
+//! is unreachable. `Property` is a released type without a field for that, so [`Cluster::new`]
+//! marks such a property in its description.
 
 use std::sync::atomic::Ordering;
 
@@ -71,8 +72,8 @@ impl<P: Narrate> Model for Cluster<P> {
     }
 }
 
-/// Limit of properties in one scenario: Stateright's conditions are plain functions, so each index needs one
-/// of its own.
+/// Limit of properties in one scenario: Stateright's conditions are plain functions, so each index
+/// needs one of its own.
 const MOST_PROPERTIES: usize = 30;
 
 type Condition<P> = fn(&Cluster<P>, &State<P>) -> bool;
@@ -87,7 +88,8 @@ impl<P: Protocol> Cluster<P> {
         }
         let is_true = self.judge(index, state);
         if property.is_liveness() {
-            // Stateright's `eventually` knows neither faults nor fairness. A bad state at rest refutes liveness all the same.
+            // Stateright's `eventually` knows neither faults nor fairness. A bad state at rest
+            // refutes liveness all the same.
             is_true || !self.is_quiescent(state)
         } else if property.is_witness() && !property.has_to_occur() {
             !is_true

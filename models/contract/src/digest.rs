@@ -1,6 +1,6 @@
-//! The hasher for protocol states. Its methods are never inlined, so they are compiled once, in this package, and not in each
-//! package that hashes a value. A protocol that is built without optimisation therefore hashes its states as fast as an optimised
-//! one.
+//! The hasher for protocol states. Its methods are never inlined, so they are compiled once, in
+//! this package, and not in each package that hashes a value. A protocol that is built without
+//! optimisation therefore hashes its states as fast as an optimised one.
 
 use std::fmt;
 use std::hash::{BuildHasher, Hasher};
@@ -16,7 +16,8 @@ macro_rules! passed_on {
     )* };
 }
 
-/// A hasher with a fixed seed: the same value has the same digest in every run of one program. It is not for storage.
+/// A hasher with a fixed seed: the same value has the same digest in every run of one program. It
+/// is not for storage.
 #[derive(Clone)]
 pub struct Digest(FoldHasher<'static>);
 

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Deserializer};
 
-/// Deserializes the last field of a durable state, which earlier releases did not write: its default if the data end
-/// before it. Those releases ignore what follows the fields that they know.
+/// Deserializes the last field of a durable state, which earlier releases did not write: its
+/// default if the data end before it. Those releases ignore what follows the fields that they know.
 ///
 /// # Errors
 /// None; the signature is that of `deserialize_with`.

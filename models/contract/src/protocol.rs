@@ -1,21 +1,27 @@
 //! The interface that every replication protocol implements: a protocol is a pure state machine.
 //!
-//! A replica's state is a plain value. Each step takes one input and a clock reading, updates that value, and returns effects,
-//! such as messages to send. A protocol never opens a socket, reads a clock or draws a random number itself. That is why the
-//! model checker can explore exactly the code that a node runs.
+//! A replica's state is a plain value. Each step takes one input and a clock reading, updates that
+//! value, and returns effects, such as messages to send. A protocol never opens a socket, reads a
+//! clock or draws a random number itself. That is why the model checker can explore exactly the
+//! code that a node runs.
 //!
-//! The code that runs the state machine is called its *driver*, and is either the model checker or a node. A driver has to
-//! guarantee the following:
+//! The code that runs the state machine is called its *driver*, and is either the model checker or
+//! a node. A driver has to guarantee the following:
 //!
-//! 1. It gives the replica one input at a time, and lets each step finish before the next one begins.
-//! 2. It carries out effects in the order of their fields. In particular, it saves the persisted state as safely as its
-//!    [`SyncPolicy`] requires before any message or reply of that step leaves the replica.
-//! 3. After a crash, it discards the replica's state, and restarts the replica from what is still on its disk.
-//! 4. It fires each armed timer once, at some later time. A timer may fire late, when the replica no longer needs it.
-//! 5. If a replica sends a message and then restarts, it does not receive the answer to that message after the restart, as on a
-//!    TCP connection.
+//! 1. It gives the replica one input at a time, and lets each step finish before the next one
+//!    begins.
+//! 2. It carries out effects in the order of their fields. In particular, it saves the persisted
+//!    state as safely as its [`SyncPolicy`] requires before any message or reply of that step
+//!    leaves the replica.
+//! 3. After a crash, it discards the replica's state, and restarts the replica from what is still
+//!    on its disk.
+//! 4. It fires each armed timer once, at some later time. A timer may fire late, when the replica
+//!    no longer needs it.
+//! 5. If a replica sends a message and then restarts, it does not receive the answer to that
+//!    message after the restart, as on a TCP connection.
 //!
-//! A driver guarantees nothing else about the network: messages may be lost, duplicated, delayed and reordered.
+//! A driver guarantees nothing else about the network: messages may be lost, duplicated, delayed
+//! and reordered.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -26,7 +32,8 @@ use crate::vocabulary::{Rename, Renaming};
 
 pub use holdfast_derive::{Choices, Kinds};
 
-/// An enum whose variants have names that can be listed, such as the type of a protocol's messages or timers.
+/// An enum whose variants have names that can be listed, such as the type of a protocol's messages
+/// or timers.
 pub trait Kinds {
     /// The names of all variants, in the order of their declaration.
     const KINDS: &'static [&'static str];
@@ -43,14 +50,15 @@ pub trait Kinds {
     }
 }
 
-/// A policy with a small, fixed set of values, which users select by name on command lines and in cluster files.
+/// A policy with a small, fixed set of values, which users select by name on command lines and in
+/// cluster files.
 pub trait Choices: Copy + 'static {
     /// All values with their names, in the order in which the variants are declared.
     const CHOICES: &'static [(&'static str, Self)];
 }
 
-/// A replication protocol. A value of the implementing type is the protocol's configuration, such as the cluster size, the
-/// policies and the enabled safeguards.
+/// A replication protocol. A value of the implementing type is the protocol's configuration, such
+/// as the cluster size, the policies and the enabled safeguards.
 pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// The state of one replica.
     type Replica: Clone + Debug + Eq + Hash + Send + Sync;
@@ -58,24 +66,26 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     type Durable: Clone + Debug + Eq + Hash + Send + Sync;
     /// A message between replicas.
     type Message: Clone + Debug + Eq + Hash + Ord + Send + Sync;
-    /// Identifies a timer. The protocol only arms timers, and the driver decides how long each one takes.
+    /// Identifies a timer. The protocol only arms timers, and the driver decides how long each one
+    /// takes.
     type Timer: Copy + Debug + Eq + Hash + Ord + Send + Sync;
 
-    /// The functions that rename replicas, clients and values in this protocol's states. The model checker uses them for symmetry
-    /// reduction, so no scenario can declare a symmetry if this is `None`.
+    /// The functions that rename replicas, clients and values in this protocol's states. The model
+    /// checker uses them for symmetry reduction, so no scenario can declare a symmetry if this is
+    /// `None`.
     #[cfg(feature = "model-checking")]
     const RENAMER: Option<Renamer<Self>> = None;
 
-    /// Returns [`Self::RENAMER`]. Only the type-erased protocol overrides this method, because its types are not known until run
-    /// time.
+    /// Returns [`Self::RENAMER`]. Only the type-erased protocol overrides this method, because its
+    /// types are not known until run time.
     #[cfg(feature = "model-checking")]
     #[doc(hidden)]
     fn renamer(&self) -> Option<Renamer<Self>> {
         Self::RENAMER
     }
 
-    /// In the single-replica check, the simulated peers of the one replica that runs. Only the protocol that wraps a replica for
-    /// that check overrides this method.
+    /// In the single-replica check, the simulated peers of the one replica that runs. Only the
+    /// protocol that wraps a replica for that check overrides this method.
     #[cfg(feature = "model-checking")]
     #[doc(hidden)]
     fn isolation(&self) -> Option<&dyn std::any::Any> {
@@ -85,11 +95,12 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// The number of replicas. Their ids are 0 to `replicas - 1`.
     fn replicas(&self) -> u8;
 
-    /// Whether `timer` only resends messages, or makes the replica suspect that another replica has failed.
+    /// Whether `timer` only resends messages, or makes the replica suspect that another replica has
+    /// failed.
     fn purpose(&self, timer: Self::Timer) -> Purpose;
 
-    /// Starts replica `me`, whose clock reads `now`. `durable` is the state that survived on its disk, or `None` if the replica
-    /// starts for the first time.
+    /// Starts replica `me`, whose clock reads `now`. `durable` is the state that survived on its
+    /// disk, or `None` if the replica starts for the first time.
     fn start(
         &self,
         me: ReplicaId,
@@ -98,12 +109,14 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         effects: &mut Effects<Self>,
     ) -> Self::Replica;
 
-    /// Decides whether a restarting replica has to recover because its disk may have lost synced data. If so, returns the durable
-    /// state that replaces `durable`, and that records the recovery. Returns `None` if the replica can trust its disk. The driver
-    /// calls this before every start except the first, and syncs the returned state before it starts the replica.
+    /// Decides whether a restarting replica has to recover because its disk may have lost synced
+    /// data. If so, returns the durable state that replaces `durable`, and that records the
+    /// recovery. Returns `None` if the replica can trust its disk. The driver calls this before
+    /// every start except the first, and syncs the returned state before it starts the replica.
     ///
-    /// `is_short` is true if the driver has evidence that synced data is missing. `nonce` is a number that this replica has never
-    /// been given before. It does not come from the disk, because the disk may be an old copy whose numbers were already used.
+    /// `is_short` is true if the driver has evidence that synced data is missing. `nonce` is a
+    /// number that this replica has never been given before. It does not come from the disk,
+    /// because the disk may be an old copy whose numbers were already used.
     fn doubting(
         &self,
         _durable: &Self::Durable,
@@ -113,8 +126,9 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         None
     }
 
-    /// The state that a replica finds on its disk if a crash interrupts it while it replaces `earlier` by `later`. Returns `None`
-    /// if the save is atomic, so that the replica finds one of those two states. Only the model checker calls this.
+    /// The state that a replica finds on its disk if a crash interrupts it while it replaces
+    /// `earlier` by `later`. Returns `None` if the save is atomic, so that the replica finds one of
+    /// those two states. Only the model checker calls this.
     #[cfg(feature = "model-checking")]
     fn half_saved(
         &self,
@@ -124,8 +138,9 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         None
     }
 
-    /// Whether `receiver` will ignore `message` whenever it arrives, whatever happens until then, including crashes. The model
-    /// checker drops such messages, so that it has fewer states to explore. Returning `false` is always correct.
+    /// Whether `receiver` will ignore `message` whenever it arrives, whatever happens until then,
+    /// including crashes. The model checker drops such messages, so that it has fewer states to
+    /// explore. Returning `false` is always correct.
     fn is_obsolete(
         &self,
         _message: &Self::Message,
@@ -135,14 +150,15 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         false
     }
 
-    /// The message that notifies a replica that `durable`, which it persisted with [`SyncPolicy::Lazy`], has been synced. The
-    /// driver delivers it as a message from the replica itself. Returns `None` if the replica needs no notification.
+    /// The message that notifies a replica that `durable`, which it persisted with
+    /// [`SyncPolicy::Lazy`], has been synced. The driver delivers it as a message from the replica
+    /// itself. Returns `None` if the replica needs no notification.
     fn synced(&self, _durable: &Self::Durable) -> Option<Self::Message> {
         None
     }
 
-    /// Whether the model leaves a message in flight if its receiver ignores it, on a network that delivers at most once. Only the
-    /// adapter for Stateright's actors offers this.
+    /// Whether the model leaves a message in flight if its receiver ignores it, on a network that
+    /// delivers at most once. Only the adapter for Stateright's actors offers this.
     #[doc(hidden)]
     fn ignored_messages_stay(&self) -> bool {
         false
@@ -150,8 +166,8 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
 
     /// Handles one input: updates `replica`, and adds what the driver has to do to `effects`.
     ///
-    /// The step must be deterministic, and must accept every input in every state. A stale input, such as an outdated message,
-    /// must change nothing.
+    /// The step must be deterministic, and must accept every input in every state. A stale input,
+    /// such as an outdated message, must change nothing.
     ///
     /// # Panics
     /// If the replica's own state is inconsistent. No input can cause that.
@@ -164,8 +180,9 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
         effects: &mut Effects<Self>,
     );
 
-    /// Handles one input as [`Self::step`] does, on a machine whose wall clock may have been corrected. Nodes and the model
-    /// checker call this method. By default the protocol gets only the monotonic clock, so override it if you need the time of day.
+    /// Handles one input as [`Self::step`] does, on a machine whose wall clock may have been
+    /// corrected. Nodes and the model checker call this method. By default the protocol gets only
+    /// the monotonic clock, so override it if you need the time of day.
     fn step_at(
         &self,
         me: ReplicaId,
@@ -199,10 +216,12 @@ impl Readings {
 /// What a timer is for. This determines how often the model checker lets the timer fire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Purpose {
-    /// The timer makes the replica resend messages that may have been lost. It is harmless whenever it fires.
+    /// The timer makes the replica resend messages that may have been lost. It is harmless whenever
+    /// it fires.
     Progress,
-    /// The timer makes the replica suspect another replica that has sent nothing for too long. The other replica may only be
-    /// slow, so the model checker counts each firing as one of the scenario's limited number of faults.
+    /// The timer makes the replica suspect another replica that has sent nothing for too long. The
+    /// other replica may only be slow, so the model checker counts each firing as one of the
+    /// scenario's limited number of faults.
     Suspicion,
 }
 
@@ -218,8 +237,8 @@ pub enum Input<P: Protocol> {
     },
     /// A message from another replica.
     Message {
-        /// The sender. It is the receiving replica itself only for the notification that its disk has finished a sync: see
-        /// [`Protocol::synced`].
+        /// The sender. It is the receiving replica itself only for the notification that its disk
+        /// has finished a sync: see [`Protocol::synced`].
         from: ReplicaId,
         /// The message.
         message: P::Message,
@@ -228,16 +247,19 @@ pub enum Input<P: Protocol> {
     Timeout(P::Timer),
 }
 
-/// The actions that a replica asks its driver to take after a step. The driver takes them in the order of the fields.
+/// The actions that a replica asks its driver to take after a step. The driver takes them in the
+/// order of the fields.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Effects<P: Protocol> {
-    /// The durable state to save. The driver saves it before it carries out any of the other effects.
+    /// The durable state to save. The driver saves it before it carries out any of the other
+    /// effects.
     pub persist: Option<Persist<P::Durable>>,
     /// Messages to other replicas.
     pub send: Vec<(ReplicaId, P::Message)>,
     /// Replies to clients.
     pub reply: Vec<(ClientId, Reply)>,
-    /// Timers to arm. If a timer is already armed, the driver may either restart it or leave it running.
+    /// Timers to arm. If a timer is already armed, the driver may either restart it or leave it
+    /// running.
     pub arm: Vec<P::Timer>,
 }
 
@@ -255,8 +277,8 @@ pub struct Persist<D> {
 pub enum SyncPolicy {
     /// The state is synced to stable storage, so it survives any crash.
     BeforeRelease,
-    /// The state is only written to the operating system. Until it is synced, it survives a crash of the process, but not a crash
-    /// of the machine.
+    /// The state is only written to the operating system. Until it is synced, it survives a crash
+    /// of the process, but not a crash of the machine.
     Lazy,
 }
 
@@ -267,7 +289,8 @@ impl<P: Protocol> Effects<P> {
         Self { persist: None, send: Vec::new(), reply: Vec::new(), arm: Vec::new() }
     }
 
-    /// Replaces the state to save. If an earlier part of the step has asked for a sync, the new state is synced too.
+    /// Replaces the state to save. If an earlier part of the step has asked for a sync, the new
+    /// state is synced too.
     pub fn save(&mut self, persist: Persist<P::Durable>) {
         let sync =
             self.persist.as_ref().map_or(persist.sync, |earlier| earlier.sync.min(persist.sync));
@@ -283,8 +306,8 @@ impl<P: Protocol> Effects<P> {
             && self.arm.is_empty()
     }
 
-    /// The number of effects that are visible outside the process: one for saving the state, and one for each message and each
-    /// reply. Timers do not count.
+    /// The number of effects that are visible outside the process: one for saving the state, and
+    /// one for each message and each reply. Timers do not count.
     #[must_use]
     pub const fn outward_count(&self) -> usize {
         self.persist.is_some() as usize + self.send.len() + self.reply.len()
@@ -292,8 +315,8 @@ impl<P: Protocol> Effects<P> {
 }
 
 #[cfg(feature = "model-checking")]
-/// The functions that apply a renaming of replicas, clients and values to each of a protocol's types, for the model checker's
-/// symmetry reduction.
+/// The functions that apply a renaming of replicas, clients and values to each of a protocol's
+/// types, for the model checker's symmetry reduction.
 #[derive(Debug)]
 pub struct Renamer<P: Protocol> {
     /// Renames the protocol's configuration.

@@ -1,8 +1,9 @@
-//! Safeguards are safety mechanisms that the model checker can turn off, to show which bug each one prevents. This module
-//! provides the code with which a protocol declares its safeguards, so that they work the same way in every protocol.
+//! Safeguards are safety mechanisms that the model checker can turn off, to show which bug each one
+//! prevents. This module provides the code with which a protocol declares its safeguards, so that
+//! they work the same way in every protocol.
 
-/// Declares the safeguards of a protocol, each with what it does: `Safeguard`, and `Safeguards`, the
-/// set of those that are on.
+/// Declares the safeguards of a protocol, each with what it does: `Safeguard`, and `Safeguards`,
+/// the set of those that are on.
 #[macro_export]
 macro_rules! safeguards {
     ($($(#[doc = $what:literal])* $name:ident,)+) => {

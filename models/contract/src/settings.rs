@@ -1,7 +1,9 @@
-//! Settings present a protocol's configuration as a list of names with values, such as `ack majority`.
+//! Settings present a protocol's configuration as a list of names with values, such as
+//! `ack majority`.
 //!
-//! A protocol lists all its settings in one [`Table`]. Command lines, cluster files, the presets that imitate existing databases,
-//! and reports all use that table to parse and print configurations.
+//! A protocol lists all its settings in one [`Table`]. Command lines, cluster files, the presets
+//! that imitate existing databases, and reports all use that table to parse and print
+//! configurations.
 
 mod deployed;
 mod spelt;
@@ -34,7 +36,8 @@ pub struct Setting<C> {
     pub names: Vec<&'static str>,
     /// What each of these values means, in the same order. Empty if nothing is said.
     pub meanings: Vec<&'static str>,
-    /// Whether it is a size, such as the number of replicas: defaults of other settings may depend on it.
+    /// Whether it is a size, such as the number of replicas: defaults of other settings may depend
+    /// on it.
     pub is_size: bool,
     /// Whether its value is a list of names, with commas between them.
     pub is_list: bool,
@@ -79,7 +82,8 @@ impl fmt::Display for Misfit {
 impl std::error::Error for Misfit {}
 
 impl<C: 'static> Setting<C> {
-    /// A setting that is a field of the configuration. `usage` is its name with that of its value: `ack-means <WHAT>`.
+    /// A setting that is a field of the configuration. `usage` is its name with that of its value:
+    /// `ack-means <WHAT>`.
     #[must_use]
     pub fn new<T: Spelt + 'static>(
         usage: &'static str,
@@ -185,7 +189,8 @@ impl<C> fmt::Debug for Setting<C> {
     }
 }
 
-/// Settings that are fields of `Self`: what each decides, the field, its usage, and for numbers a range.
+/// Settings that are fields of `Self`: what each decides, the field, its usage, and for numbers a
+/// range.
 ///
 /// ```text
 /// settings![

@@ -1,4 +1,5 @@
-//! Derive macros for the types of a protocol. With them, a new field or message has to be written in only one place.
+//! Derive macros for the types of a protocol. With them, a new field or message has to be written
+//! in only one place.
 //!
 //! The derived traits are defined in `holdfast-contract`, which also re-exports these macros.
 

@@ -1,7 +1,7 @@
 //! Property-test strategies for the types that all protocols share.
 //!
-//! Most generated values come from a small range, so that two inputs often refer to the same key, position or replica. The remaining
-//! values are at the limits of their types.
+//! Most generated values come from a small range, so that two inputs often refer to the same key,
+//! position or replica. The remaining values are at the limits of their types.
 
 use std::fmt::Debug;
 
@@ -25,7 +25,8 @@ pub fn positions() -> impl Strategy<Value = LogPosition> {
     numbers().prop_map(LogPosition)
 }
 
-/// Replicas, also such as no configuration and no [set](holdfast_contract::vocabulary::ReplicaSet) can hold.
+/// Replicas, also such as no configuration and no [set](holdfast_contract::vocabulary::ReplicaSet)
+/// can hold.
 pub fn replicas() -> impl Strategy<Value = ReplicaId> {
     prop_oneof![12 => 0..4_u8, 1 => 4..16_u8, 1 => Just(16), 1 => Just(u8::MAX)].prop_map(ReplicaId)
 }

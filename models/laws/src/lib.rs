@@ -1,10 +1,13 @@
-//! Property tests for the laws of the [contract](holdfast_contract::protocol) that every protocol must follow.
+//! Property tests for the laws of the [contract](holdfast_contract::protocol) that every protocol
+//! must follow.
 //!
-//! The laws are that a replica accepts every input in every state, that its steps are deterministic, and that a message stays
-//! irrelevant to a replica once the protocol has declared it obsolete.
+//! The laws are that a replica accepts every input in every state, that its steps are
+//! deterministic, and that a message stays irrelevant to a replica once the protocol has declared
+//! it obsolete.
 //!
-//! To test these laws, a protocol's tests build [`Laws`], mostly from the strategies in [`generate`], and have one test that calls
-//! each law. Every step runs on a [`Bench`], which checks the protocol's invariants.
+//! To test these laws, a protocol's tests build [`Laws`], mostly from the strategies in
+//! [`generate`], and have one test that calls each law. Every step runs on a [`Bench`], which
+//! checks the protocol's invariants.
 
 mod by_trait;
 pub mod generate;
@@ -95,8 +98,8 @@ impl<P: Invariants> Laws<P> {
         )
     }
 
-    /// Every input is legal in every state: none causes a panic or violates an invariant, and the replica can start
-    /// again from what it has persisted.
+    /// Every input is legal in every state: none causes a panic or violates an invariant, and the
+    /// replica can start again from what it has persisted.
     ///
     /// # Panics
     /// With the shortest life that was found, if the law is broken.
@@ -124,7 +127,8 @@ impl<P: Invariants> Laws<P> {
         });
     }
 
-    /// A message does nothing if its sender is one of `strangers`, which are named for a replica: those that cannot have sent it.
+    /// A message does nothing if its sender is one of `strangers`, which are named for a replica:
+    /// those that cannot have sent it.
     ///
     /// # Panics
     /// With the shortest life that was found, if the law is broken.
@@ -151,7 +155,8 @@ impl<P: Invariants> Laws<P> {
     /// The only replica of a cluster does not doubt its disk: only other replicas can end a doubt.
     ///
     /// # Panics
-    /// With the shortest life that was found, if the law is broken; and if no replica was the only one.
+    /// With the shortest life that was found, if the law is broken; and if no replica was the only
+    /// one.
     pub fn an_only_replica_never_recovers(&self) {
         let found = Cell::new(false);
         check(&self.lives(), |life| {
@@ -167,11 +172,11 @@ impl<P: Invariants> Laws<P> {
         assert!(found.get(), "no replica was the only one");
     }
 
-    /// A message that its receiver calls obsolete does nothing, neither at once nor after any later events. At most it
-    /// restarts a timer that is armed.
+    /// A message that its receiver calls obsolete does nothing, neither at once nor after any later
+    /// events. At most it restarts a timer that is armed.
     ///
-    /// Only messages count that `may_arrive` at a replica in this state: a protocol may rely on what its other replicas
-    /// never send.
+    /// Only messages count that `may_arrive` at a replica in this state: a protocol may rely on
+    /// what its other replicas never send.
     ///
     /// # Panics
     /// With the shortest life that was found, if the law is broken; and if no message was obsolete.

@@ -1,8 +1,11 @@
-//! The *shapes* of an input, which say what kind of input it is without its particular keys and numbers.
+//! The *shapes* of an input, which say what kind of input it is without its particular keys and
+//! numbers.
 //!
-//! A shape is the input's variant together with one trait, as in `Write: an empty value` or `Transact: reads the reserved key salt`. The
-//! simulation of whole nodes lists the shapes that nodes give to each state machine, and a test of `check` requires that its random
-//! runs deliver every one of them. The functions here name every field, so a new field does not compile until it has a shape.
+//! A shape is the input's variant together with one trait, as in `Write: an empty value` or
+//! `Transact: reads the reserved key salt`. The simulation of whole nodes lists the shapes that
+//! nodes give to each state machine, and a test of `check` requires that its random runs deliver
+//! every one of them. The functions here name every field, so a new field does not compile until it
+//! has a shape.
 
 use std::cmp::Ordering;
 use std::fmt::{self, Debug, Write};
@@ -144,8 +147,8 @@ const fn length(bytes: &[u8]) -> &'static str {
     }
 }
 
-/// The name of an enum's variant, with those of the variants that it wraps, as in `Log Append`. The fields are not printed, because a
-/// message may hold a whole store.
+/// The name of an enum's variant, with those of the variants that it wraps, as in `Log Append`. The
+/// fields are not printed, because a message may hold a whole store.
 fn variant(value: &impl Debug) -> String {
     struct Name(String);
     impl Write for Name {

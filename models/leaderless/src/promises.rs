@@ -1,5 +1,5 @@
-//! States the protocol's guarantees: the settings and faults under which each property must hold, and what the cluster must achieve
-//! once faults end.
+//! States the protocol's guarantees: the settings and faults under which each property must hold,
+//! and what the cluster must achieve once faults end.
 
 use crate::check::predicates::{Moment, have_converged};
 use crate::check::properties::*;
@@ -176,8 +176,8 @@ impl Leaderless {
             && (self.deletion == Deletion::Tombstone || !under.asks(is_deletion))
     }
 
-    /// Whether a write that begins after another one was acknowledged gets a later version. One that bypasses the agreement
-    /// does not.
+    /// Whether a write that begins after another one was acknowledged gets a later version. One
+    /// that bypasses the agreement does not.
     fn orders_writes(&self, under: &Conditions) -> bool {
         // A coordinator that restarts takes a late copy of a request for a new one.
         let happens_once =
@@ -191,8 +191,8 @@ impl Leaderless {
             && happens_once
     }
 
-    /// The same for every write that some replica has stored. A write that was reported as failed may live on with a higher version than
-    /// the next one, and replace that.
+    /// The same for every write that some replica has stored. A write that was reported as failed
+    /// may live on with a higher version than the next one, and replace that.
     fn orders_stored_writes(&self, under: &Conditions) -> bool {
         self.orders_writes(under) && self.partial != PartialWrite::Failed
     }
@@ -247,7 +247,8 @@ impl Recovering for Leaderless {
         }
     }
 
-    /// With commit wait, a coordinator waits until its clock has passed a version, which may come from the fastest clock.
+    /// With commit wait, a coordinator waits until its clock has passed a version, which may come
+    /// from the fastest clock.
     fn ticks_per_round(view: &Moment<'_>) -> u64 {
         let Versions::CommitWait { uncertainty } = view.protocol().versions else { return 1 };
         let clocks = || view.ids().flat_map(|id| [view.clock(id).0, view.wall_clock(id).0]);

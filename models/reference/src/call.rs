@@ -86,7 +86,8 @@ pub(crate) fn calls<'a>(history: &'a History, reference: &Reference) -> Vec<Call
     calls
 }
 
-/// A cluster may refuse any request, which then must have no effect. Only a refusal that describes the data has to be explained.
+/// A cluster may refuse any request, which then must have no effect. Only a refusal that describes
+/// the data has to be explained.
 const fn matters(operation: &Operation, outcome: Option<&Outcome>) -> bool {
     match (operation, outcome) {
         (Operation::AddReplica(_) | Operation::RemoveReplica(_), _) => false,

@@ -1,8 +1,9 @@
 //! Specifies replicated registers, counters, sets and texts.
 //!
-//! An answer depends on the updates that its replica had applied. A history gives two bounds for those updates. The replica *may* have
-//! applied any update that began before the answer. It *must* have applied what it had acknowledged or shown before, together with the
-//! causes of those updates. After a recovery, it must have applied every acknowledged update.
+//! An answer depends on the updates that its replica had applied. A history gives two bounds for
+//! those updates. The replica *may* have applied any update that began before the answer. It *must*
+//! have applied what it had acknowledged or shown before, together with the causes of those
+//! updates. After a recovery, it must have applied every acknowledged update.
 
 use std::collections::BTreeSet;
 
@@ -231,7 +232,8 @@ impl Answer<'_> {
         for uncertain in self.possible().filter(|it| !self.past[self.at][*it]) {
             sums = sums.into_iter().flat_map(|sum| [sum, sum + amount(uncertain)]).collect();
         }
-        // A replica also refuses an addition once its increments or its decrements total more than a `u64`.
+        // A replica also refuses an addition once its increments or its decrements total more than
+        // a `u64`.
         let volume: i128 = self.possible().chain([self.at]).map(|it| amount(it).abs()).sum();
         if *outcome == Outcome::Refused(Refusal::OutOfRange) && volume > u64::MAX.into() {
             return Ok(());
@@ -270,7 +272,8 @@ impl Answer<'_> {
         })
     }
 
-    /// An erasure answers with the element that it removes. If each edit has seen the one before, the text is that of a single editor.
+    /// An erasure answers with the element that it removes. If each edit has seen the one before,
+    /// the text is that of a single editor.
     fn of_text(&self, overwrites: Overwrites) -> Result<(), String> {
         let (calls, own) = (self.calls, self.calls[self.at].operation);
         let erases = |later: usize, insertion: usize| {

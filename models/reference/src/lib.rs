@@ -1,8 +1,10 @@
 //! The reference: a specification of the answers that clients may get from a replicated store.
 //!
-//! It sees only a [`History`] of requests and answers, and calls no code of the store or of a protocol. So it cannot share a bug with
-//! them. `store` says what each request does to a single store, `ttl` how long a key lasts, and `time_of_day` what time scripts see. `ordered` requires one order of all
-//! updates that explains every answer. `convergent` specifies the replicated data types, which have no such order.
+//! It sees only a [`History`] of requests and answers, and calls no code of the store or of a
+//! protocol. So it cannot share a bug with them. `store` says what each request does to a single
+//! store, `ttl` how long a key lasts, and `time_of_day` what time scripts see. `ordered` requires
+//! one order of all updates that explains every answer. `convergent` specifies the replicated data
+//! types, which have no such order.
 //!
 //! ```
 //! use holdfast_contract::consistency::History;
@@ -39,7 +41,8 @@ pub use register::is_special;
 pub use ttl::ttls;
 
 impl Reference {
-    /// Checks every answer in `history`. A request without an answer may take effect at any later time, or never.
+    /// Checks every answer in `history`. A request without an answer may take effect at any later
+    /// time, or never.
     #[must_use]
     pub fn check(&self, history: &History) -> Verdict {
         let mut calls = call::calls(history, self);

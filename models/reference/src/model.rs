@@ -6,11 +6,14 @@ use holdfast_contract::consistency::{OperationId, Phase};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Consistency {
-    /// Each update takes effect atomically between its request and its answer. A read sees a snapshot that is this fresh.
+    /// Each update takes effect atomically between its request and its answer. A read sees a
+    /// snapshot that is this fresh.
     Serializable(Freshness),
-    /// Updates also read from a snapshot. An update commits only if the keys that it writes are unchanged since that snapshot.
+    /// Updates also read from a snapshot. An update commits only if the keys that it writes are
+    /// unchanged since that snapshot.
     SnapshotIsolation(Freshness),
-    /// Each replica answers from the updates that it has received, and receives them in causal order.
+    /// Each replica answers from the updates that it has received, and receives them in causal
+    /// order.
     Convergent(Overwrites),
 }
 
@@ -43,7 +46,8 @@ pub enum Overwrites {
     Any,
 }
 
-/// A consistency model, together with what is known about the cluster's clocks. Times are ticks since the history began.
+/// A consistency model, together with what is known about the cluster's clocks. Times are ticks
+/// since the history began.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Reference {
     pub(crate) consistency: Consistency,
@@ -78,21 +82,23 @@ impl Reference {
         Self { wall_clocks: (slowest, fastest), ..self }
     }
 
-    /// States that all keys share one log, and that a session token is a position in that log. Otherwise, the model holds for each key
-    /// separately, unless a request spans several keys.
+    /// States that all keys share one log, and that a session token is a position in that log.
+    /// Otherwise, the model holds for each key separately, unless a request spans several keys.
     #[must_use]
     pub const fn with_one_log(self) -> Self {
         Self { has_one_log: true, ..self }
     }
 
-    /// States that one leader measures all TTLs, and never restarts. Then no TTL may last longer than was asked.
+    /// States that one leader measures all TTLs, and never restarts. Then no TTL may last longer
+    /// than was asked.
     #[must_use]
     pub const fn with_one_leader(self) -> Self {
         Self { has_one_leader: true, ..self }
     }
 
-    /// States that the cluster had recovered from all faults at `time`, before the requests of `phase` and later phases. Those
-    /// requests must see every acknowledged update, and no TTL may last longer than if it had been set at `time`.
+    /// States that the cluster had recovered from all faults at `time`, before the requests of
+    /// `phase` and later phases. Those requests must see every acknowledged update, and no TTL may
+    /// last longer than if it had been set at `time`.
     #[must_use]
     pub const fn recovered_before(self, phase: Phase, time: u64) -> Self {
         Self { recovered: Some((phase, time)), ..self }

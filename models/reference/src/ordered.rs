@@ -1,7 +1,8 @@
 //! Searches for one order of all updates that explains every answer (Wing and Gong, 1993).
 //!
-//! The order grows by one update, or by the expiry of one key. An update may come next once all calls that were answered before it
-//! began are explained. A call that changes nothing is explained by the first state that is fresh enough and gives its answer.
+//! The order grows by one update, or by the expiry of one key. An update may come next once all
+//! calls that were answered before it began are explained. A call that changes nothing is explained
+//! by the first state that is fresh enough and gives its answer.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +15,8 @@ use crate::model::{Freshness, Verdict};
 use crate::register::is_special;
 use crate::store::{Store, Writes, execute, keys};
 
-/// The search is exponential in the number of updates without an answer, so it gives up after this many detours.
+/// The search is exponential in the number of updates without an answer, so it gives up after this
+/// many detours.
 const MOST_DETOURS: usize = 20_000;
 
 /// A call, with the constraints on its place in the order.
@@ -37,11 +39,13 @@ enum Access {
     Atomic,
     /// Its answer shows that it has only read.
     ReadOnly,
-    /// It reads a key that a transaction watches from there on. It is a step of the order, so that a later expiry counts as a change.
+    /// It reads a key that a transaction watches from there on. It is a step of the order, so that
+    /// a later expiry counts as a change.
     Watched,
     /// It reads a snapshot, and writes later.
     Transaction,
-    /// It either reads and writes in one place, or its condition fails in a snapshot. Its answer does not show which.
+    /// It either reads and writes in one place, or its condition fails in a snapshot. Its answer
+    /// does not show which.
     Conditional,
 }
 
@@ -53,9 +57,11 @@ struct Prefix {
     explained: FixedBitSet,
     /// The updates that have read a snapshot, and whose written keys are unchanged since then.
     prepared: FixedBitSet,
-    /// For each key that some transaction watches, a lower bound for the log position of its last change.
+    /// For each key that some transaction watches, a lower bound for the log position of its last
+    /// change.
     changed: BTreeMap<Key, LogPosition>,
-    /// A lower bound for the log position of the prefix's end. It stays 0 if no transaction watches a key.
+    /// A lower bound for the log position of the prefix's end. It stays 0 if no transaction watches
+    /// a key.
     position: LogPosition,
 }
 
@@ -77,7 +83,8 @@ pub(crate) fn check(calls: &[Call<'_>], reads: Freshness, updates: Option<Freshn
         position: LogPosition::ZERO,
         store: Store::new(),
     };
-    // Each prefix comes with the unanswered updates in it. Of two equal prefixes, one that has used more of them is no better.
+    // Each prefix comes with the unanswered updates in it. Of two equal prefixes, one that has used
+    // more of them is no better.
     let mut stack = vec![(search.with_reads(empty), FixedBitSet::with_capacity(calls.len()))];
     let mut known: FxHashMap<Prefix, Vec<FixedBitSet>> = FxHashMap::default();
     let (mut furthest, mut stuck) = (0, Vec::new());
@@ -112,7 +119,8 @@ fn constrained<'a>(
     let keys = keys(call.operation);
     let snapshot = if is_read(call.operation) { Some(reads) } else { updates };
     let snapshot = snapshot.filter(|_| !call.is_final);
-    // `WATCH` names the position of a read. It protects what was read only if the read includes all updates up to that position.
+    // `WATCH` names the position of a read. It protects what was read only if the read includes all
+    // updates up to that position.
     let is_watched = is_read(call.operation)
         && all.iter().flat_map(watches).any(|(_, since)| *since == call.position);
     let is_logged_by = |other: &Call<'a>, position| {
@@ -158,7 +166,8 @@ fn watches<'a>(call: &Call<'a>) -> &'a [(Key, LogPosition)] {
 }
 
 impl Constrained<'_> {
-    /// The results that the call may have directly after `prefix`. There are none while one of its keys has to expire first.
+    /// The results that the call may have directly after `prefix`. There are none while one of its
+    /// keys has to expire first.
     fn results(&self, prefix: &Prefix) -> Vec<(Outcome, Writes)> {
         let mut entries = self.keys.iter().filter_map(|key| prefix.store.get(key));
         if !self.may_find_expired
@@ -194,7 +203,8 @@ impl Constrained<'_> {
 }
 
 impl Search<'_> {
-    /// The prefixes that are one step longer, the most promising first, each with the unanswered update that it adds.
+    /// The prefixes that are one step longer, the most promising first, each with the unanswered
+    /// update that it adds.
     fn successors(&self, prefix: &Prefix, used: &FixedBitSet) -> Vec<(Prefix, Option<usize>)> {
         let mut successors = Vec::new();
         for (at, it) in self.calls.iter().enumerate() {
@@ -228,8 +238,8 @@ impl Search<'_> {
         successors
     }
 
-    /// Applies `writes`, which are at `position` of the log if that is not 0. An expiry is such a write, too. Its position is not known,
-    /// but comes after all positions of the prefix.
+    /// Applies `writes`, which are at `position` of the log if that is not 0. An expiry is such a
+    /// write, too. Its position is not known, but comes after all positions of the prefix.
     fn with_writes(&self, mut prefix: Prefix, writes: Writes, position: LogPosition) -> Prefix {
         let written_at =
             if position == LogPosition::ZERO { prefix.position.next() } else { position };
@@ -254,7 +264,8 @@ impl Search<'_> {
         self.with_reads(prefix)
     }
 
-    /// Lets every call read the store that may do so and then gets its answer. Reading later would explain nothing more.
+    /// Lets every call read the store that may do so and then gets its answer. Reading later would
+    /// explain nothing more.
     fn with_reads(&self, mut prefix: Prefix) -> Prefix {
         loop {
             let before = prefix.explained.clone();

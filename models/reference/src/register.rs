@@ -1,4 +1,5 @@
-//! Specifies the names under which a transaction reads and writes TTLs, clocks and whole databases, and what counts as a number.
+//! Specifies the names under which a transaction reads and writes TTLs, clocks and whole databases,
+//! and what counts as a number.
 
 use holdfast_contract::vocabulary::{Key, Value};
 

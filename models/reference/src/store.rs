@@ -20,7 +20,8 @@ pub(crate) struct Entry {
 /// New entries, in order. `None` deletes a key.
 pub(crate) type Writes = Vec<(Key, Option<Entry>)>;
 
-/// The answers that `call` may get, each with its writes. There are several only if it compares deadlines.
+/// The answers that `call` may get, each with its writes. There are several only if it compares
+/// deadlines.
 pub(crate) fn execute(store: &Store, call: &Call<'_>) -> Vec<(Outcome, Writes)> {
     let (operation, at) = (call.operation, call.timing);
     let get = |key| store.get(key).map(|it: &Entry| it.value.clone());
@@ -64,8 +65,9 @@ fn entry(value: Option<Value>, expiry: Option<Expiry>) -> Option<Entry> {
     value.map(|value| Entry { value, expiry })
 }
 
-/// What a transaction reads, before it writes. A TTL or a clock may show any of several numbers. The result then has the number of the
-/// call's own answer if that is one of them, and otherwise describes them.
+/// What a transaction reads, before it writes. A TTL or a clock may show any of several numbers.
+/// The result then has the number of the call's own answer if that is one of them, and otherwise
+/// describes them.
 fn read(store: &Store, names: &[Key], call: &Call<'_>) -> Vec<Option<Value>> {
     let answered = |at: usize| {
         let Some(Outcome::Transacted(values)) = call.outcome else { return None };

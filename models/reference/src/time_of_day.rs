@@ -1,7 +1,9 @@
-//! Specifies the time of day that scripts see. A client asks the leader to log it, and then reads it.
+//! Specifies the time of day that scripts see. A client asks the leader to log it, and then reads
+//! it.
 //!
-//! The logged time is that of some wall clock, and is no older than the request. It never goes back, even after a failover, as long as
-//! all wall clocks agree within a second. A request may raise it by up to a second.
+//! The logged time is that of some wall clock, and is no older than the request. It never goes
+//! back, even after a failover, as long as all wall clocks agree within a second. A request may
+//! raise it by up to a second.
 
 use holdfast_contract::vocabulary::{Operation, Outcome};
 
@@ -14,7 +16,8 @@ use crate::ttl::Ticks;
 const TICK: Ticks = 1_000;
 const SECOND: Ticks = 1_000_000;
 
-/// Checks the times that transactions have read. Those that write have a snapshot with the freshness `of_updates`, and the others `of_reads`.
+/// Checks the times that transactions have read. Those that write have a snapshot with the
+/// freshness `of_updates`, and the others `of_reads`.
 pub(crate) fn check(calls: &[Call<'_>], of_reads: Freshness, of_updates: Freshness) -> Verdict {
     let mut reads = calls.iter().filter_map(|call| Some((call, found(call)?))).peekable();
     let never_goes_back = reads.peek().is_some() && never_goes_back(calls);

@@ -1,8 +1,9 @@
 //! Specifies how long a key lasts in real time, and what a read of its TTL returns.
 //!
-//! A TTL starts between its request and its answer, and never ends early. It may end late, because a cluster stops counting time
-//! during a restart or a failover. But once the cluster counts steadily again, at most the whole TTL remains. An absolute deadline
-//! passes between the times at which the fastest and the slowest wall clock show it.
+//! A TTL starts between its request and its answer, and never ends early. It may end late, because
+//! a cluster stops counting time during a restart or a failover. But once the cluster counts
+//! steadily again, at most the whole TTL remains. An absolute deadline passes between the times at
+//! which the fastest and the slowest wall clock show it.
 
 use std::ops::RangeInclusive;
 
@@ -16,10 +17,12 @@ pub(crate) type Ticks = i128;
 /// A time after all others.
 pub(crate) const NEVER: Ticks = 1 << 100;
 
-/// A store may shorten a longer TTL or a later deadline to this one, which is over a hundred million years of milliseconds.
+/// A store may shorten a longer TTL or a later deadline to this one, which is over a hundred
+/// million years of milliseconds.
 const FAR: Ticks = 4_000_000_000_000_000_000;
 
-/// A TTL register holds an absolute deadline as this number plus the time of day. A smaller number is a cluster time.
+/// A TTL register holds an absolute deadline as this number plus the time of day. A smaller number
+/// is a cluster time.
 const ABSOLUTE: Ticks = 5_000_000_000_000_000_000;
 
 /// What is known about the time at which a request was handled.
@@ -102,8 +105,8 @@ impl Timing {
         (earliest - self.ended).max(0).min(most.max(0))..=most.max(0)
     }
 
-    /// The numbers that a key's TTL register may show, if the same request reads this `cluster_time`. A client computes the TTL as the
-    /// difference.
+    /// The numbers that a key's TTL register may show, if the same request reads this
+    /// `cluster_time`. A client computes the TTL as the difference.
     pub(crate) fn shown(self, expiry: Expiry, cluster_time: Option<i64>) -> RangeInclusive<Ticks> {
         match (expiry.asked, cluster_time.map(Ticks::from)) {
             (Asked::TimeOfDay(time), _) => ABSOLUTE + time.min(FAR)..=ABSOLUTE + time,

@@ -1,46 +1,54 @@
-//! Single-leader replication: one leader puts all updates in order in a log, and followers copy that log.
+//! Single-leader replication: one leader puts all updates in order in a log, and followers copy
+//! that log.
 //!
-//! What an acknowledgement guarantees to a client depends on three things: which followers the leader waits for, what those
-//! followers have done with the entry by then, and how the next leader is elected. Each of these is a setting, so one state machine
-//! covers asynchronous, semi-synchronous, synchronous and majority replication. `spec-docs/single-leader.md` is the guide to
-//! choosing among them.
+//! What an acknowledgement guarantees to a client depends on three things: which followers the
+//! leader waits for, what those followers have done with the entry by then, and how the next leader
+//! is elected. Each of these is a setting, so one state machine covers asynchronous,
+//! semi-synchronous, synchronous and majority replication. `spec-docs/single-leader.md` is the
+//! guide to choosing among them.
 //!
-//! This tour follows the default settings of nodes, with which the protocol is Raft with pre-vote. A majority commits entries and
-//! elects the leader, and the leader syncs its own disk in parallel with the followers. An *epoch* is Raft's term, and a *position*
-//! is a log index. A replica's applied state is called *exposed*, and the leader's state after its whole log is called the *tip*. Paths
-//! are relative to `machine/`.
+//! This tour follows the default settings of nodes, with which the protocol is Raft with pre-vote.
+//! A majority commits entries and elects the leader, and the leader syncs its own disk in parallel
+//! with the followers. An *epoch* is Raft's term, and a *position* is a log index. A replica's
+//! applied state is called *exposed*, and the leader's state after its whole log is called the
+//! *tip*. Paths are relative to `machine/`.
 //!
 //! # A write
 //!
-//! 1. `step.rs` passes the request to the leader's handler. A follower redirects the client to the leader instead.
-//! 2. In `replication/leader.rs`, `on_update` first checks whether the request is a retry, and answers a retry from the client
-//!    table. For a new request, `append` adds an entry to the log and saves it without waiting for the disk, and `replicate` sends
-//!    it to the followers.
-//! 3. In `replication/follower.rs`, `on_append` first has `admit_append` check that the follower has the preceding entry. Then
-//!    `append_entries` truncates conflicting entries, appends the new ones and syncs them, and `confirm_appended` sends the
-//!    acknowledgement.
-//! 4. Back in `replication/leader.rs`, `on_appended` records the follower's acknowledgement, and `on_synced` records that the
-//!    leader's own disk has synced. `advance_commit_index` asks `replication/quorum.rs` which position a majority has stored, and
-//!    applies the log up to there. Finally `answer_committed` replies to the client.
+//! 1. `step.rs` passes the request to the leader's handler. A follower redirects the client to the
+//!    leader instead.
+//! 2. In `replication/leader.rs`, `on_update` first checks whether the request is a retry, and
+//!    answers a retry from the client table. For a new request, `append` adds an entry to the log
+//!    and saves it without waiting for the disk, and `replicate` sends it to the followers.
+//! 3. In `replication/follower.rs`, `on_append` first has `admit_append` check that the follower
+//!    has the preceding entry. Then `append_entries` truncates conflicting entries, appends the new
+//!    ones and syncs them, and `confirm_appended` sends the acknowledgement.
+//! 4. Back in `replication/leader.rs`, `on_appended` records the follower's acknowledgement, and
+//!    `on_synced` records that the leader's own disk has synced. `advance_commit_index` asks
+//!    `replication/quorum.rs` which position a majority has stored, and applies the log up to
+//!    there. Finally `answer_committed` replies to the client.
 //!
 //! # A failure
 //!
-//! 1. The leader fails, and a follower's election timeout fires. `on_suspect` in `election/vote.rs` handles it.
-//! 2. In `election/pre_vote.rs`, the follower asks whether a majority has also lost contact with the leader. The same file makes a
-//!    leader step down if no majority answers it.
-//! 3. In `election/vote.rs`, `become_candidate` starts a new epoch. `on_request_vote` grants at most one vote in each epoch, and
-//!    only to a candidate whose log passes `is_up_to_date`. The winner runs `become_leader`, which appends a no-op entry.
-//!    Committing that entry also commits all earlier entries.
-//! 4. A follower whose log differs from the new leader's rejects its entries, and `on_not_appended` retries from an earlier
-//!    position. If the leader has already compacted that position, `replication/snapshot.rs` sends a snapshot instead.
-//! 5. The old leader restarts as a follower (`recovery/start.rs`). If its disk has lost synced data, it first has to recover, which
-//!    `recovery/lost_disk.rs` implements.
+//! 1. The leader fails, and a follower's election timeout fires. `on_suspect` in `election/vote.rs`
+//!    handles it.
+//! 2. In `election/pre_vote.rs`, the follower asks whether a majority has also lost contact with
+//!    the leader. The same file makes a leader step down if no majority answers it.
+//! 3. In `election/vote.rs`, `become_candidate` starts a new epoch. `on_request_vote` grants at
+//!    most one vote in each epoch, and only to a candidate whose log passes `is_up_to_date`. The
+//!    winner runs `become_leader`, which appends a no-op entry. Committing that entry also commits
+//!    all earlier entries.
+//! 4. A follower whose log differs from the new leader's rejects its entries, and `on_not_appended`
+//!    retries from an earlier position. If the leader has already compacted that position,
+//!    `replication/snapshot.rs` sends a snapshot instead.
+//! 5. The old leader restarts as a follower (`recovery/start.rs`). If its disk has lost synced
+//!    data, it first has to recover, which `recovery/lost_disk.rs` implements.
 //!
 //! # A read
 //!
-//! In `read.rs`, the leader's `on_read` queues the read. The read waits until a majority has confirmed, after the read arrived,
-//! that this replica is still the leader, and until the leader has committed an entry of its own epoch. Then `serve_reads` answers
-//! it from the applied state.
+//! In `read.rs`, the leader's `on_read` queues the read. The read waits until a majority has
+//! confirmed, after the read arrived, that this replica is still the leader, and until the leader
+//! has committed an entry of its own epoch. Then `serve_reads` answers it from the applied state.
 //!
 //! # Raft's rules
 //!
@@ -57,8 +65,9 @@
 //! | InstallSnapshot (§7) | `send_snapshot`, `on_snapshot` |
 //! | Client sessions and read-only requests (§8) | `on_duplicate`, `on_read` |
 //!
-//! Most other settings are branches in these same functions. Three larger topics have their own folders: `membership/` for membership
-//! changes, `in_sync/` for Kafka's in-sync sets, and `ttl/` for keys that expire.
+//! Most other settings are branches in these same functions. Three larger topics have their own
+//! folders: `membership/` for membership changes, `in_sync/` for Kafka's in-sync sets, and `ttl/`
+//! for keys that expire.
 //!
 //! # Folders
 //!

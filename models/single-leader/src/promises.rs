@@ -97,7 +97,8 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
         "where the conditions for `logs-match` are met, a membership change takes effect as soon as it is in the log, and no fixed \
          leader restarts",
         |policy, under| {
-            // A fixed leader may count confirmations from before its restart, which is safe because no other replica can lead.
+            // A fixed leader may count confirmations from before its restart, which is safe because
+            // no other replica can lead.
             let resumes_its_epoch = policy.election == Election::Never && under.restarts();
             policy.keeps_logs(under)
                 && policy.changing != Changing::JointlyOnceCommitted
@@ -203,7 +204,8 @@ impl Specified for SingleLeader {
 }
 
 impl SingleLeader {
-    /// Whether all safeguards are on, and everything that a replica says is on a disk that keeps its synced data.
+    /// Whether all safeguards are on, and everything that a replica says is on a disk that keeps
+    /// its synced data.
     fn syncs(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
             && self.persists_before_acknowledging()
@@ -221,14 +223,16 @@ impl SingleLeader {
         is_synced && self.ack_means != AckMeans::Received
     }
 
-    /// Whether a replica that restarts still has its votes and acknowledged entries, or goes through recovery.
+    /// Whether a replica that restarts still has its votes and acknowledged entries, or goes
+    /// through recovery.
     fn remembers(&self, under: &Conditions) -> bool {
         let is_written = self.persists_before_acknowledging()
             || under.faults().unclean_crashes == 0
                 && self.writes_log()
                 && self.persistence != Persistence::LogOnly;
         let is_bound = self.needs_no_binding(under.faults().forgets);
-        // A replica that was the only member has no peer to recover from, and cannot know that others have joined since its disk was copied.
+        // A replica that was the only member has no peer to recover from, and cannot know that
+        // others have joined since its disk was copied.
         let may_be_alone = under.changes_members() && under.fewest_members(self.members) == 1;
         let is_doubted = self.rejoin != Rejoin::Trusted
             && under.notices_forgetting()
@@ -275,12 +279,14 @@ impl SingleLeader {
                 && meets_majorities
                 && self.ack_timeout != AckTimeout::Degrade
             || self.appoints_from_in_sync_set() && self.ack_timeout != AckTimeout::Degrade;
-        // Followers would take what a majority holds for committed, and the next leader need not be among it.
+        // Followers would take what a majority holds for committed, and the next leader need not be
+        // among it.
         let is_misled = self.visibility == Visibility::Committed && self.controller().is_some();
         self.keeps_logs(under) && are_inherited && !is_misled && self.outlasts_losses(under)
     }
 
-    /// Whether the property `quorums-intersect` holds. It counts the members that a candidate's whole log names.
+    /// Whether the property `quorums-intersect` holds. It counts the members that a candidate's
+    /// whole log names.
     #[doc(hidden)]
     #[must_use]
     pub fn has_intersecting_quorums(&self, under: &Conditions) -> bool {
@@ -288,7 +294,8 @@ impl SingleLeader {
             && (self.changing != Changing::JointlyOnceCommitted || !under.changes_members())
     }
 
-    /// Whether more replicas keep the data of an acknowledged update than may be lost or may lose synced data.
+    /// Whether more replicas keep the data of an acknowledged update than may be lost or may lose
+    /// synced data.
     fn outlasts_losses(&self, under: &Conditions) -> bool {
         let members = under.fewest_members(self.members);
         let copies = match self.ack {
@@ -341,7 +348,8 @@ impl SingleLeader {
             && self.without_data().is_empty()
             && self.lag_limit.is_none()
             && !under.terms().any(|it| it.is_forced());
-        // A replica that may have lost entries leaves the in-sync set when it restarts, so that set can become empty.
+        // A replica that may have lost entries leaves the in-sync set when it restarts, so that set
+        // can become empty.
         let may_empty_the_set =
             self.controller().is_some() && self.may_forget() && under.restarts();
         self.keeps_commits(under)

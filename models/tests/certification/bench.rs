@@ -1,4 +1,5 @@
-//! A test bench that runs a few replicas together. Their messages are delivered in order, and only when the test asks for it.
+//! A test bench that runs a few replicas together. Their messages are delivered in order, and only
+//! when the test asks for it.
 
 use holdfast_certification::Certification;
 use holdfast_contract::bench;

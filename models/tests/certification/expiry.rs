@@ -1,4 +1,5 @@
-//! Tests of transactions on keys with TTLs: which keys are checked for conflicts before such a transaction commits.
+//! Tests of transactions on keys with TTLs: which keys are checked for conflicts before such a
+//! transaction commits.
 
 use super::bench::{Bench, over_one_leader, read, transact, transact_unless, write};
 use holdfast_certification::{Certificate, Certification};
@@ -99,7 +100,8 @@ fn a_read_that_finds_an_expired_key_logs_no_value_and_is_answered_when_it_is_rep
     }
 }
 
-/// The reply would carry the position of its entry, and a client that watched the absent key from there would miss a write before it.
+/// The reply would carry the position of its entry, and a client that watched the absent key from
+/// there would miss a write before it.
 #[test]
 fn a_logged_read_of_a_key_that_is_not_certified_is_repeated() {
     let executed = submitted(Certificate::Writes, 6, transact(&["x", "absent"], &[]));

@@ -1,4 +1,5 @@
-//! Tests of requests that have to wait, are retried or are abandoned by their client, and of changes of the leader.
+//! Tests of requests that have to wait, are retried or are abandoned by their client, and of
+//! changes of the leader.
 
 use super::bench::{Bench, Copies, add, after, over_one_leader, read, write};
 use holdfast_certification::{Certification, Message, SnapshotRule, Timer};

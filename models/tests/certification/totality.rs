@@ -1,5 +1,6 @@
-//! Tests that the state machine meets the general requirements of the `Protocol` trait, for any configuration and any inputs.
-//! Obsolete messages are not tested here, because only the log's protocol declares any.
+//! Tests that the state machine meets the general requirements of the `Protocol` trait, for any
+//! configuration and any inputs. Obsolete messages are not tested here, because only the log's
+//! protocol declares any.
 
 use holdfast_laws::Laws;
 use holdfast_laws::generate::{authors, choice, executed, numbers, operations, positions};

@@ -3,7 +3,8 @@
 use super::bench::{Bench, Inspect, Updates, add, receivers};
 use holdfast_convergent::{Convergent, Delivery, Message, Propagation, Timer, Topology};
 
-/// An update whose predecessors are lacking too would only wait for them, and take up their place for ever.
+/// An update whose predecessors are lacking too would only wait for them, and take up their place
+/// for ever.
 #[test]
 fn of_more_than_one_batch_applicable_updates_are_sent_first() {
     let policy = Convergent { batch: 1, ..Convergent::keeping_all(3) };

@@ -1,4 +1,5 @@
-//! Tests with clients that track which updates they have seen, and send that causal context with their requests.
+//! Tests with clients that track which updates they have seen, and send that causal context with
+//! their requests.
 
 use super::bench::{Bench, Effects, Inspect, Updates, erase, exclude, insert, key, made};
 use holdfast_contract::vocabulary::{
@@ -204,8 +205,8 @@ fn a_deleted_key_may_become_a_set() {
     assert_eq!(client.outcome(&mut zero, write("b")), Outcome::Refused(Refusal::Behind));
 }
 
-/// Contexts of clients and updates, and replies, stay small, no matter how long clients write that never read
-/// each other's values.
+/// Contexts of clients and updates, and replies, stay small, no matter how long clients write that
+/// never read each other's values.
 #[test]
 fn contexts_do_not_grow_with_the_number_of_writes() {
     let (mut zero, mut one, mut other) = (bench(0), Knowing::new(1), Knowing::new(2));
@@ -252,7 +253,8 @@ fn the_right_neighbour_of_an_insertion_is_one_that_its_client_has_seen() {
     assert_eq!(zero.cell().text.between(0, Some(&Context::default())).right, None);
 }
 
-/// A later update tells of an earlier one, but a place in a text is known only once that is applied.
+/// A later update tells of an earlier one, but a place in a text is known only once that is
+/// applied.
 #[test]
 fn an_edit_is_refused_until_all_that_its_client_has_seen_is_applied() {
     let policy = Convergent { delivery: Delivery::Any, ..Convergent::keeping_all(2) };

@@ -1,5 +1,5 @@
-//! Tests that merging is associative, commutative and idempotent on the states that replicas can reach (Shapiro et al. 2011,
-//! §2.3).
+//! Tests that merging is associative, commutative and idempotent on the states that replicas can
+//! reach (Shapiro et al. 2011, §2.3).
 
 use proptest::prelude::*;
 
@@ -130,8 +130,8 @@ proptest! {
     }
 }
 
-/// All sequences of `length` acts: updates at each replica, and messages around the ring or back from replica
-/// 1 to 0.
+/// All sequences of `length` acts: updates at each replica, and messages around the ring or back
+/// from replica 1 to 0.
 fn all_acts(length: usize) -> Vec<Vec<Act>> {
     let updates = (0..3).map(Act::Update);
     let tells = [(0, 1), (1, 2), (2, 0), (1, 0)].map(|(from, to)| Act::Tell(from, to));
@@ -156,7 +156,8 @@ fn merging_is_a_join_after_every_sequence_of_four_acts() {
     }
 }
 
-/// Replica 2 writes; replica 1 writes concurrently; replica 0 writes after it has seen replica 2's write.
+/// Replica 2 writes; replica 1 writes concurrently; replica 0 writes after it has seen replica 2's
+/// write.
 const ROCK_PAPER_SCISSORS: &[Act] =
     &[Act::Update(2), Act::Update(1), Act::Tell(2, 0), Act::Update(0)];
 

@@ -53,7 +53,8 @@ fn the_rule_chooses_between_concurrent_writes() {
     }
 }
 
-/// Replica 1 writes 20, and replica 0 has seen that and writes 10 over it. Replica 0's clock is behind.
+/// Replica 1 writes 20, and replica 0 has seen that and writes 10 over it. Replica 0's clock is
+/// behind.
 fn successive(rule: RegisterRule) -> [Event; 2] {
     let (mut zero, mut one) = (Bench::start(ruled(rule), 0), Bench::start(ruled(rule), 1));
     (zero.now, one.now) = (Timestamp(3), Timestamp(5));

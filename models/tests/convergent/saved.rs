@@ -34,7 +34,8 @@ fn insert(place: u32, element: &str) -> Operation {
     edit(Edit::Insert { place: Place(place), element: Value::from(element) })
 }
 
-/// Lets the replica execute `operations` for a client of its boot number `boot`, which is also the time.
+/// Lets the replica execute `operations` for a client of its boot number `boot`, which is also the
+/// time.
 fn after(policy: Convergent, replica: &Replica, boot: u64, operations: &[Operation]) -> Replica {
     let mut replica = replica.clone();
     for operation in operations.iter().cloned() {
@@ -57,7 +58,8 @@ fn replicated(operations: &[Operation]) -> Replica {
     replica
 }
 
-/// The values at x after the updates that the `copy` has made alone since its `start` are repeated on the `recovered` state.
+/// The values at x after the updates that the `copy` has made alone since its `start` are repeated
+/// on the `recovered` state.
 fn repeated(
     policy: Convergent,
     (start, copy): (Option<&Replica>, &Replica),
@@ -86,7 +88,8 @@ fn result(policy: Convergent, saved: Vec<SavedWrite>, mut recovered: Replica) ->
     values.chain(plan.set_aside.iter().map(ToString::to_string)).collect()
 }
 
-/// The values at x if a copy was taken after the operations `before`, and both the lost disk and the copy went on from there.
+/// The values at x if a copy was taken after the operations `before`, and both the lost disk and
+/// the copy went on from there.
 fn merged(before: &[Operation], lost: &[Operation], on_copy: &[Operation]) -> Vec<String> {
     let start = replicated(before);
     let copy = after(KEEPING_ALL, &start, 2, on_copy);

@@ -1,5 +1,5 @@
-//! Property tests of the laws that every protocol must obey, with random settings and inputs. For example, a handler must accept
-//! every input in every state, and must be deterministic.
+//! Property tests of the laws that every protocol must obey, with random settings and inputs. For
+//! example, a handler must accept every input in every state, and must be deterministic.
 
 use holdfast_laws::Laws;
 use holdfast_laws::generate::{

@@ -1,7 +1,8 @@
-//! Unit tests of general laws, safety arguments and edge cases. The exact output of each step is covered by the test vectors
-//! instead.
+//! Unit tests of general laws, safety arguments and edge cases. The exact output of each step is
+//! covered by the test vectors instead.
 //!
-//! There is one file for each part of the protocol. `bench` is the harness that runs a single region.
+//! There is one file for each part of the protocol. `bench` is the harness that runs a single
+//! region.
 
 mod bench;
 

@@ -1,4 +1,5 @@
-//! Tests of relaying: when a region stops responding, the other regions pass its last log entries on to each other.
+//! Tests of relaying: when a region stops responding, the other regions pass its last log entries
+//! on to each other.
 
 use super::bench::{Bench, add, number};
 use holdfast_contract::bench::{Network, receivers};

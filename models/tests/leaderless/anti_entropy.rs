@@ -1,4 +1,5 @@
-//! Tests that anti-entropy leaves two replicas with the same versions, and that each of its messages covers only a few keys.
+//! Tests that anti-entropy leaves two replicas with the same versions, and that each of its
+//! messages covers only a few keys.
 
 use super::bench::{Bench, quorums, register, version};
 use holdfast_contract::vocabulary::{Key, ReplicaSet};

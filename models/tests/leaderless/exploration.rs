@@ -1,11 +1,13 @@
-//! Tests that the model checker's state-space reductions change no verdict, by also exploring each small scenario without them.
+//! Tests that the model checker's state-space reductions change no verdict, by also exploring each
+//! small scenario without them.
 
 use holdfast_cluster::Scenario;
 use holdfast_cluster::reductions::{compare_crashes_inside_steps, compare_forgetting};
 use holdfast_leaderless::Leaderless;
 use holdfast_leaderless::scenarios::SECTIONS;
 
-/// This search keeps whole states, so that larger scenarios would take minutes. The engine compares those.
+/// This search keeps whole states, so that larger scenarios would take minutes. The engine compares
+/// those.
 const SMALL: usize = 300;
 
 fn scenarios() -> impl Iterator<Item = &'static Scenario<Leaderless>> {

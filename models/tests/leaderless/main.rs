@@ -1,7 +1,8 @@
-//! Unit tests of algebraic laws, safety arguments and edge cases. The exact output of each step is covered by the test vectors
-//! instead.
+//! Unit tests of algebraic laws, safety arguments and edge cases. The exact output of each step is
+//! covered by the test vectors instead.
 //!
-//! `bench` runs one replica in isolation, and `generate` produces arbitrary configurations and inputs.
+//! `bench` runs one replica in isolation, and `generate` produces arbitrary configurations and
+//! inputs.
 
 mod bench;
 mod generate;

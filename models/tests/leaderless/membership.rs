@@ -1,4 +1,5 @@
-//! Tests of membership changes: validation, state transfer, and coordinators with an outdated membership.
+//! Tests of membership changes: validation, state transfer, and coordinators with an outdated
+//! membership.
 
 use super::bench::{
     Bench, Inspect, author, quorums, read, receivers, register, replies, version, write, x,

@@ -1,5 +1,5 @@
-//! Tests of which messages count as obsolete, meaning that their receiver will never act on them, and which only appear to be
-//! obsolete.
+//! Tests of which messages count as obsolete, meaning that their receiver will never act on them,
+//! and which only appear to be obsolete.
 
 use super::bench::{Bench, quorums, read, register, tag, version, write, x};
 use holdfast_contract::protocol::Protocol;

@@ -1,4 +1,5 @@
-//! Tests that read and write quorums overlap: by enumeration for every small n, and in the behaviour of coordinators.
+//! Tests that read and write quorums overlap: by enumeration for every small n, and in the
+//! behaviour of coordinators.
 
 use super::bench::{Bench, quorums, read, register, replies, tag, version, write};
 use holdfast_contract::vocabulary::{Outcome, ReplicaId, ReplicaSet, Value, quorums_meet};
@@ -28,9 +29,9 @@ fn read_and_write_quorums_intersect_exactly_if_r_plus_w_exceeds_n() {
     }
 }
 
-/// The coordinator of a write is answered by exactly the homes of one group, that of a read by those of
-/// another: every pair of groups is tried. Homes are alike, so that one choice of the two coordinators stands
-/// for all.
+/// The coordinator of a write is answered by exactly the homes of one group, that of a read by
+/// those of another: every pair of groups is tried. Homes are alike, so that one choice of the two
+/// coordinators stands for all.
 #[test]
 fn a_read_finds_the_acknowledged_write_exactly_if_quorums_intersect() {
     for n in 1..=9 {

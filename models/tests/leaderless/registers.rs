@@ -1,4 +1,5 @@
-//! Tests the algebraic laws of merging on all small registers, for each policy that is meant to satisfy them.
+//! Tests the algebraic laws of merging on all small registers, for each policy that is meant to
+//! satisfy them.
 
 use super::bench::{register, version};
 use holdfast_contract::vocabulary::{Value, Version};

@@ -1,5 +1,5 @@
-//! Tests of hinted handoff: which fallback replica keeps the hints for which replica, and for how long. The cluster has four
-//! replicas, and the first three store the key `z`.
+//! Tests of hinted handoff: which fallback replica keeps the hints for which replica, and for how
+//! long. The cluster has four replicas, and the first three store the key `z`.
 
 use super::bench::{Bench, quorums, receivers, register, replies, tag, version};
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, ReplicaSet, Value};

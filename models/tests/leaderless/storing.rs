@@ -1,4 +1,5 @@
-//! Tests of writes: which replicas store a write, which of them the coordinator waits for, and what is persisted.
+//! Tests of writes: which replicas store a write, which of them the coordinator waits for, and what
+//! is persisted.
 
 use super::bench::{Bench, on, quorums, register, replies, tag, version, write};
 use holdfast_contract::vocabulary::{Outcome, Terms};

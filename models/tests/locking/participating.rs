@@ -1,4 +1,5 @@
-//! Tests of how a participant prepares a change, applies the decision, and answers reads in between.
+//! Tests of how a participant prepares a change, applies the decision, and answers reads in
+//! between.
 
 use super::bench::{Bench, Inspect, decided, key, lock, outcomes, prepare, sent, transaction};
 use holdfast_contract::vocabulary::{

@@ -1,4 +1,5 @@
-//! Tests of how a replica resends messages, asks for missing decisions, and reacts to a coordinator that seems to be down.
+//! Tests of how a replica resends messages, asks for missing decisions, and reacts to a coordinator
+//! that seems to be down.
 
 use super::bench::{Bench, Inspect, add, decided, granted, key, lock, prepare, sent, transaction};
 use holdfast_contract::protocol::Protocol;

@@ -1,4 +1,5 @@
-//! A test harness that runs one shard, and helpers that build its messages. The key x is on shard 0, and y is on shard 1.
+//! A test harness that runs one shard, and helpers that build its messages. The key x is on shard
+//! 0, and y is on shard 1.
 
 use holdfast_contract::bench;
 use holdfast_contract::vocabulary::{

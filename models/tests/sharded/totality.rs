@@ -1,4 +1,5 @@
-//! Tests that the state machine obeys the general laws of the `Protocol` trait, for any configuration and any inputs.
+//! Tests that the state machine obeys the general laws of the `Protocol` trait, for any
+//! configuration and any inputs.
 
 use holdfast_laws::Laws;
 use holdfast_laws::generate::{authors, choice, contents, keys, numbers};

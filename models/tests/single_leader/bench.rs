@@ -21,8 +21,8 @@ pub(super) trait Roles: Sized {
     /// Replica 0, the first leader, with so many updates appended and none acknowledged.
     fn leader(policy: SingleLeader, updates: u64) -> Self;
 
-    /// Replica 1, elected by all members; its log holds one entry of each of `epochs`, and its own epoch
-    /// follows them.
+    /// Replica 1, elected by all members; its log holds one entry of each of `epochs`, and its own
+    /// epoch follows them.
     fn elected(policy: SingleLeader, epochs: &[u64]) -> Self;
 
     /// Client 1's request of this number writes this number.

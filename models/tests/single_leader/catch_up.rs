@@ -77,7 +77,8 @@ fn a_snapshot_before_the_base_does_not_truncate_the_log() {
     assert_eq!(bench.positions(), (3, 3));
 }
 
-/// A follower in epoch `epoch`, whose log of one entry of each of `epochs` is compacted up to `base`.
+/// A follower in epoch `epoch`, whose log of one entry of each of `epochs` is compacted up to
+/// `base`.
 fn compacted_follower(epoch: u64, epochs: &[u64], base: u64) -> Bench {
     let (snapshot, log) = compacted(&MAJORITY, epochs, base);
     let durable = Durable { snapshot, log, ..remembered(&MAJORITY, &[epoch]) };
@@ -112,7 +113,8 @@ fn entries_that_reach_the_base_are_compared_there() {
     assert!(bench.epochs().is_empty());
 }
 
-/// A leader written from Raft's paper sends no entries with its snapshot, so that may end in an earlier epoch.
+/// A leader written from Raft's paper sends no entries with its snapshot, so that may end in an
+/// earlier epoch.
 #[test]
 fn a_late_snapshot_of_an_earlier_epochs_entries_drops_nothing() {
     for (epochs, answer) in [([1, 1, 3], appended(3, 1)), ([1, 1, 2], not_appended(3, Some(3)))] {

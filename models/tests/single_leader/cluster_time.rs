@@ -1,4 +1,5 @@
-//! These tests cover the cluster time: a replica counts on from the latest timestamp in its log, by its own clock.
+//! These tests cover the cluster time: a replica counts on from the latest timestamp in its log, by
+//! its own clock.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
@@ -108,7 +109,8 @@ fn a_read_that_finds_an_expired_key_logs_no_value() {
     assert_eq!(bench.outcome(3, 1, read), Outcome::Transacted(vec![None, Some(value(1))]));
 }
 
-/// A new leader's cluster time may be behind. A follower that stayed ahead of it would later let keys expire early.
+/// A new leader's cluster time may be behind. A follower that stayed ahead of it would later let
+/// keys expire early.
 #[test]
 fn a_later_timestamp_sets_the_cluster_time_back() {
     let mut bench = follower_since(100);

@@ -83,8 +83,8 @@ fn held(sent: &[LogEntry], same: usize, own: usize) -> (u64, Vec<LogEntry>) {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// A follower ends in the same state, from any earlier state, or asks for a copy of the leader's log.
-    /// Only its persisted commit index may be older: it persists less often.
+    /// A follower ends in the same state, from any earlier state, or asks for a copy of the
+    /// leader's log. Only its persisted commit index may be older: it persists less often.
     #[test]
     fn a_merged_message_has_the_effect_of_both(
         policy in configurations(),
@@ -92,7 +92,8 @@ proptest! {
         (same, own) in (0..8_usize, 0..4_usize),
         (begin, middle, commit, later) in (0..8_usize, 0..8_usize, 0..8_u64, 0..4_u64),
     ) {
-        // When a follower compacts depends on how often it looks. Members without data are sent no entries.
+        // When a follower compacts depends on how often it looks. Members without data are sent no
+        // entries.
         let (replicas, compact_after) = (policy.replicas.max(2), None);
         let (witnesses, arbiters) = (ReplicaSet::EMPTY, ReplicaSet::EMPTY);
         let policy =

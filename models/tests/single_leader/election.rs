@@ -1,5 +1,5 @@
-//! These tests cover elections: which members a candidate asks, which candidate may win, and which state is persisted before a message is
-//! sent.
+//! These tests cover elections: which members a candidate asks, which candidate may win, and which
+//! state is persisted before a message is sent.
 
 use super::bench::{Bench, Effects, Inspect, Roles, compacted, log, remembered};
 use super::messages::{mark, request_vote, to, vote};

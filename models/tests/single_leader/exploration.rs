@@ -1,4 +1,5 @@
-//! Tests that the model checker's state reductions change no result, by also exploring every small scenario without them.
+//! Tests that the model checker's state reductions change no result, by also exploring every small
+//! scenario without them.
 
 use holdfast_cluster::reductions::{
     compare_crashes_inside_steps, compare_forgetting, compare_unsynced,
@@ -8,7 +9,8 @@ use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_single_leader::SingleLeader;
 use holdfast_single_leader::scenarios::SECTIONS;
 
-/// This search keeps whole states, so that larger scenarios would take minutes. The engine compares those.
+/// This search keeps whole states, so that larger scenarios would take minutes. The engine compares
+/// those.
 const SMALL: usize = 500;
 
 fn scenarios() -> impl Iterator<Item = &'static Scenario<SingleLeader>> {

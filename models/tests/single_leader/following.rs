@@ -1,4 +1,5 @@
-//! These tests cover log replication at a follower: how it extends its log, and from which leader it accepts entries.
+//! These tests cover log replication at a follower: how it extends its log, and from which leader
+//! it accepts entries.
 
 use super::bench::{Bench, Effects, Inspect, Roles, compacted, remembered};
 use super::messages::{append, appended, mark, opened, to, written};

@@ -1,4 +1,5 @@
-//! Generates arbitrary configurations and inputs for property-based tests, including ones that make no sense.
+//! Generates arbitrary configurations and inputs for property-based tests, including ones that make
+//! no sense.
 
 use holdfast_laws::Laws;
 use holdfast_laws::generate::{choice, numbers, operations, replicas};

@@ -1,5 +1,5 @@
-//! These tests cover clusters whose members have changed: restarts of added replicas, changes that would leave too few members, and recovery
-//! from lost data.
+//! These tests cover clusters whose members have changed: restarts of added replicas, changes that
+//! would leave too few members, and recovery from lost data.
 
 use super::bench::{Bench, Inspect, Roles, remembered};
 use super::messages::{append, appended, asked, at, mark, refused, request_vote, to, vote};
@@ -213,7 +213,8 @@ fn only_a_candidate_that_would_never_hear_the_epoch_is_told_it() {
     );
 }
 
-/// A node changes the rule from step to step. A leader without followers gets no other input while its store is full.
+/// A node changes the rule from step to step. A leader without followers gets no other input while
+/// its store is full.
 #[test]
 fn the_only_member_compacts_at_its_heartbeats() {
     let base_after = |members| {

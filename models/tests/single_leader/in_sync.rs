@@ -1,4 +1,5 @@
-//! These tests cover the in-sync set at the leader: when replicas leave and join the set, and how the controller's registry is involved.
+//! These tests cover the in-sync set at the leader: when replicas leave and join the set, and how
+//! the controller's registry is involved.
 
 use std::collections::BTreeMap;
 
@@ -122,7 +123,8 @@ fn an_appointment_that_has_been_replaced_is_ignored() {
     assert_eq!(bench.receive(3, announce(2, 1, 1, &[1, 2])), Effects::none());
 }
 
-/// The registry does not know yet that this replica has restarted, and appoints it for a log that is lost.
+/// The registry does not know yet that this replica has restarted, and appoints it for a log that
+/// is lost.
 #[test]
 fn an_appointment_from_before_a_restart_is_ignored() {
     let mut bench = Bench::start(IN_SYNC, 1);
@@ -161,8 +163,8 @@ fn a_followers_new_restart_count_is_accepted() {
 
 /// Kafka, KIP-966: what is required is counted in the set that the controller has registered.
 ///
-/// Replica 2 is eligible because nothing can be acknowledged without it. The leader proposes to take
-/// in replica 1. If the proposal is lost, the controller may appoint replica 2.
+/// Replica 2 is eligible because nothing can be acknowledged without it. The leader proposes to
+/// take in replica 1. If the proposal is lost, the controller may appoint replica 2.
 #[test]
 fn a_proposed_follower_does_not_count_towards_the_required_number() {
     let ack = AckRule::InSync { at_least: 2 };

@@ -67,7 +67,8 @@ fn a_candidate_in_a_joint_change_needs_both_majorities() {
     assert_eq!(bench.replica().leader, Some(ReplicaId(0)));
 }
 
-/// A member of three that has heard from the leader that replicas 3 and 4 were added, and that this is committed.
+/// A member of three that has heard from the leader that replicas 3 and 4 were added, and that this
+/// is committed.
 fn informed(policy: SingleLeader) -> Bench {
     let mut bench = Bench::start(policy, 1);
     let add = |client, id| asked(1, client, 1, Operation::AddReplica(ReplicaId(id)));

@@ -54,7 +54,8 @@ impl Cluster {
     }
 }
 
-/// Replica 0 replaces itself by replica 3. Replicas 1 and 2 decide, and only replica 3 hears that the change is over.
+/// Replica 0 replaces itself by replica 3. Replicas 1 and 2 decide, and only replica 3 hears that
+/// the change is over.
 fn replaced(safeguards: Safeguards) -> Cluster {
     let mut cluster = Cluster::new(safeguards);
     cluster.ask(0, Operation::AddReplica(ReplicaId(3)));
@@ -65,8 +66,9 @@ fn replaced(safeguards: Safeguards) -> Cluster {
     cluster
 }
 
-/// Replica 1 has the change, does not know that it is committed, and changes members back. Meanwhile replica 3 is elected
-/// by the new members. Without the safeguard, the old members then elect replica 1, which lacks what replica 3 committed.
+/// Replica 1 has the change, does not know that it is committed, and changes members back.
+/// Meanwhile replica 3 is elected by the new members. Without the safeguard, the old members then
+/// elect replica 1, which lacks what replica 3 committed.
 #[test]
 fn a_joint_change_of_an_earlier_leader_ends_before_the_next() {
     for (safeguards, is_safe) in [

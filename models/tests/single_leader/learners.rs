@@ -38,7 +38,8 @@ fn a_learner_receives_entries_and_its_acknowledgement_counts_for_nothing() {
     assert_eq!(bench.receive(1, appended(1, 2)).reply, [done(3, 2)]);
 }
 
-/// Whether the leader of five members begins to remove replica `removed` while only the `answering` followers answer.
+/// Whether the leader of five members begins to remove replica `removed` while only the `answering`
+/// followers answer.
 fn removes(bench: &mut Bench, answering: &[u8], removed: u8) -> bool {
     answering.iter().for_each(|follower| drop(bench.receive(*follower, appended(1, 0))));
     bench.ask(1, 1, Operation::RemoveReplica(ReplicaId(removed)));

@@ -1,4 +1,5 @@
-//! These tests cover leases: how long the leader relies on a lease, and how long the followers refuse to vote.
+//! These tests cover leases: how long the leader relies on a lease, and how long the followers
+//! refuse to vote.
 
 use super::bench::{Bench, Effects, Inspect, Roles};
 use super::messages::{

@@ -1,5 +1,5 @@
-//! These tests cover recovering replicas (`doubt` in the code). They copy the log, but neither vote nor acknowledge until their recovery
-//! entry is committed.
+//! These tests cover recovering replicas (`doubt` in the code). They copy the log, but neither vote
+//! nor acknowledge until their recovery entry is committed.
 
 use super::bench::{Bench, Effects, Inspect, Roles, remembered};
 use super::messages::{append, appended_after, asked, at, mark, to, write, written};
@@ -159,7 +159,8 @@ fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
     );
 }
 
-/// Why the contract binds an answer to the start that asked. Replica 2 votes for replica 1. Both lose their disks and return, and the epoch is used again.
+/// Why the contract binds an answer to the start that asked. Replica 2 votes for replica 1. Both
+/// lose their disks and return, and the epoch is used again.
 #[test]
 fn a_vote_that_reaches_a_later_start_of_its_candidate_would_count_twice() {
     let mut network =
@@ -193,7 +194,8 @@ fn a_vote_that_reaches_a_later_start_of_its_candidate_would_count_twice() {
     assert_eq!(leaders(&network), [1, 4]);
 }
 
-/// The others could never end its doubt. Its disk says so, too, or a later start among more members would doubt again.
+/// The others could never end its doubt. Its disk says so, too, or a later start among more members
+/// would doubt again.
 #[test]
 fn one_of_two_first_members_takes_part_although_its_disk_has_forgotten() {
     let bench = forgetful(SingleLeader { members: ReplicaSet::first(2), ..IN_DOUBT });

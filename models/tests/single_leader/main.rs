@@ -1,8 +1,9 @@
-//! Unit tests. They check what any correct variant of the protocol has to satisfy, and the cases that the test vectors do not
-//! reach. The exact outputs of steps are recorded in the test vectors instead.
+//! Unit tests. They check what any correct variant of the protocol has to satisfy, and the cases
+//! that the test vectors do not reach. The exact outputs of steps are recorded in the test vectors
+//! instead.
 //!
-//! There is one file for each part of the protocol. `bench` runs one participant in isolation, `messages` has short constructors, and
-//! `generate` draws random inputs.
+//! There is one file for each part of the protocol. `bench` runs one participant in isolation,
+//! `messages` has short constructors, and `generate` draws random inputs.
 
 mod bench;
 mod generate;

@@ -57,7 +57,8 @@ fn a_change_that_an_earlier_leader_began_is_waited_for() {
     assert!(bench.ask(2, 1, add(2)).reply.is_empty());
 }
 
-/// Ongaro, *Consensus*, 2014, §4.2.2: it does not count itself, and steps down once it is committed.
+/// Ongaro, *Consensus*, 2014, §4.2.2: it does not count itself, and steps down once it is
+/// committed.
 #[test]
 fn a_removed_leader_leads_until_its_removal_is_acknowledged() {
     let mut bench = Bench::start(MAJORITY, 0);

@@ -1,4 +1,5 @@
-//! These tests cover obsolete messages, which can never again affect their receiver, and of messages that only look obsolete.
+//! These tests cover obsolete messages, which can never again affect their receiver, and of
+//! messages that only look obsolete.
 
 use super::bench::{Bench, Inspect, Roles};
 use super::messages::{
@@ -109,7 +110,8 @@ fn answers_of_followers_are_not_obsolete_to_a_candidate() {
     assert!(!is_obsolete(&candidate(), 0, &appended(3, 1)));
 }
 
-/// Where elections need no votes, a restarted leader leads its epoch again, and hears its followers.
+/// Where elections need no votes, a restarted leader leads its epoch again, and hears its
+/// followers.
 #[test]
 fn answers_are_not_obsolete_where_a_restarted_leader_leads_its_epoch_again() {
     for election in [Election::Never, Election::Anyone, Election::BestReachable] {

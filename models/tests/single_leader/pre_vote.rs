@@ -26,7 +26,8 @@ fn a_replica_agrees_only_while_it_misses_the_leader() {
     assert_eq!(bench.receive(2, pre_vote(1, 0)), Effects::none());
 }
 
-/// etcd 8243: two replicas, one with the longer log and one with the newer epoch, would refuse each other for ever.
+/// etcd 8243: two replicas, one with the longer log and one with the newer epoch, would refuse each
+/// other for ever.
 #[test]
 fn a_question_spreads_its_epoch_although_it_is_refused() {
     let mut bench = Bench::follower(PRE_VOTE, &[1, 1]);

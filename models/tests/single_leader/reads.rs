@@ -144,7 +144,8 @@ fn a_duplicate_of_a_waiting_read_does_not_wait_again() {
     assert_eq!(waiting, [1, 1, 2]);
 }
 
-/// The first read has the leader delete the deadline. The second finds none at the end of the log, and one in `exposed`.
+/// The first read has the leader delete the deadline. The second finds none at the end of the log,
+/// and one in `exposed`.
 #[test]
 fn a_read_finds_no_deadline_that_a_write_has_ended() {
     let mut bench = Bench::leader(reading(ReadRule::LeaderLocal), 0);

@@ -164,7 +164,8 @@ fn a_leader_that_may_have_lost_entries_is_replaced() {
     assert_eq!(registry(&bench).leader, Some(ReplicaId(1)));
 }
 
-/// A replica that was appointed just before a crash hears of it, and so does one that missed an announcement.
+/// A replica that was appointed just before a crash hears of it, and so does one that missed an
+/// announcement.
 #[test]
 fn every_heartbeat_repeats_the_last_decision_even_after_a_crash() {
     let mut bench = controller();

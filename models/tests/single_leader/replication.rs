@@ -1,5 +1,5 @@
-//! These tests cover log replication at the leader: which entries it sends, when it resends them, and when it goes back to an earlier
-//! position.
+//! These tests cover log replication at the leader: which entries it sends, when it resends them,
+//! and when it goes back to an earlier position.
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, mark, not_appended, to, written};

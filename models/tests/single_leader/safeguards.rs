@@ -1,5 +1,5 @@
-//! Switches off each safeguard and tests what goes wrong. This confirms that each switch disables the mechanism that its name
-//! describes.
+//! Switches off each safeguard and tests what goes wrong. This confirms that each switch disables
+//! the mechanism that its name describes.
 
 use super::bench::{Bench, Effects, Inspect, Roles, log, remembered};
 use super::messages::{append, appended, asked, at, confirmed, mark, read, vote, written};

@@ -1,4 +1,5 @@
-//! Tests that the model can be checked through Stateright's usual API, and passes or fails as a Stateright user expects.
+//! Tests that the model can be checked through Stateright's usual API, and passes or fails as a
+//! Stateright user expects.
 
 use holdfast_cluster::{Cluster, Scenario, Verdict};
 use stateright::{Checker, HasDiscoveries, Model};

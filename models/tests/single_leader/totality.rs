@@ -1,4 +1,5 @@
-//! Tests that the state machine obeys the general rules that every protocol must obey, for any configuration and any inputs.
+//! Tests that the state machine obeys the general rules that every protocol must obey, for any
+//! configuration and any inputs.
 
 use super::generate::laws;
 use holdfast_laws::{Event, Life, happen};

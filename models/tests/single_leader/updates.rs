@@ -1,4 +1,5 @@
-//! Tests how the leader handles updates: appending them, replying, recognising retries, and refusing them.
+//! Tests how the leader handles updates: appending them, replying, recognising retries, and
+//! refusing them.
 
 use super::bench::{Bench, Effects, Inspect, Roles};
 use super::messages::{

@@ -1,9 +1,11 @@
-//! Shortens the long keys and values of generated requests, which are padded with one repeated character.
+//! Shortens the long keys and values of generated requests, which are padded with one repeated
+//! character.
 
 /// The longest repetition of one character that is written out.
 const LONGEST: usize = 24;
 
-/// Replaces each long repetition of a character other than white space by its length, as in `1~…(300 times)`.
+/// Replaces each long repetition of a character other than white space by its length, as in
+/// `1~…(300 times)`.
 #[must_use]
 pub fn abbreviated(text: &str) -> String {
     let characters: Vec<_> = text.chars().collect();

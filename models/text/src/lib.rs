@@ -1,4 +1,5 @@
-//! Helpers that parse and format text for people, so that all of Holdfast's programs accept and print the same forms.
+//! Helpers that parse and format text for people, so that all of Holdfast's programs accept and
+//! print the same forms.
 
 mod abbreviate;
 mod html;

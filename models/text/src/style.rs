@@ -1,4 +1,5 @@
-//! Terminal colours, named by what they mean. Programs strip the colours if their output is not a terminal.
+//! Terminal colours, named by what they mean. Programs strip the colours if their output is not a
+//! terminal.
 
 use anstyle::{AnsiColor, Style};
 

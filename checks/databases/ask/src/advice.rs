@@ -1,10 +1,11 @@
-//! Finds the smallest change to a configuration that makes a violated guarantee hold. Each candidate change is verified by
-//! model-checking the changed configuration.
+//! Finds the smallest change to a configuration that makes a violated guarantee hold. Each
+//! candidate change is verified by model-checking the changed configuration.
 //!
-//! Advice is found by trying each setting, because a fixed list of recommendations would go out of date. For a real database, the
-//! description of that database supplies the possible changes and their costs. The search stops after ten seconds (thirty for a real
-//! database, two with `--only-small`, or as set by `--time`). After that, only changes that a theorem covers are recommended.
-//! `--no-advice` skips the search.
+//! Advice is found by trying each setting, because a fixed list of recommendations would go out of
+//! date. For a real database, the description of that database supplies the possible changes and
+//! their costs. The search stops after ten seconds (thirty for a real database, two with
+//! `--only-small`, or as set by `--time`). After that, only changes that a theorem covers are
+//! recommended. `--no-advice` skips the search.
 
 use std::time::{Duration, Instant};
 
@@ -83,7 +84,8 @@ pub struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    /// Prepares a search for settings under which `family` satisfies `property`. The search gives up at `until`.
+    /// Prepares a search for settings under which `family` satisfies `property`. The search gives
+    /// up at `until`.
     #[must_use]
     pub const fn new(
         family: &'a Family,
@@ -187,7 +189,8 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// Whether `configuration` is worth deciding. A proof takes no time, so it counts after the time is over, too.
+    /// Whether `configuration` is worth deciding. A proof takes no time, so it counts after the
+    /// time is over, too.
     fn may_keep(&self, configuration: &Configuration) -> bool {
         let has_time = Instant::now() < self.until;
         self.is_proved(configuration) || has_time && !self.is_violated_again(configuration)
@@ -221,7 +224,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// The number of steps to the `preferred` witness, or else to the first: an answered read, where clients read.
+    /// The number of steps to the `preferred` witness, or else to the first: an answered read,
+    /// where clients read.
     fn steps_to(&self, preferred: Option<&str>, configuration: &Configuration) -> Option<u16> {
         let worlds = configuration.own_worlds(&[self.property]).ok()?;
         let world = worlds.first()?;
@@ -235,7 +239,8 @@ impl<'a> Search<'a> {
     }
 }
 
-/// A request is not answered in the world that is explored for it. That costs more than any number of steps.
+/// A request is not answered in the world that is explored for it. That costs more than any number
+/// of steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Unanswered;
 

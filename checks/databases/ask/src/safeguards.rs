@@ -1,7 +1,9 @@
-//! Chooses the scenarios to explore first when a configuration switches off a safety mechanism (a safeguard).
+//! Chooses the scenarios to explore first when a configuration switches off a safety mechanism (a
+//! safeguard).
 //!
-//! A safeguard is a safety mechanism that the model can disable, and some handwritten scenarios fail without it. These scenarios are
-//! tried first, with their own size limits for logs and messages, because a safeguard often matters only when those limits are small.
+//! A safeguard is a safety mechanism that the model can disable, and some handwritten scenarios
+//! fail without it. These scenarios are tried first, with their own size limits for logs and
+//! messages, because a safeguard often matters only when those limits are small.
 
 use holdfast_cluster::{Environment, Verdict};
 
@@ -40,7 +42,8 @@ fn sizes(entry: &Entry, configuration: &Configuration) -> Vec<Setting> {
     sizes.filter(|setting| !chosen.contains(setting) && usual(setting.flag)).cloned().collect()
 }
 
-/// The sizes with which the world called `name` was explored, if they are those of a safeguard's scenario.
+/// The sizes with which the world called `name` was explored, if they are those of a safeguard's
+/// scenario.
 pub fn sizes_in(family: &Family, configuration: &Configuration, name: &str) -> Vec<Setting> {
     let mut entries = scenarios(family, configuration);
     let entry = entries.find(|entry| entry.name == name);
@@ -66,7 +69,8 @@ pub(crate) fn worlds(
         }
         let mut ways = ways_of(entry, properties);
         for way in &mut ways {
-            // Some leaders lead again after a crash. Where they do not, another replica has to take over.
+            // Some leaders lead again after a crash. Where they do not, another replica has to take
+            // over.
             let environment = &mut way.environment;
             if environment.faults.allows_crashes() && environment.faults.suspicions == 0 {
                 environment.faults.suspicions = 1;

@@ -1,10 +1,12 @@
 //! Turns a known stale read into a test of weaker guarantees.
 //!
-//! Most scenarios with a stale read check only linearizability. This module builds other clients, which write and read at the same
-//! replicas in the same order, so that the same stale read would violate a weaker guarantee such as read-your-writes.
+//! Most scenarios with a stale read check only linearizability. This module builds other clients,
+//! which write and read at the same replicas in the same order, so that the same stale read would
+//! violate a weaker guarantee such as read-your-writes.
 //!
-//! A known stale read is tried again with the clients that each weaker guarantee needs. This is needed because, for example, two
-//! clients that each read or write once cannot violate read-your-writes or monotonic reads.
+//! A known stale read is tried again with the clients that each weaker guarantee needs. This is
+//! needed because, for example, two clients that each read or write once cannot violate
+//! read-your-writes or monotonic reads.
 
 use holdfast_cluster::script::client;
 use holdfast_cluster::{Ask, At, Client, Step};

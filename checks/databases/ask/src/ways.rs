@@ -1,12 +1,12 @@
-//! Keeps the known *ways* to violate each property (the requests and faults of counterexamples), so that `check ask` can try them on
-//! the user's configuration.
+//! Keeps the known *ways* to violate each property (the requests and faults of counterexamples), so
+//! that `check ask` can try them on the user's configuration.
 //!
-//! Each scenario that violates the property contributes one way, which consists of the faults and requests in its shortest
-//! counterexample.
+//! Each scenario that violates the property contributes one way, which consists of the faults and
+//! requests in its shortest counterexample.
 //!
-//! Searching for the known counterexamples would use up the time limit of `check ask`, so they are stored in a table. If a stored trace
-//! does not lead to the violation any more, it is searched for again. An outdated table therefore makes answers slower, but never
-//! wrong.
+//! Searching for the known counterexamples would use up the time limit of `check ask`, so they are
+//! stored in a table. If a stored trace does not lead to the violation any more, it is searched for
+//! again. An outdated table therefore makes answers slower, but never wrong.
 //!
 //! The command `check ask ways` regenerates the table of known traces, `ways.tsv`.
 
@@ -29,8 +29,8 @@ use holdfast_family::invariants::{NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSE
 use holdfast_family::situations::Way;
 use holdfast_family::verdict::Kind;
 
-/// The most requests in a way that shows a weaker guarantee violated, and is tried for a stronger one, too. Longer ones
-/// take longest to explore, and a stronger guarantee has shorter ways.
+/// The most requests in a way that shows a weaker guarantee violated, and is tried for a stronger
+/// one, too. Longer ones take longest to explore, and a stronger guarantee has shorter ways.
 const MOST_REQUESTS: usize = 3;
 
 /// The time limit for a trace that the table lacks.
@@ -38,7 +38,8 @@ const TIME: Duration = Duration::from_secs(10);
 /// The memory limit for finding a trace that the table lacks.
 const MEMORY: u64 = 2 << 30;
 
-/// For each scenario and property, the shortest trace to the violation. Written by `check ask ways`.
+/// For each scenario and property, the shortest trace to the violation. Written by
+/// `check ask ways`.
 static TRACES: LazyLock<BTreeMap<(&str, &str), Vec<usize>>> = LazyLock::new(|| {
     let rows = include_str!("ways.tsv").lines().filter_map(|row| {
         let mut fields = row.split('\t');
@@ -49,8 +50,9 @@ static TRACES: LazyLock<BTreeMap<(&str, &str), Vec<usize>>> = LazyLock::new(|| {
     rows.collect()
 });
 
-/// The known ways to violate `properties`, the shortest first. Those that need no copies of messages come again at the
-/// end, on a network that makes copies: which of the two has fewer states depends on the configuration.
+/// The known ways to violate `properties`, the shortest first. Those that need no copies of
+/// messages come again at the end, on a network that makes copies: which of the two has fewer
+/// states depends on the configuration.
 pub fn ways(family: &Family, properties: &[&'static str]) -> Vec<Way> {
     // The table of designs only repeats violations that other scenarios show.
     let entries = family.entries().filter(|entry| entry.section != DESIGNS);
@@ -166,8 +168,8 @@ fn has_copies(trace: &Trace) -> bool {
     })
 }
 
-/// `environment` without spared participants that are no replicas, such as a controller: another configuration has
-/// replicas with their numbers.
+/// `environment` without spared participants that are no replicas, such as a controller: another
+/// configuration has replicas with their numbers.
 fn spared(entry: &Entry, environment: Environment) -> Environment {
     let Some(count) = Setting::replicas(&entry.settings) else { return environment };
     let spared = environment.spared.iter().filter(|id| id.0 < count).collect();

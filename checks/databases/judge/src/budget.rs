@@ -1,5 +1,5 @@
-//! The limits on time and memory. A search for a valid order of operations that exceeds one of these limits ends with the verdict
-//! *undecided*.
+//! The limits on time and memory. A search for a valid order of operations that exceeds one of
+//! these limits ends with the verdict *undecided*.
 
 use std::cell::Cell;
 use std::time::{Duration, Instant};
@@ -37,7 +37,8 @@ impl Budget {
         Self { end, memory, held: Cell::new(0), steps: Cell::new(0), spent: Cell::new(false) }
     }
 
-    /// Reserves `bytes` until the result is dropped. Returns `None` if that would exceed the memory limit.
+    /// Reserves `bytes` until the result is dropped. Returns `None` if that would exceed the memory
+    /// limit.
     #[must_use]
     pub fn hold(&self, bytes: usize) -> Option<Held<'_>> {
         let held = self.held.get().checked_add(bytes).filter(|held| *held <= self.memory)?;
@@ -45,7 +46,8 @@ impl Budget {
         Some(Held { budget: self, bytes })
     }
 
-    /// Whether the time limit has passed. Every call reads the clock, so tight loops should use [`Self::is_spent`].
+    /// Whether the time limit has passed. Every call reads the clock, so tight loops should use
+    /// [`Self::is_spent`].
     #[must_use]
     pub fn is_over(&self) -> bool {
         if self.end.is_some_and(|end| Instant::now() >= end) {
@@ -62,7 +64,8 @@ impl Budget {
         if steps.is_multiple_of(256) { self.is_over() } else { self.spent.get() }
     }
 
-    /// A budget for a secondary check, with the remaining time and the memory limit each divided by `part`.
+    /// A budget for a secondary check, with the remaining time and the memory limit each divided by
+    /// `part`.
     #[must_use]
     pub fn share(&self, part: u32) -> Self {
         let now = Instant::now();

@@ -1,4 +1,5 @@
-//! Describes how a file writes its times, for example as dates or as numbers in some unit, and formats those times for reports.
+//! Describes how a file writes its times, for example as dates or as numbers in some unit, and
+//! formats those times for reports.
 
 /// How the file writes times.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -28,7 +29,8 @@ impl Clock {
         self.show(at).unwrap_or_else(|| at.to_string())
     }
 
-    /// Formats `at` as a time of day: in UTC, or as written if the file names no zone. `None` if this is not a wall clock.
+    /// Formats `at` as a time of day: in UTC, or as written if the file names no zone. `None` if
+    /// this is not a wall clock.
     #[must_use]
     pub fn show(self, at: i64) -> Option<String> {
         let nanos = match self {

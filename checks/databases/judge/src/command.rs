@@ -1,4 +1,5 @@
-//! The command `judge`, which checks the recorded history in each file, prints a report, and returns an exit code.
+//! The command `judge`, which checks the recorded history in each file, prints a report, and
+//! returns an exit code.
 
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
@@ -22,8 +23,8 @@ use crate::{formats, judge, report};
 /// Exit codes: 0 kept, 1 broken, 2 a file that cannot be used, 3 undecided.
 #[derive(Args, Clone, Debug)]
 pub struct Judge {
-    /// Histories: logs of test clients as JSON, CSV or text, Jepsen's EDN, text or logs, lists of transactions, reports
-    /// of etcd's tests, also compressed with gzip; `-` is standard input
+    /// Histories: logs of test clients as JSON, CSV or text, Jepsen's EDN, text or logs, lists of
+    /// transactions, reports of etcd's tests, also compressed with gzip; `-` is standard input
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
 
@@ -35,17 +36,19 @@ pub struct Judge {
     #[arg(long, value_name = "KIND")]
     data: Option<Data>,
 
-    /// The meaning of fields whose names do not tell it, such as op=command,key=k. There are client, type, op, key,
-    /// table, value, from, to, args, output, status, error, start, end, duration, time and ignore
+    /// The meaning of fields whose names do not tell it, such as op=command,key=k. There are
+    /// client, type, op, key, table, value, from, to, args, output, status, error, start, end,
+    /// duration, time and ignore
     #[arg(long, value_name = "NAME=FIELD,…", default_value = "", hide_default_value = true)]
     columns: Columns,
 
-    /// The meaning of an error or a flag that the judge does not know: ok, failed, unknown, absent, if-absent or unlogged,
-    /// as in 'no rows=absent'. It may be given several times
+    /// The meaning of an error or a flag that the judge does not know: ok, failed, unknown, absent,
+    /// if-absent or unlogged, as in 'no rows=absent'. It may be given several times
     #[arg(long, value_name = "WORD=MEANING")]
     means: Vec<Means>,
 
-    /// Whether several files are the logs of one run's clients [default: yes if their times of day overlap]
+    /// Whether several files are the logs of one run's clients [default: yes if their times of day
+    /// overlap]
     #[arg(long, value_name = "YES|NO")]
     together: Option<YesNo>,
 
@@ -57,8 +60,8 @@ pub struct Judge {
     #[arg(long, value_name = "VALUE")]
     initial: Option<String>,
 
-    /// Text for people, json for programs, svg for the timeline alone, html for a page with it. With
-    /// several files, text is one line for each
+    /// Text for people, json for programs, svg for the timeline alone, html for a page with it.
+    /// With several files, text is one line for each
     #[arg(long, value_enum, default_value_t)]
     format: Format,
 
@@ -66,7 +69,8 @@ pub struct Judge {
     #[arg(long, value_name = "TIME", value_parser = duration, default_value = "60s")]
     time: Duration,
 
-    /// The memory limit of a search. A history may have an eighth of it in bytes, and an entry for each KiB
+    /// The memory limit of a search. A history may have an eighth of it in bytes, and an entry for
+    /// each KiB
     #[arg(long, value_name = "SIZE", value_parser = size, default_value = "4G")]
     memory: usize,
 }
@@ -87,8 +91,8 @@ enum Format {
 }
 
 impl Judge {
-    /// Judges all files. Returns the exit code: 2 if one cannot be used, else 1 if one is broken, else 3 if one is
-    /// undecided, else 0.
+    /// Judges all files. Returns the exit code: 2 if one cannot be used, else 1 if one is broken,
+    /// else 3 if one is undecided, else 0.
     ///
     /// # Errors
     ///

@@ -1,4 +1,5 @@
-//! Infers from the operations and replies in a history which data type the clients used, such as a register, a set or a queue.
+//! Infers from the operations and replies in a history which data type the clients used, such as a
+//! register, a set or a queue.
 
 use std::fmt;
 use std::str::FromStr;
@@ -239,7 +240,8 @@ pub fn separate_keys(history: &mut History, wanted: Option<bool>) -> bool {
     };
     let is_unanswered = |it: &Operation| is_bare_read(it) && it.answer().is_none();
     let all_pairs = history.operations.iter().all(|it| asked(it).is_some() || is_unanswered(it));
-    // Such a read does not show keys if all pairs begin alike, or if clients write [client, number] to one register.
+    // Such a read does not show keys if all pairs begin alike, or if clients write [client, number]
+    // to one register.
     let written = || history.operations.iter().filter_map(|it| Some((it, pair(&it.input)?.0)));
     let is_one_register = written().all(|(it, first)| first.to_string() == *it.process)
         || written().zip(written().skip(1)).all(|(one, next)| one.1 == next.1);

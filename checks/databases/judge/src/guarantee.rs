@@ -1,4 +1,5 @@
-//! Lists the consistency guarantees that can be checked, with their names and definitions, and says which guarantee implies which.
+//! Lists the consistency guarantees that can be checked, with their names and definitions, and says
+//! which guarantee implies which.
 
 use std::fmt;
 use std::str::FromStr;

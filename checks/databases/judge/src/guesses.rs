@@ -1,5 +1,6 @@
-//! Checks whether a verdict depends on the guessed meaning of a word in the log. The history is parsed and checked again with each
-//! other plausible meaning, and a verdict that changes becomes *undecided*.
+//! Checks whether a verdict depends on the guessed meaning of a word in the log. The history is
+//! parsed and checked again with each other plausible meaning, and a verdict that changes becomes
+//! *undecided*.
 
 use std::mem::discriminant;
 
@@ -8,8 +9,8 @@ use crate::history::History;
 use crate::input::excerpt;
 use crate::judgement::{Answer, Judgement, Verdict};
 
-/// Marks a verdict as undecided if another meaning of a guessed word changes it. `judged` checks the history again with the given meaning,
-/// for one word or for all.
+/// Marks a verdict as undecided if another meaning of a guessed word changes it. `judged` checks
+/// the history again with the given meaning, for one word or for all.
 pub(crate) fn weigh(
     history: &History,
     judgement: &mut Judgement,

@@ -1,4 +1,5 @@
-//! A history, independent of the file format: the clients' operations, each with the interval in which it ran.
+//! A history, independent of the file format: the clients' operations, each with the interval in
+//! which it ran.
 
 use std::fmt;
 use std::rc::Rc;
@@ -15,7 +16,8 @@ pub enum Outcome {
     Ok(Value),
     /// The operation had no effect, and never will. The value is the logged error, or nil.
     Failed(Value),
-    /// The operation may take effect at any time after its call, or never. A timeout is the usual cause.
+    /// The operation may take effect at any time after its call, or never. A timeout is the usual
+    /// cause.
     Unknown,
 }
 
@@ -65,7 +67,8 @@ impl Operation {
         self.lines.1.unwrap_or(self.lines.0)
     }
 
-    /// Formats the operation. For a transaction, shows only the steps on `keys`, unless `keys` is empty.
+    /// Formats the operation. For a transaction, shows only the steps on `keys`, unless `keys` is
+    /// empty.
     #[must_use]
     pub fn about(&self, keys: &[Value]) -> String {
         let concerns = |step: &Value| match step.elements() {
@@ -137,7 +140,8 @@ pub struct Fault {
 
 /// The operations that the clients of a store have recorded in one test run.
 ///
-/// Read one with [`formats::read`](crate::formats::read), or record one with a [`Recording`](crate::Recording).
+/// Read one with [`formats::read`](crate::formats::read), or record one with a
+/// [`Recording`](crate::Recording).
 #[derive(Clone, Debug, Default)]
 pub struct History {
     /// The operations, ordered by the time of their call.
@@ -188,7 +192,8 @@ impl History {
         indices.iter().map(|index| &self.operations[*index])
     }
 
-    /// The time from the return of an operation to the call of another one, in nanoseconds, if the file has times of day.
+    /// The time from the return of an operation to the call of another one, in nanoseconds, if the
+    /// file has times of day.
     #[must_use]
     pub fn gap(&self, first: &Operation, second: &Operation) -> Option<i128> {
         let ticks = second.call.checked_sub(first.returned?)?;
@@ -243,7 +248,8 @@ impl History {
         names.len()
     }
 
-    /// Describes a position: `line 3`, or `a.log:3` if there are several files, or `entry 3` if the file is a single line.
+    /// Describes a position: `line 3`, or `a.log:3` if there are several files, or `entry 3` if the
+    /// file is a single line.
     #[must_use]
     pub fn place(&self, line: u32) -> String {
         let file = self.files.iter().rfind(|(_, before)| *before < line);
@@ -284,7 +290,8 @@ impl History {
         keys
     }
 
-    /// Moves the calls of `operations` back to the earliest possible time, which is the end of the client's previous operation.
+    /// Moves the calls of `operations` back to the earliest possible time, which is the end of the
+    /// client's previous operation.
     pub(crate) fn widen(&mut self, operations: &[usize]) {
         let mut ends: FxHashMap<Rc<str>, u64> = FxHashMap::default();
         let mut widened = operations.iter().copied().peekable();

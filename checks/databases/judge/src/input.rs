@@ -52,7 +52,8 @@ impl std::error::Error for Unusable {}
 ///
 /// # Errors
 ///
-/// If the file cannot be read, is binary, is in no encoding that can be recognised, or is too large for 4 GiB of memory.
+/// If the file cannot be read, is binary, is in no encoding that can be recognised, or is too large
+/// for 4 GiB of memory.
 pub fn read(path: &Path) -> Result<String, Unusable> {
     Limit::default().read(path)
 }
@@ -74,7 +75,8 @@ impl Limit {
     /// A single value of twice this size in bytes is rejected.
     const VALUE: usize = 32 << 20;
 
-    /// The input limit for `memory` bytes. A value below 1 GiB counts as 1 GiB here, and restricts only the search.
+    /// The input limit for `memory` bytes. A value below 1 GiB counts as 1 GiB here, and restricts
+    /// only the search.
     pub(crate) fn of(memory: usize) -> Self {
         let memory = memory.max(1 << 30);
         Self { bytes: memory / 8, entries: memory / 1024 }

@@ -1,4 +1,5 @@
-//! Defines which guarantees a recorded history of client operations is checked for, and the verdicts that the check returns.
+//! Defines which guarantees a recorded history of client operations is checked for, and the
+//! verdicts that the check returns.
 
 use std::time::Duration;
 
@@ -6,7 +7,8 @@ use crate::data::Data;
 use crate::guarantee::Guarantee;
 use crate::value::Value;
 
-/// The options of a check: what to check a history for, and within which limits. The default infers what it can from the history.
+/// The options of a check: what to check a history for, and within which limits. The default infers
+/// what it can from the history.
 #[derive(Clone, Debug, Default)]
 pub struct Question {
     /// The guarantee to judge. Default: the usual ones for the kind of data.
@@ -58,7 +60,8 @@ pub enum Verdict {
     Kept,
     /// The history violates the guarantee, as the evidence shows.
     Broken(Box<Evidence>),
-    /// The check ran out of time or memory, or the history has too little information. The text gives the reason.
+    /// The check ran out of time or memory, or the history has too little information. The text
+    /// gives the reason.
     Undecided(String),
 }
 

@@ -1,8 +1,8 @@
-//! The judge, a consistency checker for recorded histories. It reads the requests and replies of a store's clients, and reports which
-//! guarantees the store kept.
+//! The judge, a consistency checker for recorded histories. It reads the requests and replies of a
+//! store's clients, and reports which guarantees the store kept.
 //!
-//! Read a history with [`formats::read`] or [`formats::parse`], and pass it to [`judge()`]. In this example, a read returns a value that
-//! was overwritten before the read began:
+//! Read a history with [`formats::read`] or [`formats::parse`], and pass it to [`judge()`]. In this
+//! example, a read returns a value that was overwritten before the read began:
 //!
 //! ```
 //! use holdfast_judge::guarantee::Guarantee;
@@ -23,7 +23,8 @@
 //! # Ok::<(), holdfast_judge::input::Unusable>(())
 //! ```
 //!
-//! A Rust test needs no log. It can collect its operations in a [`Recording`], and call [`assert_linearizable`].
+//! A Rust test needs no log. It can collect its operations in a [`Recording`], and call
+//! [`assert_linearizable`].
 
 pub mod budget;
 mod clock;

@@ -35,8 +35,8 @@ impl Moment {
     }
 }
 
-/// Two operations whose positions contradict real time: the first returned before the second was called, but has a
-/// higher position.
+/// Two operations whose positions contradict real time: the first returned before the second was
+/// called, but has a higher position.
 pub(crate) fn contradiction(mut moments: Vec<Moment>) -> Option<(Moment, Moment)> {
     moments.sort_unstable();
     let mut highest: Option<Moment> = None;

@@ -49,7 +49,8 @@ enum End {
     Failed,
 }
 
-/// An operation in progress. If it is dropped without a result, its outcome is unknown, as after a timeout.
+/// An operation in progress. If it is dropped without a result, its outcome is unknown, as after a
+/// timeout.
 #[derive(Debug)]
 #[must_use = "an operation without an end has an unknown outcome"]
 pub struct Running<'r> {
@@ -76,12 +77,14 @@ impl Recording {
         Running { recording: self, begin }
     }
 
-    /// Records the start of a read. Call this before sending the request, and [`Running::found`] after the reply.
+    /// Records the start of a read. Call this before sending the request, and [`Running::found`]
+    /// after the reply.
     pub fn read(&self, client: u64, key: impl ToString) -> Running<'_> {
         self.begin(client, "read", &key, Vec::new())
     }
 
-    /// Records the start of a write. Call this before sending the request, and [`Running::done`] after the acknowledgement.
+    /// Records the start of a write. Call this before sending the request, and [`Running::done`]
+    /// after the acknowledgement.
     pub fn write(&self, client: u64, key: impl ToString, value: impl ToString) -> Running<'_> {
         self.begin(client, "write", &key, vec![Some(value.to_string())])
     }
@@ -91,7 +94,8 @@ impl Recording {
         self.begin(client, "delete", &key, Vec::new())
     }
 
-    /// Records the start of a compare-and-set. An `expected` value of `None` means that the key must be absent.
+    /// Records the start of a compare-and-set. An `expected` value of `None` means that the key
+    /// must be absent.
     pub fn compare_and_set<V: ToString>(
         &self,
         client: u64,
@@ -103,7 +107,8 @@ impl Recording {
         self.begin(client, "cas", &key, vec![expected, Some(new.to_string())])
     }
 
-    /// The history recorded so far. Its times and line numbers count the recorded calls and returns.
+    /// The history recorded so far. Its times and line numbers count the recorded calls and
+    /// returns.
     #[must_use]
     pub fn history(&self) -> History {
         let events = self.events.lock().unwrap_or_else(PoisonError::into_inner);
@@ -166,7 +171,8 @@ impl Running<'_> {
         self.end(End::Found(value.map(|value| value.to_string())));
     }
 
-    /// Records that the operation had no effect, and never will. For a compare-and-set, this means that it found another value.
+    /// Records that the operation had no effect, and never will. For a compare-and-set, this means
+    /// that it found another value.
     pub fn failed(self) {
         self.end(End::Failed);
     }
@@ -176,7 +182,8 @@ impl Running<'_> {
 ///
 /// # Panics
 ///
-/// If the history is not linearizable, or the check is undecided. For a violation, the message lists the operations that prove it.
+/// If the history is not linearizable, or the check is undecided. For a violation, the message
+/// lists the operations that prove it.
 #[track_caller]
 pub fn assert_linearizable(recording: &Recording) {
     assert_keeps(recording, Guarantee::Linearizable);

@@ -17,7 +17,8 @@ pub enum Value {
     Int(i64),
     /// Text. Keywords of EDN keep their colon.
     Text(Rc<str>),
-    /// Any other value as written: a fraction, a number beyond 64 bits, a character or a tagged value.
+    /// Any other value as written: a fraction, a number beyond 64 bits, a character or a tagged
+    /// value.
     Other(Rc<str>),
     /// A vector, list or array.
     List(Vec<Self>),

@@ -1,5 +1,5 @@
-//! Normalizes numbers and booleans that appear in a history both as plain values and as strings. For example, many stores return `"1"`
-//! after a write of 1.
+//! Normalizes numbers and booleans that appear in a history both as plain values and as strings.
+//! For example, many stores return `"1"` after a write of 1.
 
 use crate::history::{History, Outcome};
 use crate::value::Value;
@@ -63,7 +63,8 @@ fn unify(value: &mut Value) {
     }
 }
 
-/// Writes numbers as numbers if a history has them as text, too. Many stores answer `"1"` after a write of 1.
+/// Writes numbers as numbers if a history has them as text, too. Many stores answer `"1"` after a
+/// write of 1.
 pub(crate) fn unify_numbers(history: &mut History, initial: Option<&Value>) {
     let mut forms = Forms::default();
     initial.into_iter().for_each(|initial| forms.see(initial));

@@ -1,10 +1,12 @@
-//! Lists the other values that a setting could have. `check ask` tries them to find the settings that decide an answer.
+//! Lists the other values that a setting could have. `check ask` tries them to find the settings
+//! that decide an answer.
 
 use super::{Chosen, Setting};
 
 #[doc(hidden)]
 impl Chosen<'_> {
-    /// The other values of `setting`. For a number or a text, these are its defaults, its safest value, and small and adjacent numbers.
+    /// The other values of `setting`. For a number or a text, these are its defaults, its safest
+    /// value, and small and adjacent numbers.
     #[must_use]
     pub fn alternatives(&self, setting: &Setting) -> Vec<String> {
         let own = self.get(setting.name);

@@ -1,12 +1,14 @@
-//! The assumptions behind an answer of `check ask` about a database product: the product's release, its replicas, how failover works,
-//! and the conditions under which the answer *yes* (the guarantee holds) is valid.
+//! The assumptions behind an answer of `check ask` about a database product: the product's release,
+//! its replicas, how failover works, and the conditions under which the answer *yes* (the guarantee
+//! holds) is valid.
 
 use super::Chosen;
 use super::change::SINCE;
 use super::setting::{LONGEST, numbers};
 
-/// The oldest and the newest release that a translation covers, by the name of the product or of a relative. The oldest
-/// has the mechanism that is modelled: CouchDB 2 has `delayed_commits`, and RabbitMQ 3.7 has no quorum queues.
+/// The oldest and the newest release that a translation covers, by the name of the product or of a
+/// relative. The oldest has the mechanism that is modelled: CouchDB 2 has `delayed_commits`, and
+/// RabbitMQ 3.7 has no quorum queues.
 const RELEASES: &[(&str, &str, &str)] = &[
     ("postgresql", "10", "18"),
     ("patroni", "2", "4"),
@@ -43,7 +45,8 @@ impl Chosen<'_> {
         relative.and_then(of).or_else(|| of(self.product.name)).map(|(_, from, to)| (*from, *to))
     }
 
-    /// Whether the release is known to be older than `other`. Release 8 is not known to be older than 8.2.
+    /// Whether the release is known to be older than `other`. Release 8 is not known to be older
+    /// than 8.2.
     #[must_use]
     pub fn is_before(&self, other: &str) -> bool {
         let (own, other) = (numbers(&self.release), numbers(other));
@@ -108,7 +111,8 @@ impl Chosen<'_> {
         )
     }
 
-    /// The aspects of these settings that the model cannot decide. Any one of them turns a *yes* into *not decided*.
+    /// The aspects of these settings that the model cannot decide. Any one of them turns a *yes*
+    /// into *not decided*.
     #[must_use]
     pub fn doubts(&self) -> Vec<String> {
         let own = numbers(&self.release);
@@ -152,7 +156,8 @@ impl Chosen<'_> {
         uncovered.into_iter().chain(missing).chain(open.map(str::to_owned)).collect()
     }
 
-    /// Whether the release is known not to have the setting `name`, and the setting has its default.
+    /// Whether the release is known not to have the setting `name`, and the setting has its
+    /// default.
     #[doc(hidden)]
     #[must_use]
     pub fn lacks(&self, name: &str) -> bool {
@@ -164,7 +169,8 @@ impl Chosen<'_> {
         is_absent && self.get(name) == self.usual(name)
     }
 
-    /// Describes a known bug that can make reads stale in this exact release. It turns a *yes* about reads into *not decided*.
+    /// Describes a known bug that can make reads stale in this exact release. It turns a *yes*
+    /// about reads into *not decided*.
     #[doc(hidden)]
     #[must_use]
     pub fn bug_in_reads(&self) -> Option<&'static str> {
@@ -188,8 +194,8 @@ impl Chosen<'_> {
         self.product.name == "cassandra" && self.get("commitlog-sync") == "periodic"
     }
 
-    /// All conditions under which acknowledged writes are kept: the [proviso](Self::proviso), and what no file of a server
-    /// shows.
+    /// All conditions under which acknowledged writes are kept: the [proviso](Self::proviso), and
+    /// what no file of a server shows.
     #[must_use]
     pub fn conditions(&self) -> Option<String> {
         let unseen = match self.product.name {
@@ -243,7 +249,8 @@ impl Chosen<'_> {
     }
 }
 
-/// Whether a list of standbys has signs outside double quotes that no identifier has, such as the dash of `node-1`.
+/// Whether a list of standbys has signs outside double quotes that no identifier has, such as the
+/// dash of `node-1`.
 fn has_bare_signs(names: &str) -> bool {
     let mut bare = names.split('"').step_by(2).flat_map(str::chars);
     bare.any(|letter| letter.is_ascii_punctuation() && !"_$*,()".contains(letter))

@@ -18,7 +18,8 @@ pub struct Change {
 }
 
 impl Product {
-    /// The single changes that strengthen `chosen`, the cheapest first. Those in force are left out.
+    /// The single changes that strengthen `chosen`, the cheapest first. Those in force are left
+    /// out.
     #[must_use]
     pub fn changes(&self, chosen: &Chosen<'_>) -> Vec<Change> {
         let is_new =

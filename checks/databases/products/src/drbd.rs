@@ -63,7 +63,8 @@ pub(crate) const DRBD: Product = Product {
             ];
             return Ok(Translation::to("single-leader").with(chosen, "quorum", &quorum));
         }
-        // With resource-only, the primary goes on writing while the handler tries to fence its peer.
+        // With resource-only, the primary goes on writing while the handler tries to fence its
+        // peer.
         let is_fenced = chosen.get("fencing") == "resource-and-stonith";
         let ack = match (chosen.get("protocol"), is_fenced) {
             ("A", _) => "async",
@@ -78,7 +79,8 @@ pub(crate) const DRBD: Product = Product {
         } else {
             &[("election", "anyone"), ("ack-timeout", "degrade")]
         };
-        // A primary that is switched off before its peer takes over answers no read, like one that has to be confirmed.
+        // A primary that is switched off before its peer takes over answers no read, like one that
+        // has to be confirmed.
         let read = if is_fenced { "read-index" } else { "leader" };
         let protocol = [("replicas", "2"), ("ack", ack), ("ack-means", means)];
         Ok(Translation::to("single-leader").with(chosen, "protocol", &protocol).with(

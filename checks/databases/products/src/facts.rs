@@ -1,10 +1,13 @@
-//! Facts about a deployment that no configuration file shows, such as its servers, its disks, and what clients and operators do.
-//! Whether `check ask` answers that a guarantee holds or is violated depends on these facts.
+//! Facts about a deployment that no configuration file shows, such as its servers, its disks, and
+//! what clients and operators do. Whether `check ask` answers that a guarantee holds or is violated
+//! depends on these facts.
 //!
-//! An answer never depends on a guess about a fact that the user has not stated. The answer "the guarantee holds" needs all facts to be
-//! stated. The answer "it is violated" is given only if the violation occurs even with the safest value of each unstated fact. If the
-//! number of servers is unstated, the violation has to occur with a single server and with a cluster. A test deletes lines and flags
-//! from sample configurations, and requires that no deletion turns another answer into "the guarantee holds".
+//! An answer never depends on a guess about a fact that the user has not stated. The answer "the
+//! guarantee holds" needs all facts to be stated. The answer "it is violated" is given only if the
+//! violation occurs even with the safest value of each unstated fact. If the number of servers is
+//! unstated, the violation has to occur with a single server and with a cluster. A test deletes
+//! lines and flags from sample configurations, and requires that no deletion turns another answer
+//! into "the guarantee holds".
 
 use super::setting::{Setting, TEXT, count, fact};
 use super::{Chosen, Product, Translation};
@@ -13,7 +16,8 @@ const ON: &str = "replication";
 const MEMBERS: &str = "members";
 const DISKS: &str = "disks";
 
-/// The facts of every product. One that counts its servers by a setting of its own has no `members`.
+/// The facts of every product. One that counts its servers by a setting of its own has no
+/// `members`.
 pub(crate) const COMMON: &[Setting] = &[
     fact(ON, "on", &["on", "off"], "Whether replication is on"),
     fact(MEMBERS, "3", TEXT, "How many members hold each write, or vote").read_as(count),
@@ -117,8 +121,9 @@ impl Chosen<'_> {
         self.set(waits.chain([(ON, "off"), (count, &*one.to_string())]))
     }
 
-    /// The deployments that the unspecified (`is_open`) facts allow: a cluster, and a single server if possible. None loses a disk. A
-    /// loss that occurs in all of them does not depend on those facts.
+    /// The deployments that the unspecified (`is_open`) facts allow: a cluster, and a single server
+    /// if possible. None loses a disk. A loss that occurs in all of them does not depend on those
+    /// facts.
     #[must_use]
     pub fn possible(&self, is_open: &dyn Fn(&str) -> bool) -> Vec<Self> {
         let count = self.product.count().0;
@@ -130,7 +135,8 @@ impl Chosen<'_> {
         alone.into_iter().chain([cluster]).filter(|it| it.translation().is_ok()).collect()
     }
 
-    /// Strengthens the settings for which `is_open` is true. Skips any change that adds to what the model cannot decide.
+    /// Strengthens the settings for which `is_open` is true. Skips any change that adds to what the
+    /// model cannot decide.
     #[must_use]
     pub fn strongest(&self, is_open: &dyn Fn(&str) -> bool) -> Self {
         let changes = self.product.changes(self).into_iter();

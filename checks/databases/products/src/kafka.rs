@@ -102,7 +102,8 @@ pub(crate) const KAFKA: Product = Product {
         // With acks=0, the producer does not wait for the flush.
         let is_unacknowledged = chosen.get("acks") == "0";
         let flushes = chosen.get(FLUSH) == "1" && !is_unacknowledged;
-        // Without an eligible replica, Kafka lets the last known leader lead again, whatever it has lost.
+        // Without an eligible replica, Kafka lets the last known leader lead again, whatever it has
+        // lost.
         let stays_out = chosen.is_on(ELIGIBLE) && in_sync > 1;
         let count = replicas.to_string();
         let translation = Translation::to("single-leader")
@@ -136,7 +137,8 @@ fn acks(setting: &Setting, value: &str) -> Result<String, String> {
     found.map(|choice| (*choice).to_owned()).ok_or_else(|| "0, 1, all or -1".to_owned())
 }
 
-/// After how many messages a broker syncs. Earlier versions of this program took `true` and `false`.
+/// After how many messages a broker syncs. Earlier versions of this program took `true` and
+/// `false`.
 fn flushes(_: &Setting, value: &str) -> Result<String, String> {
     match value.to_lowercase().as_str() {
         "true" | "yes" | "on" => Ok("1".to_owned()),

@@ -105,7 +105,8 @@ pub(crate) const CASSANDRA: Product = Product {
     },
     translate: |chosen| {
         let agrees = chosen.get(TRANSACTIONS) == "all";
-        // After a power failure, a node has what it synced last, and does not know that it had more.
+        // After a power failure, a node has what it synced last, and does not know that it had
+        // more.
         let copies = if agrees { "2" } else { homes(chosen.get(WRITE)) };
         let failures = [("forgets", copies), ("unnoticed", "true")];
         let failures: &[_] = if chosen.syncs_periodically() { &failures } else { &[] };

@@ -1,8 +1,9 @@
-//! Database products and their settings, and the translation of those settings to the settings of one of Holdfast's protocols.
-//! Settings are spelt as in the products' manuals.
+//! Database products and their settings, and the translation of those settings to the settings of
+//! one of Holdfast's protocols. Settings are spelt as in the products' manuals.
 //!
-//! [`PRODUCTS`] is the single table of products, which the command line, the tests and the page "Your database" all use. [`answers`]
-//! lists configurations for which the correct answer is known from manuals and incident reports.
+//! [`PRODUCTS`] is the single table of products, which the command line, the tests and the page
+//! "Your database" all use. [`answers`] lists configurations for which the correct answer is known
+//! from manuals and incident reports.
 
 mod alternatives;
 pub mod answers;
@@ -87,7 +88,8 @@ pub const PRODUCTS: &[Product] = &[
     drbd::DRBD,
 ];
 
-/// The product with this name or alias, in any letter case, also with a release behind it: `mongodb-4.4`.
+/// The product with this name or alias, in any letter case, also with a release behind it:
+/// `mongodb-4.4`.
 #[must_use]
 pub fn find(name: &str) -> Option<&'static Product> {
     let name = &name[..name.len() - release(name).len()];

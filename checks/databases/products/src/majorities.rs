@@ -6,7 +6,8 @@ use super::setting::{fact, interval, setting};
 use super::words::Words;
 use super::{Chosen, Product, SWITCH, TEXT, Translation};
 
-/// A log of three members that majorities acknowledge and elect, with the read rule that the setting `name` chooses.
+/// A log of three members that majorities acknowledge and elect, with the read rule that the
+/// setting `name` chooses.
 fn majorities(chosen: &Chosen<'_>, name: &str, read: &str) -> Translation {
     let majority = [("replicas", "3"), ("ack", "majority"), ("election", "majority")];
     let means = [&majority[..], &[("read", read)]].concat();
@@ -96,8 +97,8 @@ pub(crate) const CONSUL: Product = Product {
             "stale" => "follower",
             _ => "leader",
         };
-        // `VerifyLeader` of hashicorp/raft, up to 1.7.3, counts the answer to a heartbeat that was on its way when the
-        // read arrived.
+        // `VerifyLeader` of hashicorp/raft, up to 1.7.3, counts the answer to a heartbeat that was
+        // on its way when the read arrived.
         let early: &[_] =
             if read == "read-index" { &[("without", "reads-await-next-round")] } else { &[] };
         Ok(majorities(chosen, "consistency", read).with(chosen, "consistency", early))

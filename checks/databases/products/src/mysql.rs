@@ -19,7 +19,8 @@ const GTID: &str = "master-use-gtid";
 const SPLIT: &str = "pc-ignore-sb";
 const COMMITS: &str = "innodb-flush-log-at-trx-commit";
 
-/// One day in milliseconds. A longer timeout counts as infinite, because an operator would intervene first.
+/// One day in milliseconds. A longer timeout counts as infinite, because an operator would
+/// intervene first.
 const A_DAY: u64 = 86_400_000;
 
 const WAIT_POINTS: &[&str] = &["AFTER_SYNC", "AFTER_COMMIT"];
@@ -381,7 +382,8 @@ pub(crate) const GALERA: Product = Product {
     ..MYSQL
 };
 
-/// Parses the bit mask that selects which statements wait. The older `wsrep_causal_reads` was a boolean.
+/// Parses the bit mask that selects which statements wait. The older `wsrep_causal_reads` was a
+/// boolean.
 fn bits(_: &Setting, value: &str) -> Result<String, String> {
     let value = match value.to_lowercase().as_str() {
         "on" | "true" => "1",

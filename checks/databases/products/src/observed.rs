@@ -1,4 +1,5 @@
-//! The behaviour that was observed on real database servers. `check reenact databases` generates the table of these observations.
+//! The behaviour that was observed on real database servers. `check reenact databases` generates
+//! the table of these observations.
 
 use std::fmt::{self, Display, Formatter};
 use std::str::FromStr;
@@ -48,7 +49,8 @@ impl Chosen<'_> {
         self.written().join("; ")
     }
 
-    /// The recorded runs of real servers that match these settings, this cluster size and this release.
+    /// The recorded runs of real servers that match these settings, this cluster size and this
+    /// release.
     pub fn observations(&self) -> impl Iterator<Item = Observation> {
         let (product, settings) = (self.product.name, self.summary());
         let is_as_tried = self.translation() == (self.product.translate)(self);
@@ -104,7 +106,8 @@ impl FromStr for Observation {
 }
 
 impl Observation {
-    /// Raises the count of survived failovers to the highest that `earlier` records for the same server.
+    /// Raises the count of survived failovers to the highest that `earlier` records for the same
+    /// server.
     #[must_use]
     pub fn with_earlier(mut self, earlier: impl Iterator<Item = Self>) -> Self {
         let about = |seen: &Self| [&seen.product, &seen.settings, &seen.server].map(Clone::clone);

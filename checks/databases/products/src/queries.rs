@@ -1,5 +1,5 @@
-//! The queries that look up a fact about a deployment on a running database server. If the user's input lacks a fact, `check ask`
-//! prints the query beside a placeholder for that fact.
+//! The queries that look up a fact about a deployment on a running database server. If the user's
+//! input lacks a fact, `check ask` prints the query beside a placeholder for that fact.
 
 use std::sync::LazyLock;
 
@@ -7,8 +7,9 @@ use super::Product;
 
 const MYSQL: &str = "mysql mariadb group-replication galera";
 
-/// Products, facts, and the query. The first row that matches counts, and `*` stands for any product. The fact `settings` stands for
-/// every setting of the product's configuration file. Backticks enclose a command that can be pasted.
+/// Products, facts, and the query. The first row that matches counts, and `*` stands for any
+/// product. The fact `settings` stands for every setting of the product's configuration file.
+/// Backticks enclose a command that can be pasted.
 const QUERIES: &[(&str, &str, &str)] = &[
     ("postgresql", "release", "`SHOW server_version;`"),
     ("patroni", "release", "`patroni --version`"),
@@ -190,7 +191,8 @@ impl Product {
         })
     }
 
-    /// The release in what the query for it prints, such as `3.0.2` in `patroni 3.0.2`. The name of a relative stays: `valkey-8`.
+    /// The release in what the query for it prints, such as `3.0.2` in `patroni 3.0.2`. The name of
+    /// a relative stays: `valkey-8`.
     #[doc(hidden)]
     #[must_use]
     pub fn release_in(&self, output: &str) -> String {

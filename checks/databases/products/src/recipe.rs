@@ -1,6 +1,6 @@
-//! A *recipe* lists every step that an operator must take to run a database product, such as PostgreSQL, with the chosen settings.
-//! `check ask` prints the recipe when it reports which guarantees those settings give, and `check reenact` runs the same steps on real
-//! servers.
+//! A *recipe* lists every step that an operator must take to run a database product, such as
+//! PostgreSQL, with the chosen settings. `check ask` prints the recipe when it reports which
+//! guarantees those settings give, and `check reenact` runs the same steps on real servers.
 
 use std::fmt::{self, Display, Formatter};
 
@@ -28,7 +28,8 @@ pub enum Part {
     Promote,
     /// The steps with which the other servers rejoin.
     Rejoin,
-    /// The configuration file of the processes that promote a follower. `HOST PORT` is the first leader.
+    /// The configuration file of the processes that promote a follower. `HOST PORT` is the first
+    /// leader.
     Monitor,
 }
 
@@ -51,14 +52,16 @@ impl Recipe {
         self
     }
 
-    /// A recipe that begins with the chosen settings, between the lines that they need `before` and `after` them.
+    /// A recipe that begins with the chosen settings, between the lines that they need `before` and
+    /// `after` them.
     fn of(chosen: &Chosen<'_>, before: &[&str], after: &[&str]) -> Self {
         let settings = chosen.product.settings.iter().filter(|setting| !setting.line.is_empty());
         let (usual, own): (Vec<&Setting>, Vec<_>) =
             settings.partition(|setting| chosen.get(setting.name) == chosen.usual(setting.name));
         let own: Vec<_> =
             own.iter().map(|setting| setting.written(chosen.get(setting.name))).collect();
-        // With this line, a replica that logs what it applies waits for replicas of its own, for ever.
+        // With this line, a replica that logs what it applies waits for replicas of its own, for
+        // ever.
         let is_of_the_leader =
             |line: &&str| line.starts_with("rpl_semi_sync_") && line.ends_with("_enabled = ON");
         let (leader, own): (Vec<_>, Vec<_>) =
@@ -95,7 +98,8 @@ impl Display for Recipe {
 }
 
 impl Chosen<'_> {
-    /// The recipe for these settings, where a failover takes more than the servers do by themselves.
+    /// The recipe for these settings, where a failover takes more than the servers do by
+    /// themselves.
     #[must_use]
     pub fn recipe(&self) -> Option<Recipe> {
         match self.product.name {

@@ -1,5 +1,5 @@
-//! The settings of a database product: their names, the values that users may give, and how each is spelt in the product's own
-//! configuration.
+//! The settings of a database product: their names, the values that users may give, and how each is
+//! spelt in the product's own configuration.
 
 /// A setting of a product, or a fact about how it is run.
 #[derive(Clone, Copy, Debug)]
@@ -16,8 +16,8 @@ pub struct Setting {
     pub also: &'static [&'static str],
     /// The release that introduced the current default, and the previous default.
     pub older: Option<(&'static str, &'static str)>,
-    /// The line in the product's own configuration, with `{}` for the value. Empty for a fact that no configuration
-    /// has, such as which replica an operator promotes.
+    /// The line in the product's own configuration, with `{}` for the value. Empty for a fact that
+    /// no configuration has, such as which replica an operator promotes.
     pub line: &'static str,
     /// The value in its usual spelling, from what a user wrote. The error lists the valid values.
     pub read: fn(&Self, &str) -> Result<String, String>,

@@ -1,4 +1,5 @@
-//! Rewords a counterexample from the model, so that it describes what happens in the real database product, such as PostgreSQL.
+//! Rewords a counterexample from the model, so that it describes what happens in the real database
+//! product, such as PostgreSQL.
 
 use super::{Chosen, Product};
 
@@ -38,8 +39,9 @@ impl Chosen<'_> {
 impl Product {
     /// The steps of a story, with those that the product needs and its model does not.
     ///
-    /// Without eligible leader replicas, the model lets any broker lead again after a power failure. Kafka lets only the
-    /// last one in sync do so (KIP-966), so the set has to shrink first. The model can take that step, too.
+    /// Without eligible leader replicas, the model lets any broker lead again after a power
+    /// failure. Kafka lets only the last one in sync do so (KIP-966), so the set has to shrink
+    /// first. The model can take that step, too.
     #[must_use]
     pub fn completed(&self, mut steps: Vec<String>) -> Vec<String> {
         let failure = steps.iter().position(|step| step.ends_with(POWER_FAILURE));

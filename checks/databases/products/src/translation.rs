@@ -1,5 +1,5 @@
-//! Translates the settings of a database product, such as PostgreSQL, to the command-line flags of the Holdfast protocol that models
-//! it.
+//! Translates the settings of a database product, such as PostgreSQL, to the command-line flags of
+//! the Holdfast protocol that models it.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,8 @@ pub struct Chosen<'a> {
 }
 
 impl<'a> Chosen<'a> {
-    /// The default settings of `product`, replaced by those in `said`. Of several values, the last one counts.
+    /// The default settings of `product`, replaced by those in `said`. Of several values, the last
+    /// one counts.
     pub fn new(product: &'a Product, said: impl IntoIterator<Item = (String, String)>) -> Self {
         Self { product, said: said.into_iter().collect(), release: String::new() }
     }

@@ -1,4 +1,5 @@
-//! The terms that the manual of a database product uses for its replicas, for the data that clients write, and for its guarantees.
+//! The terms that the manual of a database product uses for its replicas, for the data that clients
+//! write, and for its guarantees.
 
 use super::{Chosen, Product};
 
@@ -74,7 +75,8 @@ impl Product {
         }
     }
 
-    /// A name for each of `count` replicas, by id. Followers are called as the user's settings call them, or a, b, c.
+    /// A name for each of `count` replicas, by id. Followers are called as the user's settings call
+    /// them, or a, b, c.
     #[must_use]
     pub fn replicas(&self, chosen: &Chosen<'_>, count: usize) -> Vec<String> {
         let Words { leader, follower, .. } = self.words;

@@ -1,4 +1,5 @@
-//! Translates the steps of a trace into actions on real servers (`ServerAction` in the code), such as sending a command or killing a process.
+//! Translates the steps of a trace into actions on real servers (`ServerAction` in the code), such
+//! as sending a command or killing a process.
 
 use holdfast_cluster::{Act, Crash};
 use holdfast_contract::vocabulary::{ClientId, Operation};
@@ -131,8 +132,9 @@ fn is_left(promotion: Option<&ServerAction>, follower: usize) -> bool {
     matches!(promotion, Some(ServerAction::Promote { follower: next, old: Some(0) }) if *next != follower)
 }
 
-/// Adapts the steps to servers that replicate to a majority on their own, by partitioning one server instead of delaying single
-/// messages. That server is the leader if the trace elects another, and otherwise a follower that a client contacts.
+/// Adapts the steps to servers that replicate to a majority on their own, by partitioning one
+/// server instead of delaying single messages. That server is the leader if the trace elects
+/// another, and otherwise a follower that a client contacts.
 pub(super) fn with_partition(deeds: Vec<ServerAction>) -> Vec<ServerAction> {
     let is_elected = |deed: &ServerAction| matches!(deed, ServerAction::Promote { .. });
     let asked = deeds.iter().find_map(|deed| match deed {

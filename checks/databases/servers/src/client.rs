@@ -1,5 +1,5 @@
-//! Runs a database's client program with a time limit. The limit is needed because another process may accept the connection and
-//! never answer.
+//! Runs a database's client program with a time limit. The limit is needed because another process
+//! may accept the connection and never answer.
 
 use std::io::{self, Read};
 use std::process::{Command, Output, Stdio};

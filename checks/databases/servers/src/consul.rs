@@ -16,11 +16,12 @@ use holdfast_family::error::Failure;
 const MISSING: &str = "no Consul server with curl is installed here: see https://developer.hashicorp.com/consul/install, or \
                        install it from conda-forge";
 
-/// The address that servers advertise. Replication goes through relays at this address, while gossip bypasses them.
+/// The address that servers advertise. Replication goes through relays at this address, while
+/// gossip bypasses them.
 const ANNOUNCED: Ipv4Addr = Ipv4Addr::new(127, 0, 1, 1);
 
-/// The shell command that queues several requests at a paused leader. On resuming, the leader answers some of them on its own, before
-/// it detects how much time has passed.
+/// The shell command that queues several requests at a paused leader. On resuming, the leader
+/// answers some of them on its own, before it detects how much time has passed.
 const RESUMED: &str = "for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20; do
   eval \"said=\\$(CLIENT$0 2>/dev/null) && echo \\\"\\$said\\\"\" &
 done | { read -r said && echo \"$said\"; } &
@@ -169,7 +170,8 @@ impl Servers for Consul {
         self.network.cut_off(leader);
     }
 
-    /// Pauses the server, because a leader that is only partitioned steps down before the others elect a new one.
+    /// Pauses the server, because a leader that is only partitioned steps down before the others
+    /// elect a new one.
     fn cut_off(&mut self, id: usize) {
         self.network.cut_off(id);
         self.machine.send(id, "STOP");

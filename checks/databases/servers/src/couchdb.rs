@@ -1,4 +1,5 @@
-//! CouchDB nodes that replicate to each other. Each node answers clients without waiting for the others.
+//! CouchDB nodes that replicate to each other. Each node answers clients without waiting for the
+//! others.
 
 use std::fs;
 use std::path::PathBuf;

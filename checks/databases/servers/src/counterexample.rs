@@ -1,4 +1,5 @@
-//! Finds the shortest counterexample that can be reproduced on the real servers of a database product.
+//! Finds the shortest counterexample that can be reproduced on the real servers of a database
+//! product.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -65,7 +66,8 @@ pub(super) fn replicas(product: &Product, chosen: &Chosen<'_>) -> Result<usize, 
     Ok(said.and_then(|(_, count)| count.parse().ok()).unwrap_or(usual))
 }
 
-/// The protocol's settings, adjusted for process crashes. Unlike a power failure, killing a process loses no unsynced writes.
+/// The protocol's settings, adjusted for process crashes. Unlike a power failure, killing a process
+/// loses no unsynced writes.
 fn without_power_failures(translation: &Translation) -> impl Iterator<Item = (&'static str, &str)> {
     let is_lazy = translation.family == SINGLE_LEADER
         && translation.pairs().any(|pair| pair == ("persistence", "lazy"));
@@ -73,7 +75,8 @@ fn without_power_failures(translation: &Translation) -> impl Iterator<Item = (&'
     translation.pairs().chain([("unclean-crashes", "0")]).chain(synced)
 }
 
-/// The shortest counterexample to `property`, or else to the first guarantee that is not kept. None if all are kept.
+/// The shortest counterexample to `property`, or else to the first guarantee that is not kept. None
+/// if all are kept.
 ///
 /// # Errors
 /// If servers cannot repeat any, with the reason, or if the search takes too long.
@@ -99,7 +102,8 @@ pub(super) fn find(
     for name in wanted {
         let until = Instant::now() + time;
         let mut left = worlds.explored.clone();
-        // A decision ends with its first violations. If servers can repeat none of them, the other worlds are asked.
+        // A decision ends with its first violations. If servers can repeat none of them, the other
+        // worlds are asked.
         loop {
             let mut decision = Decision::of(left.clone(), &[name]);
             decision.run(until.saturating_duration_since(Instant::now()), search.resources);
@@ -144,8 +148,8 @@ fn violations<'a>(decision: &'a Decision, property: &str) -> Vec<(&'a Workload, 
     broken
 }
 
-/// Converts a violation into steps on real servers, or explains why that is impossible. `is_replaced` says whether the servers replace
-/// an isolated leader.
+/// Converts a violation into steps on real servers, or explains why that is impossible.
+/// `is_replaced` says whether the servers replace an isolated leader.
 fn repeated(
     world: &Workload,
     judged: &Judged,

@@ -1,5 +1,6 @@
-//! A replacement for Erlang's port mapper (EPMD), which makes Erlang nodes connect to each other through relays. The real port mapper
-//! would return each node's own port, so the nodes would bypass the relays.
+//! A replacement for Erlang's port mapper (EPMD), which makes Erlang nodes connect to each other
+//! through relays. The real port mapper would return each node's own port, so the nodes would
+//! bypass the relays.
 //!
 //! The protocol is described under "EPMD protocol" in the ERTS User's Guide.
 
@@ -26,7 +27,8 @@ pub(super) struct PortMapper {
 }
 
 impl PortMapper {
-    /// A port mapper that answers with the relay's port for nodes in `relays`, and with the registered port for others.
+    /// A port mapper that answers with the relay's port for nodes in `relays`, and with the
+    /// registered port for others.
     pub(super) fn start(relays: Ports) -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let mapper = Self { port: listener.local_addr()?.port(), has_ended: Arc::default() };

@@ -1,4 +1,5 @@
-//! Galera clusters of MariaDB servers. Any node accepts writes, and applies the writes of other nodes a moment later.
+//! Galera clusters of MariaDB servers. Any node accepts writes, and applies the writes of other
+//! nodes a moment later.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -22,7 +23,8 @@ const LIBRARIES: [&str; 3] = [
     "/usr/lib64/galera/libgalera_smm.so",
 ];
 
-/// The statement that keeps a node from applying what it receives, for as long as its client is connected.
+/// The statement that keeps a node from applying what it receives, for as long as its client is
+/// connected.
 const LOCK: &str = "FLUSH TABLES WITH READ LOCK; SELECT SLEEP(10000)";
 
 /// The server and the library.
@@ -42,7 +44,8 @@ pub(super) struct Galera {
     machine: Machine,
     server: PathBuf,
     library: &'static Path,
-    /// The ports of each node: for clients, for the group, and for new nodes that copy small and large differences.
+    /// The ports of each node: for clients, for the group, and for new nodes that copy small and
+    /// large differences.
     ports: Vec<[u16; 4]>,
     settings: Vec<String>,
 }

@@ -1,4 +1,5 @@
-//! Compares the defaults and valid values of an installed server's settings with those in Holdfast's table of database products.
+//! Compares the defaults and valid values of an installed server's settings with those in
+//! Holdfast's table of database products.
 
 use holdfast_products::file::{Statement, statements};
 use holdfast_products::{Setting, find};
@@ -6,16 +7,16 @@ use holdfast_products::{Setting, find};
 use super::{engine, plain, start};
 use holdfast_family::error::Failure;
 
-/// Products that do not report their defaults. NATS does not report its sync interval, which is fixed in older releases. Patroni
-/// reports only explicit settings.
+/// Products that do not report their defaults. NATS does not report its sync interval, which is
+/// fixed in older releases. Patroni reports only explicit settings.
 const SILENT: [&str; 2] = ["nats", "patroni"];
 
 /// Client settings, and settings that a running server cannot report or change.
 const UNTOLD: [&str; 6] =
     ["cluster-enabled", "relay-log-recovery", "pc-ignore-sb", "queue-type", "j", "read-preference"];
 
-/// The version of the installed server called `name`, and each difference between it and the table. `None` if none is
-/// installed, or if it cannot be asked for its settings.
+/// The version of the installed server called `name`, and each difference between it and the table.
+/// `None` if none is installed, or if it cannot be asked for its settings.
 ///
 /// # Errors
 /// If no product is called so, or if the server does not start.

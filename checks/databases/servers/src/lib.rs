@@ -1,9 +1,10 @@
-//! Tests Holdfast's answers about a database on real servers of that database, which run on this machine. It reproduces
-//! counterexamples, and runs repeated failovers for settings that should lose no writes.
+//! Tests Holdfast's answers about a database on real servers of that database, which run on this
+//! machine. It reproduces counterexamples, and runs repeated failovers for settings that should
+//! lose no writes.
 //!
-//! Each database has a module that starts its servers, delays their replication, and promotes one of them. The module
-//! `counterexample` finds a trace that real servers can reproduce, `stage` performs that trace, and [`seen`] checks what the clients
-//! observed.
+//! Each database has a module that starts its servers, delays their replication, and promotes one
+//! of them. The module `counterexample` finds a trace that real servers can reproduce, `stage`
+//! performs that trace, and [`seen`] checks what the clients observed.
 
 mod client;
 mod consul;
@@ -91,17 +92,20 @@ trait Servers {
     fn kill(&mut self, id: usize);
     /// Starts a server that was killed.
     fn start_again(&mut self, id: usize) -> Result<(), Failure>;
-    /// The follower that becomes the leader: `wanted`, or the one that the followers elect by themselves.
+    /// The follower that becomes the leader: `wanted`, or the one that the followers elect by
+    /// themselves.
     fn elected(&mut self, wanted: usize) -> Result<usize, Failure> {
         Ok(wanted)
     }
-    /// Makes a follower the leader. Returns the statement for it, which is empty if the servers elect by themselves.
+    /// Makes a follower the leader. Returns the statement for it, which is empty if the servers
+    /// elect by themselves.
     fn promote(&mut self, _id: usize) -> Result<String, Failure> {
         Ok(String::new())
     }
     /// Makes a server a follower of `leader`.
     fn rejoin(&mut self, id: usize, leader: usize) -> Result<(), Failure>;
-    /// Slows down what a follower does with a write after it has acknowledged it, until it restarts.
+    /// Slows down what a follower does with a write after it has acknowledged it, until it
+    /// restarts.
     fn delay(&mut self, _id: usize) -> Result<(), Failure> {
         Ok(())
     }
@@ -141,7 +145,8 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 pub struct Wanted<'a> {
     /// The property to violate. The default is the first guarantee that does not hold.
     pub property: Option<&'a str>,
-    /// The number of failovers to run instead of a counterexample. None of them should lose a write.
+    /// The number of failovers to run instead of a counterexample. None of them should lose a
+    /// write.
     pub rounds: Option<usize>,
     /// Keeps the servers running until the user has seen enough.
     pub by_hand: bool,
@@ -149,10 +154,12 @@ pub struct Wanted<'a> {
     pub program: &'a str,
 }
 
-/// Reenacts the shortest counterexample for a product that its servers called `name` can repeat, or tries some failovers.
+/// Reenacts the shortest counterexample for a product that its servers called `name` can repeat, or
+/// tries some failovers.
 ///
 /// # Errors
-/// If the servers are not installed or do not start, or no counterexample is one that they can repeat.
+/// If the servers are not installed or do not start, or no counterexample is one that they can
+/// repeat.
 pub fn reenact(
     name: &str,
     product: &'static Product,

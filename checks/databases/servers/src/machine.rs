@@ -1,5 +1,5 @@
-//! Runs the processes of database servers in a temporary folder. The processes and the folder are removed when this program ends,
-//! even if it is killed.
+//! Runs the processes of database servers in a temporary folder. The processes and the folder are
+//! removed when this program ends, even if it is killed.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -21,13 +21,13 @@ pub(super) const PATIENCE: Duration = Duration::from_mins(4);
 /// The timeout for a client command that will be retried.
 const A_MOMENT: Duration = Duration::from_secs(20);
 
-/// The ports for servers. They are below the ephemeral range, so an outgoing connection cannot take one before its server starts, and
-/// an early client cannot connect to itself.
+/// The ports for servers. They are below the ephemeral range, so an outgoing connection cannot take
+/// one before its server starts, and an early client cannot connect to itself.
 const PORTS: Range<u32> = 10_000..32_768;
 
-/// A process that outlives this program by a moment. It reads the groups of all running servers, a line for each change,
-/// and at the end of its input kills the last ones and removes the folder. Processes that left the group of a killed
-/// server end on their own, and may write until then.
+/// A process that outlives this program by a moment. It reads the groups of all running servers, a
+/// line for each change, and at the end of its input kills the last ones and removes the folder.
+/// Processes that left the group of a killed server end on their own, and may write until then.
 const CLEANER: &str = "trap '' INT TERM HUP
 while read -r line; do running=$line; done
 kill -s KILL -- $running 2>/dev/null
@@ -198,7 +198,8 @@ impl Machine {
         }
     }
 
-    /// Kills a server, as `kill -9` does, with the processes that it has started: scripts start the program itself.
+    /// Kills a server, as `kill -9` does, with the processes that it has started: scripts start the
+    /// program itself.
     pub(super) fn kill(&mut self, id: usize) {
         if let Some(mut child) = self.running.remove(&id) {
             let group = format!("-{}", child.id());
@@ -266,7 +267,8 @@ pub(super) fn free_port() -> Result<u16, Failure> {
     port.ok_or_else(|| Failure::Usage("no port on loopback is free for a server".to_owned()))
 }
 
-/// The program `name` in the folders of `PATH`, or in one of `folders`, which may hold a folder for each version.
+/// The program `name` in the folders of `PATH`, or in one of `folders`, which may hold a folder for
+/// each version.
 pub(super) fn installed(name: &str, folders: &[&str]) -> Option<PathBuf> {
     all_installed(name, folders).next()
 }

@@ -43,7 +43,8 @@ pub(super) struct MongoDb {
 }
 
 impl MongoDb {
-    /// Starts a replica set of the given number of members, whose clients have these settings. The first one leads.
+    /// Starts a replica set of the given number of members, whose clients have these settings. The
+    /// first one leads.
     pub(super) fn start(chosen: &Chosen<'_>, members: usize) -> Result<Self, Failure> {
         let (server, client) = programs()?;
         let machine = Machine::new("mongodb")?;

@@ -1,4 +1,5 @@
-//! A `mongosh` process that stays connected between commands, because starting a new one takes a second.
+//! A `mongosh` process that stays connected between commands, because starting a new one takes a
+//! second.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, Command, Stdio};

@@ -78,7 +78,8 @@ impl MySql {
 
     /// Gives a server the files of one that has never run, and its configuration.
     fn copy(&mut self, id: usize) -> Result<(), Failure> {
-        // A replica skips what a server with its own number has written: a new copy needs a new one.
+        // A replica skips what a server with its own number has written: a new copy needs a new
+        // one.
         self.numbers[id] = 1 + self.numbers.iter().max().copied().unwrap_or_default();
         let data = self.machine.folder.join(id.to_string());
         let mut remove = self.machine.command("rm".as_ref());
@@ -151,7 +152,8 @@ impl MySql {
         self.machine.run(&mut self.question(id, &["-NB", "-e", sql]))
     }
 
-    /// A field of a replica's status, by the end of its name: the two products have different words for a source.
+    /// A field of a replica's status, by the end of its name: the two products have different words
+    /// for a source.
     fn status(&self, id: usize, end: &str) -> Option<String> {
         let mut client = self.question(id, &["-E", "-e", "SHOW REPLICA STATUS"]);
         let said = self.machine.run(&mut client).ok()?.replace("Master", "Source");

@@ -1,4 +1,5 @@
-//! NATS servers with a stream that has three replicas. The stream keeps only the last message, so it behaves like a register.
+//! NATS servers with a stream that has three replicas. The stream keeps only the last message, so
+//! it behaves like a register.
 
 use std::fs;
 use std::path::PathBuf;
@@ -14,9 +15,9 @@ use holdfast_family::error::Failure;
 
 const MISSING: &str = "no NATS server with bash is installed here: apt-get install nats-server, or see https://nats.io/download";
 
-/// A client in the language of bash: it sends the lines of its second argument to the server at the port that is its
-/// first, and prints the answer. A message comes in the digits of Base64, and the error 10037 says that there is none.
-/// A reader asks again while a new leader has no answer yet.
+/// A client in the language of bash: it sends the lines of its second argument to the server at the
+/// port that is its first, and prints the answer. A message comes in the digits of Base64, and the
+/// error 10037 says that there is none. A reader asks again while a new leader has no answer yet.
 const CLIENT: &str = r#"exec 3<>"/dev/tcp/127.0.0.1/$1" || exit 1
 send() { printf '%s\n' "$1" | sed 's/$/\r/' >&3; }
 send "$2"
@@ -55,7 +56,8 @@ pub(super) struct Nats {
 }
 
 impl Nats {
-    /// Starts a cluster of the given number of servers with these settings. The first one leads the stream.
+    /// Starts a cluster of the given number of servers with these settings. The first one leads the
+    /// stream.
     pub(super) fn start(chosen: &Chosen<'_>, servers: usize) -> Result<Self, Failure> {
         let server = program()?;
         let machine = Machine::new("nats")?;
@@ -116,7 +118,8 @@ impl Nats {
         self.machine.await_port(id, clients, "NATS")
     }
 
-    /// Lets the first server lead what the servers know of all streams: otherwise, it notices soon that it is cut off.
+    /// Lets the first server lead what the servers know of all streams: otherwise, it notices soon
+    /// that it is cut off.
     fn lead_metadata(&mut self) -> Result<(), Failure> {
         let leads = |all: &Self, id: usize| {
             let log = fs::read_to_string(all.machine.log(id)).unwrap_or_default();

@@ -1,5 +1,5 @@
-//! A network for database servers that are all configured with the same list of member addresses. The network can cut any server off
-//! from the others.
+//! A network for database servers that are all configured with the same list of member addresses.
+//! The network can cut any server off from the others.
 
 use std::fs;
 use std::io;
@@ -26,8 +26,8 @@ impl Network {
         Self::with_relays(ports, folder, |_| ANYWHERE)
     }
 
-    /// Creates relays at `address` on the servers' own port numbers, for servers that can advertise another address but not another
-    /// port.
+    /// Creates relays at `address` on the servers' own port numbers, for servers that can advertise
+    /// another address but not another port.
     pub(super) fn at(address: Ipv4Addr, ports: &[u16], folder: &Path) -> io::Result<Self> {
         Self::with_relays(ports, folder, |port| SocketAddrV4::new(address, port))
     }
@@ -65,7 +65,8 @@ impl Network {
         !self.valves[id].is_open()
     }
 
-    /// Whether a write waits for other servers, for products that do not report this. It is assumed to wait if its server is cut off.
+    /// Whether a write waits for other servers, for products that do not report this. It is assumed
+    /// to wait if its server is cut off.
     pub(super) fn keeps_waiting(&self, id: usize) -> bool {
         if self.is_cut_off(id) {
             sleep(Duration::from_secs(1));
@@ -91,7 +92,8 @@ impl Network {
         elected.ok_or_else(|| Failure::Usage(format!("{product}: no server is elected")))
     }
 
-    /// Ends the connections of a server that was killed while it was cut off: the others would wait for it.
+    /// Ends the connections of a server that was killed while it was cut off: the others would wait
+    /// for it.
     pub(super) fn end(&self, id: usize) {
         self.valves[id].end();
     }

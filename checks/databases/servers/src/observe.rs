@@ -1,5 +1,5 @@
-//! The command `check reenact databases`, which tests all database servers that are installed on this machine and prints the results
-//! as a table.
+//! The command `check reenact databases`, which tests all database servers that are installed on
+//! this machine and prints the results as a table.
 
 use std::collections::BTreeSet;
 use std::io::{Write, sink};
@@ -19,10 +19,12 @@ pub const NAME: &str = "databases";
 /// The default number of failovers that must lose no write.
 const ROUNDS: usize = 100;
 
-/// The default time limit for finding a counterexample. It is generous, so that a slow machine gets the same result.
+/// The default time limit for finding a counterexample. It is generous, so that a slow machine gets
+/// the same result.
 const TIME: Duration = Duration::from_mins(10);
 
-/// Prints a row for each observation. Rows about servers that are not installed here, or do not start, stay as they are.
+/// Prints a row for each observation. Rows about servers that are not installed here, or do not
+/// start, stay as they are.
 pub fn execute(
     rounds: Option<usize>,
     search: &Search<'_>,
@@ -92,7 +94,8 @@ fn observe(
     Ok(server)
 }
 
-/// What clients see of servers with these settings: a lost write, or that failovers lose none, and what reads show.
+/// What clients see of servers with these settings: a lost write, or that failovers lose none, and
+/// what reads show.
 fn outcomes(
     engine: &Engine,
     product: &'static Product,

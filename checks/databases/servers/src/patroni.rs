@@ -1,4 +1,5 @@
-//! PostgreSQL servers that are managed by Patroni, which promotes a standby once the primary's lease has expired.
+//! PostgreSQL servers that are managed by Patroni, which promotes a standby once the primary's
+//! lease has expired.
 
 use std::fs;
 use std::path::PathBuf;
@@ -17,7 +18,8 @@ use holdfast_family::error::Failure;
 const MISSING: &str = "no Patroni with PostgreSQL, etcd and curl is installed here: apt-get install patroni postgresql \
                        etcd-server etcd-client curl, or the packages of your system";
 
-/// Python runs this first. Patroni starts PostgreSQL in a process group of its own, which would outlive this program.
+/// Python runs this first. Patroni starts PostgreSQL in a process group of its own, which would
+/// outlive this program.
 const ONE_GROUP: &str = "import os\nos.setsid = lambda: None\n";
 
 /// Patroni, the folder of PostgreSQL's programs, and etcd.
@@ -135,7 +137,8 @@ impl Patroni {
         is_promoted.then_some(primary)
     }
 
-    /// Waits until a server follows a primary, which has a synchronous standby if it is to have one.
+    /// Waits until a server follows a primary, which has a synchronous standby if it is to have
+    /// one.
     fn follows(&mut self, id: usize) -> Result<(), Failure> {
         let is_synchronous =
             self.settings.iter().any(|line| line.starts_with("synchronous_mode: "));

@@ -50,7 +50,8 @@ pub(super) struct PostgreSql {
 }
 
 impl PostgreSql {
-    /// Starts a primary with these settings, and a standby for each of `standbys`. All have the same data.
+    /// Starts a primary with these settings, and a standby for each of `standbys`. All have the
+    /// same data.
     pub(super) fn start(chosen: &Chosen<'_>, standbys: &[String]) -> Result<Self, Failure> {
         let programs = programs()?;
         let mut all = Self {
@@ -76,7 +77,8 @@ impl PostgreSql {
         for id in 1..=standbys.len() {
             all.follow(id, 0)?;
         }
-        // A standby that replays late is a standby that lags: readers see what is not replayed as missing.
+        // A standby that replays late is a standby that lags: readers see what is not replayed as
+        // missing.
         if chosen.get("reads") != "primary" && chosen.get("synchronous-commit") != "remote_apply" {
             for id in 1..=standbys.len() {
                 all.query(id, "SELECT pg_wal_replay_pause()")?;
@@ -85,7 +87,8 @@ impl PostgreSql {
         Ok(all)
     }
 
-    /// Makes the server `id` a copy of `leader`, starts it as its standby, and waits until it follows.
+    /// Makes the server `id` a copy of `leader`, starts it as its standby, and waits until it
+    /// follows.
     fn follow(&mut self, id: usize, leader: usize) -> Result<(), Failure> {
         let name = self.names[id].clone();
         let relay = Relay::to(self.ports[leader]);
@@ -129,7 +132,8 @@ impl PostgreSql {
     fn run(&mut self, id: usize) -> Result<(), Failure> {
         let (data, port) = (id.to_string(), self.ports[id].to_string());
         let answers = until(|| {
-            // The processes of a killed server may still hold its memory: until then, a new one ends at once.
+            // The processes of a killed server may still hold its memory: until then, a new one
+            // ends at once.
             if !self.machine.is_running(id) {
                 let mut server = self.machine.command(&self.programs.join("postgres"));
                 if self.machine.start(id, server.args(["-D", &data, "-p", &port])).is_err() {

@@ -1,4 +1,5 @@
-//! RabbitMQ clusters with a quorum queue. The queue keeps only the last message, so it behaves like a register.
+//! RabbitMQ clusters with a quorum queue. The queue keeps only the last message, so it behaves like
+//! a register.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -190,7 +191,8 @@ impl Servers for RabbitMq {
     }
 
     fn shell(&self, id: usize) -> String {
-        // The payload of a message, nothing without one, and no answer for a message that no queue has.
+        // The payload of a message, nothing without one, and no answer for a message that no queue
+        // has.
         format!(
             "said=$(eval \"{}$0\") || exit 1\ncase $said in *'\"routed\":false'*) exit 1 ;; esac\n\
              echo \"$said\" | sed -n 's/.*\"payload\":\"\\([^\"]*\\)\".*/\\1/p'",
@@ -231,7 +233,8 @@ impl Servers for RabbitMq {
         let was_alone = self.network.is_cut_off(id);
         self.network.connect(id);
         if was_alone {
-            // The nodes share a list of queues. After a partition, it is whole again once one side has restarted.
+            // The nodes share a list of queues. After a partition, it is whole again once one side
+            // has restarted.
             self.machine.kill(id);
         }
         if !self.machine.is_running(id) {

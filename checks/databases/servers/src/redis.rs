@@ -44,7 +44,8 @@ impl Variant {
     }
 }
 
-/// The microseconds that a slow replica takes to write one key into a new log, as if it had gigabytes.
+/// The microseconds that a slow replica takes to write one key into a new log, as if it had
+/// gigabytes.
 const SLOW: u32 = 4_000_000;
 
 /// A primary with its replicas.
@@ -56,7 +57,8 @@ pub(super) struct Redis {
     ports: Vec<u16>,
     /// The connection of each replica to its primary.
     relays: BTreeMap<usize, Relay>,
-    /// In rounds of failovers: the relay in front of each server, by which Sentinels and replicas know it.
+    /// In rounds of failovers: the relay in front of each server, by which Sentinels and replicas
+    /// know it.
     fronts: Vec<Relay>,
     sentinels: Option<Sentinels>,
     recipe: Recipe,
@@ -140,7 +142,8 @@ impl Redis {
         promoted.ok_or_else(|| Failure::Usage("Sentinel promotes no replica".to_owned()))
     }
 
-    /// Starts the process of a server that takes the given number of microseconds to save a key, and waits until it answers.
+    /// Starts the process of a server that takes the given number of microseconds to save a key,
+    /// and waits until it answers.
     fn run(&mut self, id: usize, delay: u32) -> Result<(), Failure> {
         let folder = self.machine.server_folder(id)?;
         let mut server = self.machine.command(&self.server);
@@ -260,7 +263,8 @@ impl Servers for Redis {
         Ok(())
     }
 
-    /// A replica that restarts takes a full sync. It acknowledges writes while it still writes the log for that copy.
+    /// A replica that restarts takes a full sync. It acknowledges writes while it still writes the
+    /// log for that copy.
     fn delay(&mut self, id: usize) -> Result<(), Failure> {
         let Some(sentinels) = &self.sentinels else { return Ok(()) };
         let port = self.fronts[self.promoted(sentinels)?].port;

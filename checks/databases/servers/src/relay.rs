@@ -1,4 +1,5 @@
-//! A relay between two servers. It forwards their traffic, and can hold that traffic back to simulate a slow or broken link.
+//! A relay between two servers. It forwards their traffic, and can hold that traffic back to
+//! simulate a slow or broken link.
 
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, SocketAddrV4, TcpListener, TcpStream};
@@ -79,8 +80,8 @@ impl Relay {
         Self::between(ANYWHERE, port, Arc::default(), |_, _| None)
     }
 
-    /// A relay at `address` to the server at `port`, through `valve`. From the ports of a connection's ends, `other` finds a
-    /// second valve that it has to pass.
+    /// A relay at `address` to the server at `port`, through `valve`. From the ports of a
+    /// connection's ends, `other` finds a second valve that it has to pass.
     pub(super) fn between(
         address: SocketAddrV4,
         port: u16,
@@ -128,7 +129,8 @@ impl Drop for Relay {
     }
 }
 
-/// Connects `follower` to the server at `port`, and carries bytes in both directions while `valves` are open.
+/// Connects `follower` to the server at `port`, and carries bytes in both directions while `valves`
+/// are open.
 fn join(follower: &TcpStream, port: u16, valves: Vec<Arc<Valve>>) -> io::Result<()> {
     if !valves.iter().all(|valve| valve.passes()) {
         return Ok(());

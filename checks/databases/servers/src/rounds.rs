@@ -1,5 +1,5 @@
-//! Runs repeated failovers on real servers, for settings that should lose no writes. Every acknowledged write must survive the
-//! failovers.
+//! Runs repeated failovers on real servers, for settings that should lose no writes. Every
+//! acknowledged write must survive the failovers.
 
 use std::io::{Write, sink};
 use std::thread::sleep;
@@ -20,11 +20,11 @@ fn register() -> Key {
     Key::from("x")
 }
 
-/// In each round, a client writes, the leader is killed and a follower is promoted. In every third round, the last
-/// write does not reach the followers. Where reads are `confirmed` by a majority, the old leader of every second round
-/// lives on alone, and is asked after a write at the new one. Where servers `restart`, followers are slow and restart
-/// before the promotion in one round of four, and all servers are killed at once in another. The last leader has to
-/// accept a write.
+/// In each round, a client writes, the leader is killed and a follower is promoted. In every third
+/// round, the last write does not reach the followers. Where reads are `confirmed` by a majority,
+/// the old leader of every second round lives on alone, and is asked after a write at the new one.
+/// Where servers `restart`, followers are slow and restart before the promotion in one round of
+/// four, and all servers are killed at once in another. The last leader has to accept a write.
 pub(super) fn survive(
     servers: &mut dyn Servers,
     names: &[String],
@@ -110,7 +110,8 @@ impl<'a> Experiment<'a> {
         Ok(is_acknowledged)
     }
 
-    /// The leader is killed. Its followers restart: one after the other, or after all were killed `at_once`.
+    /// The leader is killed. Its followers restart: one after the other, or after all were killed
+    /// `at_once`.
     fn restart(&mut self, followers: &[usize], at_once: bool) -> Result<(), Failure> {
         let servers = &mut *self.stage.servers;
         servers.kill(self.leader);
@@ -135,7 +136,8 @@ impl<'a> Experiment<'a> {
         Ok(next)
     }
 
-    /// What the new leader has instead of the last acknowledged value. None if it has that, or a later one.
+    /// What the new leader has instead of the last acknowledged value. None if it has that, or a
+    /// later one.
     fn missed(&mut self, next: usize, round: usize) -> Result<Option<String>, Failure> {
         let reader = ClientId(0);
         self.stage.ask(reader, next, &Operation::Read { key: register() }, &mut sink())?;

@@ -1,5 +1,5 @@
-//! Passes the operations that the clients of real servers recorded to the consistency checker (`check judge`), and reports its
-//! verdict.
+//! Passes the operations that the clients of real servers recorded to the consistency checker
+//! (`check judge`), and reports its verdict.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -55,7 +55,8 @@ pub fn tell(history: &str, statement: &Statement, out: &mut dyn Write) -> Result
     print_no_violation(history, statement, out)
 }
 
-/// Prints the violation of `statement` that `check judge` finds in `history`. Returns whether there was one.
+/// Prints the violation of `statement` that `check judge` finds in `history`. Returns whether there
+/// was one.
 pub(super) fn print_violation(
     history: &str,
     statement: &Statement,
@@ -122,7 +123,8 @@ fn unjudged(history: &str, statement: &Statement) -> Option<String> {
     is_alike.then(|| format!("The nodes took every step of the trace, which violates {name}"))
 }
 
-/// Describes a liveness failure at the end of `history`: an unanswered request, or replicas that have not converged.
+/// Describes a liveness failure at the end of `history`: an unanswered request, or replicas that
+/// have not converged.
 fn missed(history: &str) -> Option<String> {
     let (mut asked, mut shown) = (BTreeMap::new(), BTreeMap::<String, BTreeSet<String>>::new());
     for line in history.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok()) {

@@ -23,7 +23,8 @@ pub(super) struct Sentinels {
 }
 
 impl Sentinels {
-    /// Starts the Sentinels for the primary at `port`, and waits until each has discovered the others and all `replicas`.
+    /// Starts the Sentinels for the primary at `port`, and waits until each has discovered the
+    /// others and all `replicas`.
     pub(super) fn start(
         machine: &mut Machine,
         (server, client): (&Path, &Path),

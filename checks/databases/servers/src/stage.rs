@@ -1,4 +1,5 @@
-//! Performs the steps of a trace on real servers and their clients, and prints each command with its reply.
+//! Performs the steps of a trace on real servers and their clients, and prints each command with
+//! its reply.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write, sink};
@@ -145,7 +146,8 @@ impl<'a> Stage<'a> {
         Ok(out.flush()?)
     }
 
-    /// Sends a client's statement. Returns whether it waits for other servers: otherwise, it has ended.
+    /// Sends a client's statement. Returns whether it waits for other servers: otherwise, it has
+    /// ended.
     pub(super) fn ask(
         &mut self,
         client: ClientId,
@@ -164,7 +166,8 @@ impl<'a> Stage<'a> {
         Ok(waits)
     }
 
-    /// Sends a read with a short timeout, because the server may be unable to answer. A later reply is ignored.
+    /// Sends a read with a short timeout, because the server may be unable to answer. A later reply
+    /// is ignored.
     pub(super) fn try_to_read(
         &mut self,
         client: ClientId,
@@ -240,7 +243,8 @@ impl<'a> Stage<'a> {
         Ok(is_answered.then_some(answer))
     }
 
-    /// Reads the written data from the final leader with another client, unless the last step already did so.
+    /// Reads the written data from the final leader with another client, unless the last step
+    /// already did so.
     pub(super) fn look(
         &mut self,
         leader: usize,

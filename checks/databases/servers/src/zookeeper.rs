@@ -27,8 +27,9 @@ pub(super) fn programs() -> Result<(PathBuf, PathBuf), Failure> {
     programs.ok_or_else(|| Failure::Usage(MISSING.to_owned()))
 }
 
-/// The shell command for a client that is connected: it gives the statement `$0`, and waits for the answer. The last
-/// line of an answer is the value of `/end`. Answers here are single words, and errors are not.
+/// The shell command for a client that is connected: it gives the statement `$0`, and waits for the
+/// answer. The last line of an answer is the value of `/end`. Answers here are single words, and
+/// errors are not.
 const CONNECTED: &str = r#"
 told() { tail -n "+$before" ANSWERS | sed 's/^.*(CONNECT[A-Z]*) [0-9]*\] //'; }
 before=$(($(wc -l <ANSWERS) + 1))
@@ -91,7 +92,8 @@ impl ZooKeeper {
         Ok(all)
     }
 
-    /// A client connects to a server. A server that is cut off serves those that were connected before.
+    /// A client connects to a server. A server that is cut off serves those that were connected
+    /// before.
     fn connect(&mut self, id: usize) -> Result<(), Failure> {
         let session = self.session(id);
         let asked = self.machine.folder.join(format!("{session}.asked"));

@@ -1,4 +1,5 @@
-//! Describes a counterexample to induction in words: a state in which all statements hold, and one step that makes a statement false.
+//! Describes a counterexample to induction in words: a state in which all statements hold, and one
+//! step that makes a statement false.
 
 use std::cell::Cell;
 

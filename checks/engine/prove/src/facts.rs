@@ -1,5 +1,5 @@
-//! Evaluates a theorem's statements in concrete states of the real protocol. This refutes a false statement before any time is spent on
-//! proving it.
+//! Evaluates a theorem's statements in concrete states of the real protocol. This refutes a false
+//! statement before any time is spent on proving it.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +10,8 @@ use crate::structure::{Evaluation, Structure};
 use crate::theorem::Theorem;
 use crate::vocabulary::{EQUAL, Node, NodeId, SortId, Vocabulary};
 
-/// One concrete state, described with a theorem's relations. Elements are identified by their names.
+/// One concrete state, described with a theorem's relations. Elements are identified by their
+/// names.
 #[derive(Clone, Debug, Default)]
 pub struct Facts {
     things: BTreeMap<&'static str, BTreeSet<String>>,
@@ -58,7 +59,8 @@ pub enum Tried {
     True,
     /// The statement is false for these elements.
     False(Vec<String>),
-    /// The statement cannot be evaluated, because the facts lack these relations, functions or constants.
+    /// The statement cannot be evaluated, because the facts lack these relations, functions or
+    /// constants.
     Unseen(BTreeSet<&'static str>),
 }
 

@@ -32,7 +32,8 @@ pub struct Term {
     pub function: Option<(&'static str, &'static str)>,
 }
 
-/// A formula of many-sorted first-order logic. Build one with [`forall`], [`exists`], [`implies`] and the operators `&`, `|` and `!`.
+/// A formula of many-sorted first-order logic. Build one with [`forall`], [`exists`], [`implies`]
+/// and the operators `&`, `|` and `!`.
 #[derive(Clone, Debug)]
 pub enum Formula {
     /// A relation holds for these arguments. The relation `=` is equality.
@@ -108,8 +109,8 @@ pub fn exists<A: Arguments>(body: impl Fn(A) -> Formula) -> Formula {
     bound(false, &values, body(values))
 }
 
-// A theorem has hundreds of closures, and is built only once. To save compile time, the generic functions here only forward to functions
-// that are neither generic nor inlined.
+// A theorem has hundreds of closures, and is built only once. To save compile time, the generic
+// functions here only forward to functions that are neither generic nor inlined.
 
 #[inline(never)]
 fn bound<A: Arguments>(all: bool, values: &A, body: Formula) -> Formula {
@@ -191,7 +192,8 @@ impl Formula {
     }
 }
 
-/// A sort of the logic, such as replicas or epochs. Each sort is a Rust type, so the compiler rejects an argument of the wrong sort.
+/// A sort of the logic, such as replicas or epochs. Each sort is a Rust type, so the compiler
+/// rejects an argument of the wrong sort.
 pub trait Sort: Copy + 'static {
     /// The name of the sort in formulas and counterexamples.
     const NAME: &'static str;
@@ -215,14 +217,16 @@ pub trait Sort: Copy + 'static {
         Self::new(Term { variable, function: None })
     }
 
-    /// Applies `function` to this element. Functions must not form a cycle of sorts, or the solver may give up.
+    /// Applies `function` to this element. Functions must not form a cycle of sorts, or the solver
+    /// may give up.
     #[must_use]
     fn map<S: Sort>(self, function: &'static str) -> S {
         S::new(Term { function: Some((function, S::NAME)), ..self.term() })
     }
 }
 
-/// Declares the sorts of a theorem, such as replicas and epochs. Each becomes a type that implements `Sort`.
+/// Declares the sorts of a theorem, such as replicas and epochs. Each becomes a type that
+/// implements `Sort`.
 #[macro_export]
 macro_rules! sorts {
     ($($(#[$what:meta])* $sort:ident),* $(,)?) => { $(
@@ -250,7 +254,8 @@ pub(crate) fn fresh() -> Name {
     Name::Variable(NEXT.replace(NEXT.get() + 1))
 }
 
-/// The arguments of a relation, an action or a quantifier: one value of a [`Sort`], or a tuple of such values.
+/// The arguments of a relation, an action or a quantifier: one value of a [`Sort`], or a tuple of
+/// such values.
 pub trait Arguments: Copy + 'static {
     /// Creates a fresh variable for each argument.
     fn fresh() -> Self;

@@ -1,7 +1,8 @@
-//! Proof by induction: if the statements hold in the initial state, and every action preserves them, they hold in every reachable state.
+//! Proof by induction: if the statements hold in the initial state, and every action preserves
+//! them, they hold in every reachable state.
 //!
-//! Each pair of an action and a statement is one proof obligation. The solver is asked whether the statement can be false after the
-//! action, given that all statements held before it.
+//! Each pair of an action and a statement is one proof obligation. The solver is asked whether the
+//! statement can be false after the action, given that all statements held before it.
 
 use std::sync::Arc;
 
@@ -11,14 +12,17 @@ use crate::protocol::{Effect, System, plain};
 use crate::sat::Lit;
 use crate::solver::{Exhausted, Proposal, Solver};
 
-/// The work limit, in lookups of relations, for the first attempt at a proof and for each search for a small counterexample.
+/// The work limit, in lookups of relations, for the first attempt at a proof and for each search
+/// for a small counterexample.
 const WORK_AT_FIRST: u64 = 1_000_000;
-/// The work limit for further attempts if there is no small counterexample. It amounts to about a second.
+/// The work limit for further attempts if there is no small counterexample. It amounts to about a
+/// second.
 const WORK_AT_LAST: u64 = 20_000_000;
 /// The most elements of each sort in a counterexample.
 const MOST_OF_A_SORT: usize = 5;
 
-/// A proof obligation, which says that one action preserves one statement, together with its result.
+/// A proof obligation, which says that one action preserves one statement, together with its
+/// result.
 #[derive(Debug)]
 pub struct Obligation {
     /// The name of the action.
@@ -63,14 +67,17 @@ pub(crate) fn decide(system: &System, index: usize) -> Obligation {
     })
 }
 
-/// The statement name that is reported if an action can never happen. Such an action would preserve every statement vacuously.
+/// The statement name that is reported if an action can never happen. Such an action would preserve
+/// every statement vacuously.
 pub const POSSIBLE: &str = "the step can happen";
 
-/// The reason for that obligation if the solver has neither found a state that allows the action nor ruled one out.
+/// The reason for that obligation if the solver has neither found a state that allows the action
+/// nor ruled one out.
 pub(crate) const NO_SMALL_STATE: &str = "no small state allows it";
 
-/// The first action that no state allows in which the axioms and statements hold. For the start, that means the axioms.
-/// The guard `FALSE` switches an action off on purpose: that is how an assumption is written.
+/// The first action that no state allows in which the axioms and statements hold. For the start,
+/// that means the axioms. The guard `FALSE` switches an action off on purpose: that is how an
+/// assumption is written.
 pub(crate) fn impossible(system: &System) -> Option<Obligation> {
     let is_off =
         |it: &Effect| matches!(&it.guard, Formula::Join { all: false, parts } if parts.is_empty());
@@ -90,8 +97,9 @@ pub(crate) fn impossible(system: &System) -> Option<Obligation> {
     })
 }
 
-/// The name of each obligation, with formulas that are unsatisfiable if it holds. Statements that the proof does not use are left out. That
-/// is sound, and keeps other solvers from getting lost in premises.
+/// The name of each obligation, with formulas that are unsatisfiable if it holds. Statements that
+/// the proof does not use are left out. That is sound, and keeps other solvers from getting lost in
+/// premises.
 pub(crate) fn negated(system: &System) -> impl Iterator<Item = (String, Vec<Formula>)> {
     (0..count(system)).map(|index| {
         let claim = Claim::new(system, index);
@@ -102,7 +110,8 @@ pub(crate) fn negated(system: &System) -> impl Iterator<Item = (String, Vec<Form
     })
 }
 
-/// The obligation with number `index`, if it has a small counterexample. Quicker than [`decide`] if it has none.
+/// The obligation with number `index`, if it has a small counterexample. Quicker than [`decide`] if
+/// it has none.
 pub(crate) fn refuted(system: &System, index: usize) -> Option<Obligation> {
     let claim = Claim::new(system, index);
     if claim.is_untouched() || matches!(claim.solver().solve(&[]), Ok(None)) {
@@ -161,7 +170,8 @@ impl<'a> Claim<'a> {
         !self.is_first && !self.system.statements[self.statement].1.mentions(&is_changed)
     }
 
-    /// A solver that has the premises of the step, and the negation of the statement after the step.
+    /// A solver that has the premises of the step, and the negation of the statement after the
+    /// step.
     fn solver(&self) -> Solver {
         let mut solver = self.before();
         solver.assert(&!self.goal().clone());
@@ -198,7 +208,8 @@ impl<'a> Claim<'a> {
         matches!(self.frugal().solve(&[]), Ok(None))
     }
 
-    /// The statements that the proof of this claim uses, or all statements if the claim is not proved.
+    /// The statements that the proof of this claim uses, or all statements if the claim is not
+    /// proved.
     fn statements_in_use(&self) -> Vec<&'a Formula> {
         let all = self.system.statements.iter().filter(|_| !self.is_first).map(|(_, it)| it);
         if self.is_untouched() {
@@ -214,7 +225,8 @@ impl<'a> Claim<'a> {
         used(self.solver()).or_else(|| used(self.frugal())).unwrap_or_else(|| all.clone().collect())
     }
 
-    /// A solver that has only the premises: the axioms, the statements before the step, and the action's guard and assumption.
+    /// A solver that has only the premises: the axioms, the statements before the step, and the
+    /// action's guard and assumption.
     fn before(&self) -> Solver {
         let mut solver = Solver::default();
         self.effect.arguments.iter().for_each(|argument| solver.fix(*argument));

@@ -11,7 +11,8 @@ use crate::vocabulary::Vocabulary;
 const WIDTH: usize = 110;
 
 impl Theorem {
-    /// The theorem's sorts, relations, axioms, actions and statements, as plain text. A primed relation is the one after an action.
+    /// The theorem's sorts, relations, axioms, actions and statements, as plain text. A primed
+    /// relation is the one after an action.
     #[must_use]
     pub fn notation(&self) -> String {
         let system = (self.system)(&Safeguards::all()).without_unread();
@@ -46,7 +47,8 @@ impl Theorem {
         system.statements.iter().map(|(name, formula)| (*name, in_one_line(formula))).collect()
     }
 
-    /// Everything that the proof assumes: the axioms and the assumptions of actions, each as a formula in one line.
+    /// Everything that the proof assumes: the axioms and the assumptions of actions, each as a
+    /// formula in one line.
     #[must_use]
     pub fn assumed_formulas(&self) -> Vec<String> {
         let system = (self.system)(&Safeguards::all());
@@ -135,7 +137,8 @@ enum Printed {
 }
 
 impl Scope {
-    /// A scope whose letters depend only on `formula` and `arguments`, so that an edit to another formula does not rename them.
+    /// A scope whose letters depend only on `formula` and `arguments`, so that an edit to another
+    /// formula does not rename them.
     fn of_formula(formula: &Formula, arguments: &[Variable]) -> Self {
         let mut known = Vocabulary::default();
         arguments.iter().for_each(|it| _ = known.slot(*it));
@@ -227,7 +230,8 @@ const fn is_implication(parts: &[Formula]) -> bool {
     matches!(parts, [Formula::Not(_), _])
 }
 
-/// The operands of a conjunction or disjunction, without nesting, and so without those that change nothing.
+/// The operands of a conjunction or disjunction, without nesting, and so without those that change
+/// nothing.
 fn flattened(all: bool, parts: &[Formula]) -> Vec<&Formula> {
     let mut flat = Vec::new();
     for part in parts {

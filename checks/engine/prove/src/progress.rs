@@ -1,11 +1,13 @@
-//! Proves progress with an inductive invariant: from every state that satisfies a starting condition, the required actions reach a goal.
+//! Proves progress with an inductive invariant: from every state that satisfies a starting
+//! condition, the required actions reach a goal.
 //!
-//! A required action (`obliged` in the code) is one that a replica must take when it can. A [`Run`] lists such actions, each with a
-//! condition for being *ready* and a condition for being *done*.
+//! A required action (`obliged` in the code) is one that a replica must take when it can. A [`Run`]
+//! lists such actions, each with a condition for being *ready* and a condition for being *done*.
 //!
-//! An action is *due* if it is ready and not yet done. The proof adds three statements to the invariant: the guard of every due action
-//! holds, some action is due until the goal is reached, and an action that was taken stays done. The goal is therefore reached,
-//! provided that only finitely many actions can ever be ready, and that replicas take the due actions and no others.
+//! An action is *due* if it is ready and not yet done. The proof adds three statements to the
+//! invariant: the guard of every due action holds, some action is due until the goal is reached,
+//! and an action that was taken stays done. The goal is therefore reached, provided that only
+//! finitely many actions can ever be ready, and that replicas take the due actions and no others.
 
 use std::panic::Location;
 
@@ -27,11 +29,13 @@ pub struct Stage<S> {
     done: Formula,
 }
 
-/// The stage of a [`Run`] in which the action called `name` is taken. For each value of the variables `F`, `when` returns the action's
-/// arguments, whether it is ready, and whether it is done.
+/// The stage of a [`Run`] in which the action called `name` is taken. For each value of the
+/// variables `F`, `when` returns the action's arguments, whether it is ready, and whether it is
+/// done.
 ///
 /// # Panics
-/// If `actions` have no such action, or it is not [required](Action::obliged), or it has other arguments.
+/// If `actions` have no such action, or it is not [required](Action::obliged), or it has other
+/// arguments.
 pub fn stage<S: Clone, F: Arguments, A: Arguments>(
     actions: &[Action<S>],
     name: &str,

@@ -1,4 +1,5 @@
-//! The language in which an abstract protocol is written. Its state is a set of relations, and its actions change these relations.
+//! The language in which an abstract protocol is written. Its state is a set of relations, and its
+//! actions change these relations.
 
 use std::cell::RefCell;
 use std::marker::PhantomData;
@@ -128,7 +129,8 @@ pub trait State: Clone {
     fn relations(&self) -> Vec<Described>;
 }
 
-/// A relation without its Rust types, together with the sentence that describes it in counterexamples.
+/// A relation without its Rust types, together with the sentence that describes it in
+/// counterexamples.
 #[derive(Clone, Debug)]
 pub struct Described {
     /// The name under which the relation is declared.
@@ -143,7 +145,8 @@ pub struct Described {
     pub holds: Formula,
 }
 
-/// Declares the state of a protocol. The documentation of a relation is the sentence that describes it in counterexamples:
+/// Declares the state of a protocol. The documentation of a relation is the sentence that describes
+/// it in counterexamples:
 ///
 /// ```text
 /// state! { pub struct Replicas {
@@ -226,7 +229,8 @@ pub struct Step<S> {
 /// An action with its arguments.
 #[derive(Clone, Debug)]
 pub struct Action<S> {
-    /// The action's name, followed by a colon and a description in which `{0}`, `{1}` and so on stand for the arguments.
+    /// The action's name, followed by a colon and a description in which `{0}`, `{1}` and so on
+    /// stand for the arguments.
     pub name: &'static str,
     pub(crate) arguments: Vec<Variable>,
     pub(crate) step: Step<S>,
@@ -236,9 +240,11 @@ pub struct Action<S> {
 }
 
 impl<S> Action<S> {
-    /// Marks the action as required: a replica must take it if the guard holds when its input arrives.
+    /// Marks the action as required: a replica must take it if the guard holds when its input
+    /// arrives.
     ///
-    /// Safety does not depend on that; [progress](crate::progress) does, and [refinement](crate::refinement::Account::omit) checks it.
+    /// Safety does not depend on that; [progress](crate::progress) does, and
+    /// [refinement](crate::refinement::Account::omit) checks it.
     #[must_use]
     pub fn obliged(self) -> Self {
         Self { is_obliged: true, ..self }
@@ -246,8 +252,8 @@ impl<S> Action<S> {
 
     /// Adds an axiom about the action's arguments, such as an instance of well-founded induction.
     ///
-    /// The axiom is assumed without proof, so it must be true in every state. It is not part of the guard, so the code need not establish
-    /// it.
+    /// The axiom is assumed without proof, so it must be true in every state. It is not part of the
+    /// guard, so the code need not establish it.
     #[must_use]
     pub fn assuming<A: Arguments>(self, axiom: impl Fn(A) -> Formula) -> Self {
         let arguments = A::fresh();
@@ -300,7 +306,8 @@ pub struct Protocol<S> {
     pub statements: fn(&S) -> Statements,
 }
 
-/// The named safeguards and assumptions of a protocol. One can be switched off, to show that the proof needs it.
+/// The named safeguards and assumptions of a protocol. One can be switched off, to show that the
+/// proof needs it.
 #[derive(Debug, Default)]
 pub struct Safeguards {
     without: Option<String>,
@@ -320,7 +327,8 @@ impl Safeguards {
         Self { without: Some(name.to_owned()), known: RefCell::default() }
     }
 
-    /// Returns `demanded` if the safeguard `name` is enabled, and otherwise a formula that is always true.
+    /// Returns `demanded` if the safeguard `name` is enabled, and otherwise a formula that is
+    /// always true.
     pub fn demand(&self, name: &'static str, demanded: Formula) -> Formula {
         if self.has(name) { demanded } else { TRUE }
     }
@@ -413,30 +421,34 @@ impl Effect {
 }
 
 impl System {
-    /// Declares the faults and features that the theorem does not model, each as a noun phrase. They are listed wherever it is cited.
+    /// Declares the faults and features that the theorem does not model, each as a noun phrase.
+    /// They are listed wherever it is cited.
     #[must_use]
     pub fn leaving_out(self, left_out: &'static [&'static str]) -> Self {
         Self { left_out, ..self }
     }
 
-    /// Adds a glossary for the names of the statements, as pairs of a term and its definition. A term that occurs in no name is ignored, so
-    /// related theorems can share one glossary.
+    /// Adds a glossary for the names of the statements, as pairs of a term and its definition. A
+    /// term that occurs in no name is ignored, so related theorems can share one glossary.
     #[must_use]
     pub fn with_terms(self, terms: &'static [(&'static str, &'static str)]) -> Self {
         Self { terms, ..self }
     }
 
-    /// Adds headings under which the statements are printed. The solver's order of statements does not change.
+    /// Adds headings under which the statements are printed. The solver's order of statements does
+    /// not change.
     ///
-    /// Each pair has a heading and the first words of a statement's name. The heading applies to that statement and to the following
-    /// ones, until the next pair matches. Several pairs may have the same heading. A pair that matches no statement is ignored, so
-    /// related theorems can share one list.
+    /// Each pair has a heading and the first words of a statement's name. The heading applies to
+    /// that statement and to the following ones, until the next pair matches. Several pairs may
+    /// have the same heading. A pair that matches no statement is ignored, so related theorems can
+    /// share one list.
     #[must_use]
     pub fn with_headings(self, headings: &'static [(&'static str, &'static str)]) -> Self {
         Self { headings, ..self }
     }
 
-    /// Removes the relations on which no guard, assumption or statement depends. Theorems may share a state.
+    /// Removes the relations on which no guard, assumption or statement depends. Theorems may share
+    /// a state.
     pub(crate) fn without_unread(mut self) -> Self {
         let premises = self.actions.iter().map(Effect::premise);
         let mut read: Vec<_> =

@@ -1,5 +1,5 @@
-//! Wraps the SAT solver. Its work is limited by counting decisions and literals instead of seconds, so the limit is the same on every
-//! machine.
+//! Wraps the SAT solver. Its work is limited by counting decisions and literals instead of seconds,
+//! so the limit is the same on every machine.
 
 use std::cell::Cell;
 

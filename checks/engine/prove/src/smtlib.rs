@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use crate::formula::{Formula, Name, Term, Variable};
 
-/// Builds a script that checks each set of formulas for satisfiability, with the set's name as a comment. Each query stands alone, because
-/// z3 simplifies less between `push` and `pop`, and then leaves the hardest queries open.
+/// Builds a script that checks each set of formulas for satisfiability, with the set's name as a
+/// comment. Each query stands alone, because z3 simplifies less between `push` and `pop`, and then
+/// leaves the hardest queries open.
 pub(crate) fn script(sets: impl Iterator<Item = (String, Vec<Formula>)>) -> String {
     let questions = sets.map(|(name, formulas)| {
         let mut names = Names::default();
@@ -19,7 +20,8 @@ pub(crate) fn script(sets: impl Iterator<Item = (String, Vec<Formula>)>) -> Stri
     questions.collect()
 }
 
-/// The names that the script must declare. Each contains a dot, so that it cannot clash with a name of SMT-LIB.
+/// The names that the script must declare. Each contains a dot, so that it cannot clash with a name
+/// of SMT-LIB.
 #[derive(Default)]
 struct Names {
     sorts: BTreeSet<&'static str>,
@@ -79,7 +81,8 @@ impl Names {
         }
     }
 
-    /// Declares `variable` as a constant, because the arguments of an action are free. A quantifier shadows the constant.
+    /// Declares `variable` as a constant, because the arguments of an action are free. A quantifier
+    /// shadows the constant.
     fn variable(&mut self, variable: &Variable) -> String {
         let name = match variable.name {
             Name::Constant(name) => name.to_owned(),

@@ -1,5 +1,5 @@
-//! Finite structures of first-order logic (sets of objects with relations and functions), and the evaluation of a formula in such a
-//! structure.
+//! Finite structures of first-order logic (sets of objects with relations and functions), and the
+//! evaluation of a formula in such a structure.
 
 use std::cell::Cell;
 
@@ -10,7 +10,8 @@ use crate::vocabulary::{EQUAL, FunctionId, Node, NodeId, RelationId, Slot, Vocab
 pub(crate) struct Structure {
     /// The number of elements of each sort.
     pub(crate) sizes: Vec<usize>,
-    /// For each relation, whether it holds for each tuple; the last element varies fastest. None for equality.
+    /// For each relation, whether it holds for each tuple; the last element varies fastest. None
+    /// for equality.
     pub(crate) tables: Vec<Vec<bool>>,
     /// For each function, its values.
     pub(crate) functions: Vec<Vec<usize>>,
@@ -60,7 +61,8 @@ pub(crate) struct Evaluation<'a> {
 }
 
 impl Evaluation<'_> {
-    /// Whether `node` is true for these values of its variables. Meaningless once the limit is reached.
+    /// Whether `node` is true for these values of its variables. Meaningless once the limit is
+    /// reached.
     pub(crate) fn is_true(&self, node: NodeId, values: &mut Vec<usize>) -> bool {
         match &self.vocabulary.nodes[node] {
             Node::Holds { positive, relation, arguments } => {
@@ -93,8 +95,8 @@ impl Evaluation<'_> {
         self.structure.tables[relation][row]
     }
 
-    /// Looks for values of `variables` that violate a "for all", or satisfy an "exists". `found` says when to stop.
-    /// Returns whether it did.
+    /// Looks for values of `variables` that violate a "for all", or satisfy an "exists". `found`
+    /// says when to stop. Returns whether it did.
     pub(crate) fn search(
         &self,
         all: bool,

@@ -1,4 +1,5 @@
-//! A theorem is an abstract protocol together with statements that hold for any number of replicas. This module proves theorems.
+//! A theorem is an abstract protocol together with statements that hold for any number of replicas.
+//! This module proves theorems.
 
 use std::panic::Location;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -25,7 +26,8 @@ pub struct Theorem {
 /// The result of proving a theorem.
 #[derive(Debug)]
 pub struct Proof {
-    /// One obligation for each pair of an action and a statement, and an additional open one if some action can never happen.
+    /// One obligation for each pair of an action and a statement, and an additional open one if
+    /// some action can never happen.
     pub obligations: Vec<Obligation>,
 }
 
@@ -36,7 +38,8 @@ impl Proof {
         self.open().next().is_none()
     }
 
-    /// Whether an action breaks a statement or can never happen. An incomplete proof that is not refuted is undecided.
+    /// Whether an action breaks a statement or can never happen. An incomplete proof that is not
+    /// refuted is undecided.
     #[must_use]
     pub fn is_refuted(&self) -> bool {
         self.open().any(|it| match &it.answer {
@@ -72,8 +75,8 @@ impl Theorem {
         self.refuted(name, 1).is_some()
     }
 
-    /// The first obligation that has a small counterexample without the safeguard `name`, if any. The number of threads does not change the
-    /// result.
+    /// The first obligation that has a small counterexample without the safeguard `name`, if any.
+    /// The number of threads does not change the result.
     #[must_use]
     pub fn refuted(&self, name: &str, threads: usize) -> Option<Obligation> {
         let system = || (self.system)(&Safeguards::without(name)).without_unread();
@@ -103,7 +106,8 @@ impl Theorem {
         system.statements.iter().map(|(name, _)| *name).collect()
     }
 
-    /// The terms that occur in the names of its statements, each with its definition: see [`System::with_terms`].
+    /// The terms that occur in the names of its statements, each with its definition: see
+    /// [`System::with_terms`].
     #[must_use]
     pub fn terms(&self) -> Vec<(&'static str, &'static str)> {
         let system = (self.system)(&Safeguards::all());
@@ -112,8 +116,9 @@ impl Theorem {
         terms
     }
 
-    /// The theorem's headings, each with the names of its statements: see [`System::with_headings`]. Statements before the first heading
-    /// are listed under "Statements".
+    /// The theorem's headings, each with the names of its statements: see
+    /// [`System::with_headings`]. Statements before the first heading are listed under
+    /// "Statements".
     #[must_use]
     pub fn sections(&self) -> Vec<(&'static str, Vec<&'static str>)> {
         let system = (self.system)(&Safeguards::all());
@@ -137,7 +142,8 @@ impl Theorem {
         system.actions.iter().find(|it| called(it.name).0 == name).map(|it| it.defined_at)
     }
 
-    /// Tries to prove the theorem, optionally `without` one safeguard. The number of threads does not change the result.
+    /// Tries to prove the theorem, optionally `without` one safeguard. The number of threads does
+    /// not change the result.
     #[must_use]
     pub fn prove(&self, without: Option<&str>, threads: usize) -> Proof {
         let safeguards = || without.map_or_else(Safeguards::all, Safeguards::without);
@@ -154,7 +160,8 @@ impl Theorem {
         Proof { obligations: decided.chain(impossible(&system())).collect() }
     }
 
-    /// Exports the obligations as an SMT-LIB 2 script. The theorem is proved if a solver answers `unsat` to each.
+    /// Exports the obligations as an SMT-LIB 2 script. The theorem is proved if a solver answers
+    /// `unsat` to each.
     #[must_use]
     pub fn smtlib(&self) -> String {
         script(negated(&(self.system)(&Safeguards::all())))

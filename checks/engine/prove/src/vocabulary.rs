@@ -1,5 +1,5 @@
-//! A representation of formulas that is fast to evaluate: syntax nodes, sorts, relations, functions and variables are all identified by
-//! numbers.
+//! A representation of formulas that is fast to evaluate: syntax nodes, sorts, relations, functions
+//! and variables are all identified by numbers.
 
 use rustc_hash::FxHashMap;
 
@@ -22,8 +22,8 @@ pub(crate) enum Node {
     Holds { positive: bool, relation: RelationId, arguments: Vec<(Slot, Option<FunctionId>)> },
     /// A conjunction if `all`, and otherwise a disjunction.
     Join { all: bool, parts: Vec<NodeId> },
-    /// For all values, any of the parts is true; or for some values, all of them are. `parts[n]` needs only the first n
-    /// variables, so that it is tried before values for the others.
+    /// For all values, any of the parts is true; or for some values, all of them are. `parts[n]`
+    /// needs only the first n variables, so that it is tried before values for the others.
     Quantified { all: bool, variables: Vec<Slot>, parts: Vec<Vec<NodeId>> },
 }
 

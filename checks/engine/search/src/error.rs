@@ -45,7 +45,8 @@ impl Failure {
     }
 }
 
-/// Converts an error in writing the output. For a file, use `while_doing`, so that the message can name the file.
+/// Converts an error in writing the output. For a file, use `while_doing`, so that the message can
+/// name the file.
 impl From<io::Error> for Failure {
     fn from(source: io::Error) -> Self {
         if source.kind() == io::ErrorKind::BrokenPipe {

@@ -7,7 +7,8 @@ use crate::storage::Kept;
 pub enum Sought {
     /// All states, with the shortest path to each violation or witness.
     Everything,
-    /// The nearest violation or witness of each of these properties, with as few states as possible.
+    /// The nearest violation or witness of each of these properties, with as few states as
+    /// possible.
     Nearest(Vec<usize>),
     /// The first violation or witness of any of these properties, or else all states.
     Any(Vec<usize>),
@@ -26,7 +27,8 @@ pub enum Then {
     NoWay,
 }
 
-/// An encoded state: the ids of its parts, followed by the bit set of the properties that the last step violated.
+/// An encoded state: the ids of its parts, followed by the bit set of the properties that the last
+/// step violated.
 pub type Row = Box<[u32]>;
 
 /// The result of a search.

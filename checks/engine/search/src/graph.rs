@@ -1,8 +1,9 @@
 //! Searches a model that computes its successors itself.
 //!
-//! A [`Space`](crate::Space) is a cluster of replicas, whose steps the search takes from its own tables. A [`Graph`] may have any other
-//! rules, as long as its states are rows of numbers. It gets the same rounds, threads and set of visited states, but no symmetry,
-//! liveness or storage on disk. In return it can have a boundary, and its properties may read all of a state.
+//! A [`Space`](crate::Space) is a cluster of replicas, whose steps the search takes from its own
+//! tables. A [`Graph`] may have any other rules, as long as its states are rows of numbers. It gets
+//! the same rounds, threads and set of visited states, but no symmetry, liveness or storage on
+//! disk. In return it can have a boundary, and its properties may read all of a state.
 
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -21,12 +22,14 @@ use crate::threads::Threads;
 /// The greatest length of a row.
 pub const MOST_COLUMNS: usize = COLUMNS;
 
-/// One thread's access to a model. All threads must give equal states the same row, and list successors in the same order.
+/// One thread's access to a model. All threads must give equal states the same row, and list
+/// successors in the same order.
 pub trait Graph: Send {
     /// Appends to `successors` the row after each step from `row`.
     fn successors(&mut self, row: &[u32], successors: &mut Vec<u32>);
 
-    /// Those of the properties `open` that a state violates or reaches, as bits. `None` if the state is outside the boundary.
+    /// Those of the properties `open` that a state violates or reaches, as bits. `None` if the
+    /// state is outside the boundary.
     fn judge(&mut self, row: &[u32], open: u32) -> Option<u32>;
 }
 
@@ -65,11 +68,13 @@ pub struct Searched {
     pub cut: Option<Cut>,
 }
 
-/// Searches breadth first from `first`, with one thread for each of `graphs`, up to paths of `depth` states. It ends with the level in
-/// which the last of the properties `open` is found. The result does not depend on the number of threads.
+/// Searches breadth first from `first`, with one thread for each of `graphs`, up to paths of
+/// `depth` states. It ends with the level in which the last of the properties `open` is found. The
+/// result does not depend on the number of threads.
 ///
 /// # Panics
-/// If there is no graph, if a row has more than [`MOST_COLUMNS`] numbers, or if a property panics in the first state.
+/// If there is no graph, if a row has more than [`MOST_COLUMNS`] numbers, or if a property panics
+/// in the first state.
 pub fn search_graph<'a>(
     mut graphs: Vec<Box<dyn Graph + 'a>>,
     (first, mut open): (&[u32], u32),
@@ -95,7 +100,8 @@ pub fn search_graph<'a>(
             searched.cut = Some(Cut::Depth);
             break;
         }
-        // The same properties are judged in the whole level, so that a panic in one does not depend on the size of a round.
+        // The same properties are judged in the whole level, so that a panic in one does not depend
+        // on the size of a round.
         let judged = judged_at(searched.counts.depth + 1, open);
         for start in level.clone().step_by(round.size()) {
             if ticket.has_to_spill() {

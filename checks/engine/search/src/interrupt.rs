@@ -17,7 +17,8 @@ pub fn is_raised() -> bool {
     RAISED.load(Ordering::Relaxed)
 }
 
-/// Makes the first Ctrl-C end searches instead of the process. Has no effect on systems without that signal.
+/// Makes the first Ctrl-C end searches instead of the process. Has no effect on systems without
+/// that signal.
 pub fn listen() {
     static LISTENS: Once = Once::new();
     // Handlers run in this order: the process ends only if the flag was raised before.
@@ -28,7 +29,8 @@ pub fn listen() {
     });
 }
 
-/// Makes the next Ctrl-C end the process, as users expect of a server. New searches can start again.
+/// Makes the next Ctrl-C end the process, as users expect of a server. New searches can start
+/// again.
 pub fn end_process() {
     let _ = flag::register_conditional_shutdown(SIGINT, KILLED_BY_INTERRUPT, Arc::new(true.into()));
     RAISED.store(false, Ordering::Relaxed);

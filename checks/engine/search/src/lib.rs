@@ -1,11 +1,13 @@
-//! An exhaustive breadth-first search of a model's states. The search is exact, memoised and parallel.
+//! An exhaustive breadth-first search of a model's states. The search is exact, memoised and
+//! parallel.
 //!
-//! A cluster has many states, but they are built from few distinct parts, such as the state of one replica. So each part is stored once
-//! and gets a number, and a state is a short row of such numbers. The effect of a step on a part is computed only once, and after that
-//! the search looks the result up. States are compared in full, and never by a fingerprint.
+//! A cluster has many states, but they are built from few distinct parts, such as the state of one
+//! replica. So each part is stored once and gets a number, and a state is a short row of such
+//! numbers. The effect of a step on a part is computed only once, and after that the search looks
+//! the result up. States are compared in full, and never by a fingerprint.
 //!
-//! This package is independent of any protocol, so it is compiled once. [`space`] is the interface to a model, and [`tables`] holds the
-//! parts and steps that have been computed so far.
+//! This package is independent of any protocol, so it is compiled once. [`space`] is the interface
+//! to a model, and [`tables`] holds the parts and steps that have been computed so far.
 //!
 //! | Folder | Job |
 //! |---|---|

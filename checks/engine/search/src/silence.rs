@@ -1,11 +1,13 @@
-//! Suppresses panic messages during a search. A panic in the model is a result of the search, and is reported later with its trace.
+//! Suppresses panic messages during a search. A panic in the model is a result of the search, and
+//! is reported later with its trace.
 
 use std::cell::Cell;
 use std::panic::{self, AssertUnwindSafe, catch_unwind};
 use std::sync::Once;
 use std::thread;
 
-/// The names of threads in Stateright's and this project's searches, and of a dataflow whose connection was lost.
+/// The names of threads in Stateright's and this project's searches, and of a dataflow whose
+/// connection was lost.
 const SEARCHERS: [&str; 2] = ["checker-", "timely:"];
 
 thread_local! {
@@ -32,7 +34,8 @@ pub fn silently<T>(explore: impl FnOnce() -> T) -> T {
     explored
 }
 
-/// Runs `work` silently. Also returns the file and line of the last panic during it, even if that panic was caught.
+/// Runs `work` silently. Also returns the file and line of the last panic during it, even if that
+/// panic was caught.
 pub fn locating_panics<T>(work: impl FnOnce() -> T) -> (T, Option<String>) {
     LAST_PANIC.set(None);
     (silently(work), LAST_PANIC.take())
@@ -53,8 +56,8 @@ pub fn message(payload: &(dyn std::any::Any + Send)) -> String {
     text.unwrap_or("a panic without a message").to_owned()
 }
 
-/// Removes all items, and passes each to `work` with its number. If it panics, `panics` gets the number and the message,
-/// and the next item follows.
+/// Removes all items, and passes each to `work` with its number. If it panics, `panics` gets the
+/// number and the message, and the next item follows.
 pub(crate) fn each<T>(
     items: &mut Vec<(u32, T)>,
     panics: &mut Vec<(u32, String)>,

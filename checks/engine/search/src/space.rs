@@ -1,20 +1,21 @@
-//! The interface between a model and the search. The interface identifies the parts of a state by numbers, and uses none of the model's
-//! types.
+//! The interface between a model and the search. The interface identifies the parts of a state by
+//! numbers, and uses none of the model's types.
 //!
-//! A state consists of one *node* for each replica, and a *front* that holds everything else, such as the clients. The model stores
-//! each of these parts once, and gives it a number. The search represents a state as the row (array) of its parts' numbers. It looks up
-//! steps in plain tables ([`Tables`]), and calls the model only once for each new part or pair of parts. So the search is compiled once
-//! for all protocols, and a protocol's own code runs rarely.
+//! A state consists of one *node* for each replica, and a *front* that holds everything else, such
+//! as the clients. The model stores each of these parts once, and gives it a number. The search
+//! represents a state as the row (array) of its parts' numbers. It looks up steps in plain tables
+//! ([`Tables`]), and calls the model only once for each new part or pair of parts. So the search is
+//! compiled once for all protocols, and a protocol's own code runs rarely.
 
 use crate::tables::{Charged, Front, FrontStep, Node, Step, Tables};
 
 /// A model whose states are encoded as rows of ids.
 ///
-/// A row has a number for each replica's node, one for the front, and the properties that the last step violated, as
-/// bits.
+/// A row has a number for each replica's node, one for the front, and the properties that the last
+/// step violated, as bits.
 ///
-/// A method must return the same result for the same arguments on every thread. Methods may panic if the protocol does: a panic is a
-/// finding.
+/// A method must return the same result for the same arguments on every thread. Methods may panic
+/// if the protocol does: a panic is a finding.
 pub trait Space: Sync {
     /// The tables of the model.
     fn tables(&self) -> &Tables;
@@ -52,7 +53,8 @@ pub trait Space: Sync {
     /// Computes the steps of a node of replica `me`, in order.
     fn node_steps(&self, me: usize, node: &Node) -> Vec<Step>;
 
-    /// The node after the messages in `parcel` were added to its inbox, and the violations that this causes.
+    /// The node after the messages in `parcel` were added to its inbox, and the violations that
+    /// this causes.
     fn arrive(&self, me: usize, node: u32, parcel: u32) -> (u32, u32);
 
     /// The node after its clock has ticked, with the violations that this causes.
@@ -67,14 +69,16 @@ pub trait Space: Sync {
     /// The front after a panic with `message`.
     fn panicked(&self, front: u32, message: &str) -> u32;
 
-    /// Evaluates the bit set `properties` in a state. `is_quiescent` says that only faults are enabled there.
+    /// Evaluates the bit set `properties` in a state. `is_quiescent` says that only faults are
+    /// enabled there.
     fn judge(&self, row: &[u32], is_quiescent: bool, properties: u32) -> Vec<Judged>;
 
-    /// The properties that the step from `before` to `after` violates, as bits, and whether that only depends on the
-    /// replicas' states.
+    /// The properties that the step from `before` to `after` violates, as bits, and whether that
+    /// only depends on the replicas' states.
     fn judge_step(&self, before: &[u32], after: &[u32]) -> (u32, bool);
 
-    /// A digest of the part with number `id` in a column. It is the same in every process of this program.
+    /// A digest of the part with number `id` in a column. It is the same in every process of this
+    /// program.
     fn digest(&self, column: usize, id: u32) -> u64;
 
     /// The renamings of the declared symmetry, if there is one that can be used.
@@ -86,7 +90,8 @@ pub trait Space: Sync {
     /// The part with number `id` in a column, renamed by `by`.
     fn renamed(&self, column: usize, id: u32, by: usize) -> Image;
 
-    /// Whether some renaming changes a step of this node of replica `me`. The search asks only after it has computed the node's steps.
+    /// Whether some renaming changes a step of this node of replica `me`. The search asks only
+    /// after it has computed the node's steps.
     #[doc(hidden)]
     fn is_asymmetric(&self, me: usize, node: u32) -> bool {
         let _ = (me, node);
@@ -143,9 +148,11 @@ impl Property {
 pub struct Judged {
     /// The property's index.
     pub property: usize,
-    /// Whether the property is violated or, for a witness, reached. The error is the message of a panic.
+    /// Whether the property is violated or, for a witness, reached. The error is the message of a
+    /// panic.
     pub found: Result<bool, String>,
-    /// The parts that the property has read. The result is valid for every state that agrees in these parts.
+    /// The parts that the property has read. The result is valid for every state that agrees in
+    /// these parts.
     pub seen: Seen,
 }
 

@@ -9,11 +9,11 @@ use std::time::Duration;
 pub struct Storage {
     /// Whether states are compressed, which saves memory and takes time.
     pub compressed: bool,
-    /// The folder for states that exceed the memory, in unnamed files. Default: `/var/tmp`, or else the folder for
-    /// temporary files.
+    /// The folder for states that exceed the memory, in unnamed files. Default: `/var/tmp`, or else
+    /// the folder for temporary files.
     pub folder: Option<PathBuf>,
-    /// If set, states go to disk from the start, and this many bytes of successors are collected before duplicates are removed. Otherwise,
-    /// free memory decides both.
+    /// If set, states go to disk from the start, and this many bytes of successors are collected
+    /// before duplicates are removed. Otherwise, free memory decides both.
     pub room: Option<usize>,
     /// Checkpoints, if they are written.
     pub checkpointing: Option<Checkpointing>,

@@ -1,7 +1,8 @@
-//! Stops searches when they reach a limit: the time limit of each search, the memory limit of all searches together, or Ctrl-C.
+//! Stops searches when they reach a limit: the time limit of each search, the memory limit of all
+//! searches together, or Ctrl-C.
 //!
-//! Searches by Stateright need this too, because Stateright has no memory limit, and ignores its own time limit when it runs on one
-//! thread.
+//! Searches by Stateright need this too, because Stateright has no memory limit, and ignores its
+//! own time limit when it runs on one thread.
 
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
@@ -16,7 +17,8 @@ use crate::storage::{Checkpointing, Storage};
 
 const HEARTBEAT: Duration = Duration::from_millis(10);
 
-/// The least memory for successors that wait for comparison: with less, a search would mostly compare.
+/// The least memory for successors that wait for comparison: with less, a search would mostly
+/// compare.
 pub(crate) const LEAST_ROOM: usize = 4 << 20;
 
 /// Why a search ended early.
@@ -81,7 +83,8 @@ impl From<Duration> for Patience {
     }
 }
 
-/// The handle through which one search reports its progress to the [`Supervisor`], and learns that it has to stop.
+/// The handle through which one search reports its progress to the [`Supervisor`], and learns that
+/// it has to stop.
 #[derive(Debug)]
 pub struct Ticket {
     started: Instant,
@@ -158,7 +161,8 @@ impl Ticket {
         property < 32 && self.own_violations.load(Ordering::Relaxed) & 1 << property != 0
     }
 
-    /// Pauses or resumes the search. Its time limit keeps running. A paused search ends if it is stopped, or if its memory is needed.
+    /// Pauses or resumes the search. Its time limit keeps running. A paused search ends if it is
+    /// stopped, or if its memory is needed.
     pub fn set_paused(&self, is_paused: bool) {
         self.is_paused.store(is_paused, Ordering::Relaxed);
     }
@@ -190,13 +194,15 @@ impl Ticket {
         }
     }
 
-    /// Ends the search as out of time once it has explored more than `states`. On one thread, it always ends at the same state.
+    /// Ends the search as out of time once it has explored more than `states`. On one thread, it
+    /// always ends at the same state.
     #[doc(hidden)]
     pub fn limit_states(&self, states: usize) {
         self.most_states.store(states, Ordering::Relaxed);
     }
 
-    /// Makes the search call `work` with its state count after each level. The counts do not depend on the number of threads.
+    /// Makes the search call `work` with its state count after each level. The counts do not depend
+    /// on the number of threads.
     #[doc(hidden)]
     pub fn between_levels(&self, work: Box<Work>) {
         *self.interlude.lock().unwrap_or_else(PoisonError::into_inner) = Some(BetweenLevels(work));
@@ -218,12 +224,14 @@ impl Ticket {
         self.states.load(Ordering::Relaxed)
     }
 
-    /// Reports how many different states each replica had, with its title. Only the first report counts.
+    /// Reports how many different states each replica had, with its title. Only the first report
+    /// counts.
     pub fn report_replica_states(&self, counts: Vec<(String, usize)>) {
         let _ = self.replica_states.set(counts);
     }
 
-    /// How many different states each replica had, with its title. Empty until the search has ended.
+    /// How many different states each replica had, with its title. Empty until the search has
+    /// ended.
     #[must_use]
     pub fn replica_states(&self) -> &[(String, usize)] {
         self.replica_states.get().map_or(&[], Vec::as_slice)
@@ -247,8 +255,8 @@ impl Ticket {
         self.storage.room.is_some() || self.spills.load(Ordering::Relaxed)
     }
 
-    /// Reports that states have moved to disk, which took `held` bytes in memory. Returns the memory for successors
-    /// that wait for comparison.
+    /// Reports that states have moved to disk, which took `held` bytes in memory. Returns the
+    /// memory for successors that wait for comparison.
     pub fn has_spilled(&self, held: usize) -> usize {
         self.spilled.store(true, Ordering::Relaxed);
         let others = resident().saturating_sub(held as u64);
@@ -379,8 +387,8 @@ impl Watched {
         self.look_at_memory(&tickets);
     }
 
-    /// If memory is short, moves the states of the largest search to disk. If they are there already, ends that
-    /// search. Waits until its memory is released before it acts again.
+    /// If memory is short, moves the states of the largest search to disk. If they are there
+    /// already, ends that search. Waits until its memory is released before it acts again.
     fn look_at_memory(&self, tickets: &[Arc<Ticket>]) {
         let resident = resident();
         let is = |flag: &AtomicBool| flag.load(Ordering::Relaxed);

@@ -1,5 +1,6 @@
-//! The tables that cache the parts of a model's states, such as a replica with its inbox, and the steps of each part. Each entry is
-//! computed once, and the search reads these tables for every step.
+//! The tables that cache the parts of a model's states, such as a replica with its inbox, and the
+//! steps of each part. Each entry is computed once, and the search reads these tables for every
+//! step.
 
 use std::hash::{Hash, Hasher};
 use std::sync::OnceLock;
@@ -30,7 +31,8 @@ pub struct Node {
     pub place: u32,
     /// The id of the set of messages.
     pub inbox: u32,
-    /// Whether no machine can crash any more, so that synced and unsynced data need not be distinguished.
+    /// Whether no machine can crash any more, so that synced and unsynced data need not be
+    /// distinguished.
     pub out_of_danger: bool,
     /// The id of its list of steps.
     pub(crate) steps: OnceLock<u32>,
@@ -63,7 +65,8 @@ pub const NOT_COUNTED: u8 = u8::MAX;
 pub struct Reaction {
     /// The replica's state afterwards.
     pub place: u32,
-    /// The messages sent to other replicas, as pairs of a receiver and a parcel (the id of a list of messages).
+    /// The messages sent to other replicas, as pairs of a receiver and a parcel (the id of a list
+    /// of messages).
     pub mail: Box<[(u8, u32)]>,
     /// The id of its effect on the front: faults and replies.
     pub charge: u32,
@@ -71,7 +74,8 @@ pub struct Reaction {
     pub action: u32,
 }
 
-/// A step of the front, which is the part of a state that belongs to no replica. A client's request is an example.
+/// A step of the front, which is the part of a state that belongs to no replica. A client's request
+/// is an example.
 #[derive(Clone, Copy, Debug)]
 pub struct FrontStep {
     /// The step's position among the steps of a state, below 2^24.

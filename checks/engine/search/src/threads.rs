@@ -15,7 +15,8 @@ pub(crate) struct Threads {
 }
 
 impl Threads {
-    /// Creates a pool of `count` threads, including the calling thread. A count of 0 is treated as 1.
+    /// Creates a pool of `count` threads, including the calling thread. A count of 0 is treated
+    /// as 1.
     pub(crate) fn new(count: usize) -> Self {
         let count = count.max(1);
         let helpers = (count > 1).then(|| {
@@ -31,8 +32,8 @@ impl Threads {
         self.count
     }
 
-    /// Shares `states` among `workers`, in chunks: each takes the next one that is left. Returns the results in the order
-    /// of the chunks, or nothing if `work` gave up on one.
+    /// Shares `states` among `workers`, in chunks: each takes the next one that is left. Returns
+    /// the results in the order of the chunks, or nothing if `work` gave up on one.
     pub(crate) fn share<W: Send, T: Send>(
         &self,
         workers: &mut [W],
@@ -58,8 +59,8 @@ impl Threads {
         results.into_iter().collect()
     }
 
-    /// Applies `work` to each item, and returns the results in order. The caller takes the first item, free threads
-    /// the others.
+    /// Applies `work` to each item, and returns the results in order. The caller takes the first
+    /// item, free threads the others.
     pub(crate) fn each<I: Send, T: Send>(
         &self,
         items: impl IntoIterator<Item = I>,

@@ -1,5 +1,5 @@
-//! The entry point for a search that several threads or processes share. It works only if this build includes support for such
-//! searches.
+//! The entry point for a search that several threads or processes share. It works only if this
+//! build includes support for such searches.
 
 use std::sync::Arc;
 
@@ -9,8 +9,9 @@ use crate::space::{NewSpace, Space};
 use crate::supervisor::Ticket;
 use crate::team::{Share, Team};
 
-/// Explores all reachable states of a model together with the other peers of `team`. Liveness is not checked. Results are in the numbers of
-/// `space`, a model like the others. Also returns this process's share. `None` if the search did not begin: the ticket has the cause.
+/// Explores all reachable states of a model together with the other peers of `team`. Liveness is
+/// not checked. Results are in the numbers of `space`, a model like the others. Also returns this
+/// process's share. `None` if the search did not begin: the ticket has the cause.
 ///
 /// # Errors
 /// If the processes do not match, or this build does not support it.

@@ -1,5 +1,5 @@
-//! A small model for tests, which consists of counters in a ring. A message increments a counter, and at some values the counter sends
-//! a message to the next one.
+//! A small model for tests, which consists of counters in a ring. A message increments a counter,
+//! and at some values the counter sends a message to the next one.
 
 use crate::space::{Image, Judged, Property, Renamings, Space};
 use crate::store::intern::Interner;
@@ -32,7 +32,8 @@ impl Ring {
         }
     }
 
-    /// The value of each counter, the messages in flight to each, and the number that may still be sent.
+    /// The value of each counter, the messages in flight to each, and the number that may still be
+    /// sent.
     pub(crate) fn meaning(&self, row: &[u32]) -> Vec<u32> {
         let counters = self.tables.replicas();
         let nodes = row[..counters].iter().enumerate().flat_map(|(me, id)| {

@@ -1,5 +1,5 @@
-//! Describes the cluster's actions to the search: the result of each action, the part of the state that it belongs to, the faults that
-//! it uses up, and its place in the order of actions.
+//! Describes the cluster's actions to the search: the result of each action, the part of the state
+//! that it belongs to, the faults that it uses up, and its place in the order of actions.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -12,14 +12,16 @@ use holdfast_search::tables::Conditions;
 
 use crate::model::{Action, Cluster, Envelope, State};
 
-/// The state after `action`, or `None` if nothing changes. A panic in the cluster model is caught, and recorded in the returned state.
+/// The state after `action`, or `None` if nothing changes. A panic in the cluster model is caught,
+/// and recorded in the returned state.
 pub(crate) fn next_state(cluster: &Cluster, state: &State, action: &Action) -> Option<State> {
     catch_unwind(AssertUnwindSafe(|| cluster.next_state(state, action))).unwrap_or_else(|payload| {
         Some(State { panicked: Some(message(&*payload).into()), broken: 0, ..state.clone() })
     })
 }
 
-/// The conditions that enable a step which uses up the faults in `price`. If `is_cut_off`, the partition disables the step.
+/// The conditions that enable a step which uses up the faults in `price`. If `is_cut_off`, the
+/// partition disables the step.
 pub(crate) fn conditions_of(price: FaultBudget, action: &Action, is_cut_off: bool) -> Conditions {
     assert!(kinds_with(price, 2) == 0, "a step takes no more than one fault of a kind");
     let is_prepaid = matches!(action, Action::Crash { crash: Crash::Forgetful, .. });
@@ -37,14 +39,15 @@ pub(crate) const fn conditions_met(
     Conditions(kinds_with(budget, 1) | unstable | if partitioned { 0 } else { CONNECTED })
 }
 
-/// The bit for "no partition". Every other bit except `UNSTABLE` means that one kind of fault is left in the budget.
+/// The bit for "no partition". Every other bit except `UNSTABLE` means that one kind of fault is
+/// left in the budget.
 const CONNECTED: u16 = 1 << 15;
 
 /// The bit for "faults have not ended": a crash that was paid for earlier needs it.
 const UNSTABLE: u16 = 1 << 14;
 
-/// The kinds of which there are at least `least` faults, as bits. This runs for every step, so it avoids iterators, which are slow in debug
-/// builds.
+/// The kinds of which there are at least `least` faults, as bits. This runs for every step, so it
+/// avoids iterators, which are slow in debug builds.
 const fn kinds_with(faults: FaultBudget, least: u8) -> u16 {
     let (counts, mut bits, mut kind) = (faults.each(), 0, 0);
     while kind < counts.len() {
@@ -59,7 +62,8 @@ pub(crate) const fn envelope(action: &Action) -> Option<&Shared<Envelope>> {
     if let Action::Lose(envelope) = action { Some(envelope) } else { action.arriving() }
 }
 
-/// The replica whose node an action changes. A tick changes all nodes, and the other actions change the front.
+/// The replica whose node an action changes. A tick changes all nodes, and the other actions change
+/// the front.
 pub(crate) fn replica_of(action: &Action) -> Option<usize> {
     match envelope(action).map(|envelope| envelope.to).or(action.place())? {
         Address::Replica(replica) => Some(usize::from(replica.0)),
@@ -67,7 +71,8 @@ pub(crate) fn replica_of(action: &Action) -> Option<usize> {
     }
 }
 
-/// The faults that an action takes from the budget. The action is disabled if the budget lacks them.
+/// The faults that an action takes from the budget. The action is disabled if the budget lacks
+/// them.
 pub(crate) fn price_of(cluster: &Cluster, action: &Action) -> FaultBudget {
     let none = FaultBudget::NONE;
     match action {

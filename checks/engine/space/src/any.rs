@@ -1,5 +1,5 @@
-//! Implements [`Explorable`] for a cluster whose protocol type has been erased. The implementation for clusters that still have their
-//! protocol's types forwards to this implementation.
+//! Implements [`Explorable`] for a cluster whose protocol type has been erased. The implementation
+//! for clusters that still have their protocol's types forwards to this implementation.
 
 pub(crate) mod audited;
 
@@ -39,12 +39,14 @@ use audited::Audited;
 /// The number of steps and property results that the walks of one call may cache.
 const MOST_REMEMBERED: usize = 100_000;
 
-/// A cluster whose protocol type has been erased, so that the searches are compiled once for all protocols.
+/// A cluster whose protocol type has been erased, so that the searches are compiled once for all
+/// protocols.
 #[derive(Clone, Debug)]
 pub struct AnyCluster(pub Cluster);
 
 impl AnyCluster {
-    /// Converts the cluster into an [`Explorable`]. For a black box, each search is followed by an audit of its state digest.
+    /// Converts the cluster into an [`Explorable`]. For a black box, each search is followed by an
+    /// audit of its state digest.
     #[must_use]
     pub fn shared(self) -> Arc<dyn Explorable> {
         if self.0.protocol.is_black_box() { Arc::new(Audited(self)) } else { Arc::new(self) }
@@ -56,9 +58,11 @@ impl AnyCluster {
         Self(Cluster { protocol: self.0.protocol.memoised(), ..self.0.clone() })
     }
 
-    // These wrappers are not generic, so they are compiled once in this optimised package instead of in each caller.
+    // These wrappers are not generic, so they are compiled once in this optimised package instead
+    // of in each caller.
 
-    /// The state after the scenario's preparation, or `None` if a preparatory request that must succeed does not.
+    /// The state after the scenario's preparation, or `None` if a preparatory request that must
+    /// succeed does not.
     #[must_use]
     pub fn prepared_state(&self) -> Option<State> {
         self.0.prepared_state()
@@ -82,7 +86,8 @@ impl AnyCluster {
         self.0.problem()
     }
 
-    /// Whether some replica can acknowledge a write and answer a read despite the environment's cut links and stopped replicas.
+    /// Whether some replica can acknowledge a write and answer a read despite the environment's cut
+    /// links and stopped replicas.
     #[must_use]
     pub fn can_serve(&self) -> bool {
         self.0.can_serve()
@@ -350,7 +355,8 @@ fn unless_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {
     silently(|| catch_unwind(AssertUnwindSafe(work)).ok().flatten())
 }
 
-/// Runs a search and measures its duration. A panic is caught, and reported as the reason why the search ended.
+/// Runs a search and measures its duration. A panic is caught, and reported as the reason why the
+/// search ended.
 fn explore(
     cluster: &Cluster,
     ticket: &Arc<Ticket>,

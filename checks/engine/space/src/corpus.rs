@@ -1,9 +1,10 @@
-//! Random runs that work like a coverage-guided fuzzer. They save each state in which they find new behaviour, and later continue from
-//! there.
+//! Random runs that work like a coverage-guided fuzzer. They save each state in which they find new
+//! behaviour, and later continue from there.
 //!
-//! Behaviour counts as new if a run produces a new combination of three things: the kinds of its last two steps, and the set of kinds
-//! that are enabled next. The enabled kinds of steps approximate a replica's role and how far it has got, so this measure needs no
-//! knowledge of the protocol.
+//! Behaviour counts as new if a run produces a new combination of three things: the kinds of its
+//! last two steps, and the set of kinds that are enabled next. The enabled kinds of steps
+//! approximate a replica's role and how far it has got, so this measure needs no knowledge of the
+//! protocol.
 
 use std::collections::BTreeMap;
 use std::mem::{Discriminant, discriminant};
@@ -33,7 +34,8 @@ fn label(action: &Action) -> Label {
     (Kind::of(action), operation)
 }
 
-/// The possible actions by kind. A run draws a kind first, so that a hundred requests do not crowd out one timer.
+/// The possible actions by kind. A run draws a kind first, so that a hundred requests do not crowd
+/// out one timer.
 fn choices(cluster: &Cluster, state: &State) -> BTreeMap<Kind, Vec<Action>> {
     let mut choices: BTreeMap<Kind, Vec<Action>> = BTreeMap::new();
     possible(cluster, state)

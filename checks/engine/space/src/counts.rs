@@ -1,14 +1,16 @@
 //! The counts of a search that are not counts of steps.
 //!
-//! [`Exploration`] is a released struct with public fields, so it cannot get fields for them. They are stored among its coverage
-//! counters instead, under kinds that no message has. Only this module knows how.
+//! [`Exploration`] is a released struct with public fields, so it cannot get fields for them. They
+//! are stored among its coverage counters instead, under kinds that no message has. Only this
+//! module knows how.
 
 use holdfast_cluster::Kind;
 
 use crate::found::Exploration;
 
 impl Exploration {
-    /// Whether merging has decided the search. Then its states are cores: states without their messages in flight.
+    /// Whether merging has decided the search. Then its states are cores: states without their
+    /// messages in flight.
     #[must_use]
     pub fn is_merged(&self) -> bool {
         self.count(&Kind::MERGED).is_some()
@@ -18,7 +20,8 @@ impl Exploration {
         self.coverage.push((Kind::MERGED, self.states));
     }
 
-    /// The number of merges of histories that the audit of a black box has tested, if there was an audit.
+    /// The number of merges of histories that the audit of a black box has tested, if there was an
+    /// audit.
     #[must_use]
     pub fn merges_tested(&self) -> Option<usize> {
         self.count(&Kind::AUDIT)

@@ -1,4 +1,5 @@
-//! The interface for exploring one cluster. It is independent of the protocol and of the search algorithm.
+//! The interface for exploring one cluster. It is independent of the protocol and of the search
+//! algorithm.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -25,9 +26,11 @@ use crate::walk::{Walked, Walking};
 pub enum Reductions {
     /// The search visits every state.
     None,
-    /// Of all states that differ only in the ids of interchangeable replicas or clients, the search visits one.
+    /// Of all states that differ only in the ids of interchangeable replicas or clients, the search
+    /// visits one.
     Symmetry,
-    /// The search uses symmetry, and may also merge states that differ only in their messages in flight.
+    /// The search uses symmetry, and may also merge states that differ only in their messages in
+    /// flight.
     Merging(Merging),
 }
 
@@ -38,19 +41,21 @@ impl Reductions {
 
 /// A cluster that can be explored, with its protocol's type erased.
 ///
-/// Methods identify a property by its index in the cluster. A *path* is a list of indices: 0 for the initial state, and then the position
-/// of each step among the enabled actions. A *witness* is an example that a desired state is reachable. The [`Ticket`] stops a search at
-/// its time or memory limit.
+/// Methods identify a property by its index in the cluster. A *path* is a list of indices: 0 for
+/// the initial state, and then the position of each step among the enabled actions. A *witness* is
+/// an example that a desired state is reachable. The [`Ticket`] stops a search at its time or
+/// memory limit.
 pub trait Explorable: Send + Sync {
-    /// Explores with `threads` threads until the goal `sought` is met, no state is left, or the ticket is stopped.
+    /// Explores with `threads` threads until the goal `sought` is met, no state is left, or the
+    /// ticket is stopped.
     fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
 
-    /// Explores together with the other processes of `team`. The results are the same as those of one process. Also
-    /// returns this process's share.
+    /// Explores together with the other processes of `team`. The results are the same as those of
+    /// one process. Also returns this process's share.
     ///
     /// # Errors
-    /// If there are liveness properties, which need a single process, or if the processes do not match. A missing or
-    /// lost process only truncates the search.
+    /// If there are liveness properties, which need a single process, or if the processes do not
+    /// match. A missing or lost process only truncates the search.
     fn explore_together(
         &self,
         team: &Team<'_>,
@@ -60,7 +65,8 @@ pub trait Explorable: Send + Sync {
     /// Explores every state, without symmetry reduction.
     fn explore_whole(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
 
-    /// Explores with Stateright's breadth-first search, which is the reference for Holdfast's own. Liveness stays undecided.
+    /// Explores with Stateright's breadth-first search, which is the reference for Holdfast's own.
+    /// Liveness stays undecided.
     fn explore_by_stateright(
         &self,
         sought: &Sought,
@@ -68,12 +74,12 @@ pub trait Explorable: Send + Sync {
         ticket: &Arc<Ticket>,
     ) -> Exploration;
 
-    /// Explores with Stateright's depth-first search on one thread. It has the same verdicts, but no traces and no
-    /// panics.
+    /// Explores with Stateright's depth-first search on one thread. It has the same verdicts, but
+    /// no traces and no panics.
     fn explore_depth_first_by_stateright(&self, ticket: &Arc<Ticket>) -> Exploration;
 
-    /// Takes a random walk of up to `longest` steps for each seed, until each of the properties `sought` was
-    /// violated, or the ticket is stopped.
+    /// Takes a random walk of up to `longest` steps for each seed, until each of the properties
+    /// `sought` was violated, or the ticket is stopped.
     fn walk(
         &self,
         seeds: Range<u64>,
@@ -82,14 +88,15 @@ pub trait Explorable: Send + Sync {
         ticket: &Arc<Ticket>,
     ) -> Walked;
 
-    /// Returns a function that works like [`Self::walk`], but may cache up to `most_remembered` results between calls.
+    /// Returns a function that works like [`Self::walk`], but may cache up to `most_remembered`
+    /// results between calls.
     fn walking(&self, most_remembered: usize) -> Walking<'_> {
         let _ = most_remembered;
         Box::new(|seeds, longest, sought, ticket| self.walk(seeds, longest, sought, ticket))
     }
 
-    /// Tries approximately `steps` steps in seeded random runs, each of which continues from a state with new behaviour. Stops at the first
-    /// panic or violation.
+    /// Tries approximately `steps` steps in seeded random runs, each of which continues from a
+    /// state with new behaviour. Stops at the first panic or violation.
     #[doc(hidden)]
     fn walk_guided(&self, steps: u64, ticket: &Arc<Ticket>) -> Walked {
         let _ = (steps, ticket);
@@ -105,21 +112,25 @@ pub trait Explorable: Send + Sync {
     /// The length of the row of ids that encodes one state.
     fn columns(&self) -> usize;
 
-    /// Retraces a path. `None` if the cluster has no such path, or it does not end with the violation or witness of
-    /// `property`. For a liveness property, only the absence of the good state at the end is checked.
+    /// Retraces a path. `None` if the cluster has no such path, or it does not end with the
+    /// violation or witness of `property`. For a liveness property, only the absence of the good
+    /// state at the end is checked.
     fn retrace(&self, path: &[usize], property: usize) -> Option<Trace>;
 
-    /// Returns the cluster without the requests and faults that `path` does not use, or `None` if the path is invalid.
+    /// Returns the cluster without the requests and faults that `path` does not use, or `None` if
+    /// the path is invalid.
     fn shrunk(&self, path: &[usize]) -> Option<Shrunk>;
 
     /// The steps of a path, for a run of real processes. `None` if the cluster has no such path.
     fn acts(&self, path: &[usize]) -> Option<Vec<Act>>;
 
-    /// Checks a recorded history against each property: see [`judge_history`](holdfast_cluster::Cluster::judge_history). A property that
-    /// panics gives `None`.
+    /// Checks a recorded history against each property: see
+    /// [`judge_history`](holdfast_cluster::Cluster::judge_history). A property that panics gives
+    /// `None`.
     fn judge_history(&self, history: &History) -> Vec<Option<bool>>;
 
-    /// A path with its states as data. `None` if the cluster has no such path, or a property panics on it.
+    /// A path with its states as data. `None` if the cluster has no such path, or a property panics
+    /// on it.
     fn film(&self, path: &[usize]) -> Option<Film> {
         let _ = path;
         None
@@ -130,13 +141,15 @@ pub trait Explorable: Send + Sync {
         self.film(path)?.frames.pop()
     }
 
-    /// The steps that are possible after a path, by their indices. `None` if the cluster has no such path.
+    /// The steps that are possible after a path, by their indices. `None` if the cluster has no
+    /// such path.
     fn choices(&self, path: &[usize]) -> Option<Vec<Choice>> {
         let _ = path;
         None
     }
 
-    /// Explores the states that can follow `path`, on one thread. Every trace begins with `path`. `None` if the path is invalid.
+    /// Explores the states that can follow `path`, on one thread. Every trace begins with `path`.
+    /// `None` if the path is invalid.
     fn explore_after(
         &self,
         path: &[usize],
@@ -147,7 +160,8 @@ pub trait Explorable: Send + Sync {
         None
     }
 
-    /// What an update and a read cost while nothing fails: see [`costs`](holdfast_cluster::costs). Empty if it is not known.
+    /// What an update and a read cost while nothing fails: see [`costs`](holdfast_cluster::costs).
+    /// Empty if it is not known.
     fn costs(&self) -> Vec<Cost> {
         Vec::new()
     }
@@ -160,7 +174,8 @@ pub trait Explorable: Send + Sync {
         BTreeSet::new()
     }
 
-    /// Explores with these `reductions`, and adds the messages and timers of the search to `traffic`. A black box adds none.
+    /// Explores with these `reductions`, and adds the messages and timers of the search to
+    /// `traffic`. A black box adds none.
     #[doc(hidden)]
     fn explore_with(
         &self,
@@ -176,28 +191,32 @@ pub trait Explorable: Send + Sync {
         }
     }
 
-    /// Classifies the violation of `property` at the end of `path`. Without a path, returns the most serious class that is possible.
+    /// Classifies the violation of `property` at the end of `path`. Without a path, returns the
+    /// most serious class that is possible.
     #[doc(hidden)]
     fn concern(&self, property: usize, path: Option<&[usize]>) -> Concern {
         let _ = (property, path);
         Concern::Guarantee
     }
 
-    /// The diagnosis of the violation of `property` at the end of `path`, or of the panic there if `property` is `None`.
+    /// The diagnosis of the violation of `property` at the end of `path`, or of the panic there if
+    /// `property` is `None`.
     #[doc(hidden)]
     fn diagnosis(&self, property: Option<usize>, path: &[usize]) -> Diagnosis {
         let _ = (property, path);
         Diagnosis::default()
     }
 
-    /// Returns the cluster with only the properties `kept`. That cluster skips postconditions, and drops no message as obsolete.
+    /// Returns the cluster with only the properties `kept`. That cluster skips postconditions, and
+    /// drops no message as obsolete.
     #[doc(hidden)]
     fn relaxed(&self, kept: &[usize]) -> Option<Arc<dyn Explorable>> {
         let _ = kept;
         None
     }
 
-    /// Returns the cluster with one fault or request fewer, or `None` if none can be removed. Its runs are also runs of this cluster.
+    /// Returns the cluster with one fault or request fewer, or `None` if none can be removed. Its
+    /// runs are also runs of this cluster.
     #[doc(hidden)]
     fn smaller(&self) -> Option<Shrunk> {
         None
@@ -216,15 +235,16 @@ pub trait Explorable: Send + Sync {
         None
     }
 
-    /// Takes the steps of `path`, which is a path of the cluster `smaller`, in this cluster. `None` unless they violate
-    /// `property` here too, or end in a panic if there is no `property`.
+    /// Takes the steps of `path`, which is a path of the cluster `smaller`, in this cluster. `None`
+    /// unless they violate `property` here too, or end in a panic if there is no `property`.
     #[doc(hidden)]
     fn replayed(&self, smaller: &Shrunk, path: &[usize], property: Option<usize>) -> Option<Trace> {
         let _ = (smaller, path, property);
         None
     }
 
-    /// Serves Stateright's Explorer at `port` on this machine. Blocks until the server ends, and returns the reason.
+    /// Serves Stateright's Explorer at `port` on this machine. Blocks until the server ends, and
+    /// returns the reason.
     #[deprecated = "its page calls properties kept that it has not searched for; `check explore --plain` does not"]
     fn serve(&self, port: u16) -> String;
 }

@@ -1,5 +1,5 @@
-//! The result of a search, with a trace for each violation that it found, and for each witness (an example that a desired state is
-//! reachable).
+//! The result of a search, with a trace for each violation that it found, and for each witness (an
+//! example that a desired state is reachable).
 
 use std::time::Duration;
 
@@ -24,9 +24,11 @@ pub struct Exploration {
     pub orbits: Option<usize>,
     /// The depth of the state space, if it is known.
     pub depth: Option<usize>,
-    /// The number of steps taken, including steps to states that were already visited. `None` if unknown.
+    /// The number of steps taken, including steps to states that were already visited. `None` if
+    /// unknown.
     pub generated: Option<usize>,
-    /// The size of the state tables in bytes, if it is known. It depends slightly on the number of threads.
+    /// The size of the state tables in bytes, if it is known. It depends slightly on the number of
+    /// threads.
     pub bytes: Option<usize>,
     /// Whether states were compressed, and how much disk space they took.
     pub kept: Kept,
@@ -36,7 +38,8 @@ pub struct Exploration {
     pub time: Duration,
     /// Why the search ended.
     pub end: End,
-    /// For a truncated search, a description of what seems to grow without bound. It has no final full stop.
+    /// For a truncated search, a description of what seems to grow without bound. It has no final
+    /// full stop.
     pub growing: Option<String>,
     /// For each property, the shortest trace to a violation or witness.
     pub traces: Vec<Option<Trace>>,
@@ -61,7 +64,8 @@ impl Exploration {
         }
     }
 
-    /// Translates the findings of the search from rows of numbers to traces. The caller measures the time.
+    /// Translates the findings of the search from rows of numbers to traces. The caller measures
+    /// the time.
     pub(crate) fn of(parts: &Parts, found: Found, ticket: &Ticket) -> Self {
         let Found { routes, panic, latest, .. } = found;
         let has_path = panic.is_some() || !latest.is_empty() || routes.iter().any(Option::is_some);
@@ -93,8 +97,8 @@ impl Exploration {
         }
     }
 
-    /// The number of bytes for a state, with the link to its parent. `None` if it is not known, or with too few
-    /// states to be meaningful.
+    /// The number of bytes for a state, with the link to its parent. `None` if it is not known, or
+    /// with too few states to be meaningful.
     #[must_use]
     pub fn bytes_a_state(&self) -> Option<f64> {
         let bytes = self.bytes.filter(|_| self.states >= 10_000)?;

@@ -10,7 +10,8 @@ pub use holdfast_search::walk::Strategy;
 use crate::any::{AnyCluster, audited};
 use crate::walk::{Walked, Walks};
 
-/// The number of cached steps and property results at which the cache is cleared. They take about half a gigabyte.
+/// The number of cached steps and property results at which the cache is cleared. They take about
+/// half a gigabyte.
 const MOST_REMEMBERED: usize = 500_000;
 
 /// A guided search that can be continued.
@@ -31,7 +32,8 @@ impl Guided {
         }
     }
 
-    /// Continues the search for approximately `steps` steps. Stops earlier at a panic, or at a violation of a `sought` property.
+    /// Continues the search for approximately `steps` steps. Stops earlier at a panic, or at a
+    /// violation of a `sought` property.
     ///
     /// # Panics
     /// If a property panics.
@@ -43,7 +45,8 @@ impl Guided {
             let (taken, found) = silently(|| catch_unwind(turn))
                 .unwrap_or_else(|it| panic!("a property panics: {}", message(&*it)));
             walked.steps += taken as u64;
-            // Walks drop no obsolete message. If `is_obsolete` is wrong, the cluster cannot repeat a walk, and the search goes on.
+            // Walks drop no obsolete message. If `is_obsolete` is wrong, the cluster cannot repeat
+            // a walk, and the search goes on.
             if let Some(walk) = found
                 && let record =
                     AssertUnwindSafe(|| self.walks.record(walk, self.seed, &mut open, &mut walked))

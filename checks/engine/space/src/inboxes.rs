@@ -1,5 +1,5 @@
-//! Separates the messages in flight from the rest of each part of a state, for the search that treats states as one if they differ only
-//! in those messages.
+//! Separates the messages in flight from the rest of each part of a state, for the search that
+//! treats states as one if they differ only in those messages.
 
 use std::sync::atomic::Ordering;
 
@@ -10,8 +10,9 @@ use crate::model::{Network, State};
 use crate::parts::Parts;
 
 impl Parts {
-    /// The interface for merging. `None` if the cluster has steps or properties that are known to depend on a message being absent. Whether
-    /// an invariant reads quiescence shows only during the search.
+    /// The interface for merging. `None` if the cluster has steps or properties that are known to
+    /// depend on a message being absent. Whether an invariant reads quiescence shows only during
+    /// the search.
     pub(crate) fn mergeable(&self) -> Option<&dyn Inboxes> {
         let (cluster, environment) = (&self.judged, self.judged.environment);
         // In a stable period, timeouts wait until no message is left.

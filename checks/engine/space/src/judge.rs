@@ -65,7 +65,8 @@ impl Parts {
             .collect()
     }
 
-    /// The properties that a step violates, as bits, and whether that only depends on the replicas' states.
+    /// The properties that a step violates, as bits, and whether that only depends on the replicas'
+    /// states.
     pub(crate) fn broken_by(&self, before: &[u32], after: &[u32]) -> (u32, bool) {
         let places = [before, after].map(|row| self.places_of(row));
         let watches = [Watch::default(), Watch::default()];

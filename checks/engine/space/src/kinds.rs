@@ -1,4 +1,5 @@
-//! Gives a number to each kind of step, such as a type of message or timer, so that the search can count which kinds have occurred.
+//! Gives a number to each kind of step, such as a type of message or timer, so that the search can
+//! count which kinds have occurred.
 
 use std::sync::{PoisonError, RwLock};
 

@@ -1,14 +1,18 @@
-//! Encodes each state of a cluster for the search, as a row of numbers that identify the state's parts, and turns the search's results
-//! back into traces.
+//! Encodes each state of a cluster for the search, as a row of numbers that identify the state's
+//! parts, and turns the search's results back into traces.
 //!
-//! [`explore`] is the interface of this package. The search itself is in [`holdfast_search`], which is independent of any protocol.
-//! This package gives the search the steps and the results of properties, which the cluster model computes once for each part of a
-//! state. It works on the type-erased protocol (`any`), so it is compiled once. `parts` defines the parts, `step` computes their steps,
-//! `judge` evaluates properties, and `paths` turns numbers into traces. `obsolete` and `symmetric` test what two reductions assume.
+//! [`explore`] is the interface of this package. The search itself is in [`holdfast_search`], which
+//! is independent of any protocol. This package gives the search the steps and the results of
+//! properties, which the cluster model computes once for each part of a state. It works on the
+//! type-erased protocol (`any`), so it is compiled once. `parts` defines the parts, `step` computes
+//! their steps, `judge` evaluates properties, and `paths` turns numbers into traces. `obsolete` and
+//! `symmetric` test what two reductions assume.
 //!
-//! A state has one *node* for each replica with its inbox, and a *front* with everything else. The replica's own state, without the inbox,
-//! is its *place*. The steps of a node may depend only on the node, on whether machines can still crash, and on the partition. The steps of
-//! the front may depend only on the front. Differential tests check this assumption against Stateright's search, which uses whole states.
+//! A state has one *node* for each replica with its inbox, and a *front* with everything else. The
+//! replica's own state, without the inbox, is its *place*. The steps of a node may depend only on
+//! the node, on whether machines can still crash, and on the partition. The steps of the front may
+//! depend only on the front. Differential tests check this assumption against Stateright's search,
+//! which uses whole states.
 
 mod action;
 #[doc(hidden)]

@@ -1,5 +1,5 @@
-//! Aliases for the cluster's types with the type-erased protocol. This package sees every protocol through that one erased type, so it
-//! is compiled only once.
+//! Aliases for the cluster's types with the type-erased protocol. This package sees every protocol
+//! through that one erased type, so it is compiled only once.
 
 use holdfast_cluster as cluster;
 use holdfast_cluster::erased::{AnyMessage, Erased};

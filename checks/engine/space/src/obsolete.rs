@@ -1,10 +1,12 @@
 //! Checks after a search that replicas ignore the dropped messages in all their later states, too.
 //!
-//! The memoised steps of one replica form a small graph. Each dropped message is delivered in every state of that graph that follows the
-//! one in which it was dropped. If the replica never acts on it, dropping it has hidden nothing.
+//! The memoised steps of one replica form a small graph. Each dropped message is delivered in every
+//! state of that graph that follows the one in which it was dropped. If the replica never acts on
+//! it, dropping it has hidden nothing.
 //!
-//! A path in that graph may join steps of different runs, or exceed the fault budget. So a message with an effect is only a suspect, and
-//! a second search looks for a real run that drops it and then reaches a state in which it matters.
+//! A path in that graph may join steps of different runs, or exceed the fault budget. So a message
+//! with an effect is only a suspect, and a second search looks for a real run that drops it and
+//! then reaches a state in which it matters.
 
 use std::collections::BTreeSet;
 
@@ -32,14 +34,16 @@ impl Parts {
         }
     }
 
-    /// Notes a step of replica `me` from one place to another, during which messages to it stay in flight.
+    /// Notes a step of replica `me` from one place to another, during which messages to it stay in
+    /// flight.
     pub(crate) fn note_move(&self, me: usize, from: u32, to: u32) {
         if self.cluster.environment.forgets && from != to {
             self.local_steps.moves.intern((me, from, to));
         }
     }
 
-    /// Settles a `state` that has only the replica at `place`, and notes the messages that this drops. Returns the violations.
+    /// Settles a `state` that has only the replica at `place`, and notes the messages that this
+    /// drops. Returns the violations.
     pub(crate) fn settle_alone(&self, state: &mut State, place: u32) -> u32 {
         let all = state.network.clone();
         let broken = self.cluster.settle(state);
@@ -51,13 +55,15 @@ impl Parts {
         broken
     }
 
-    /// Adds a violation of `obsolete-messages-are-ignored` to a complete search, if a dropped message matters later.
+    /// Adds a violation of `obsolete-messages-are-ignored` to a complete search, if a dropped
+    /// message matters later.
     pub(crate) fn audit_dropped(&self, found: &mut Exploration, ticket: &Ticket) {
         let (cluster, name) = (&self.judged, Property::OBSOLETE_MESSAGES_ARE_IGNORED.name);
         let Some(property) = cluster.properties.iter().position(|it| it.name == name) else {
             return;
         };
-        // The adapter of a black box also drops messages to bound its duplicates, which claims nothing about the program.
+        // The adapter of a black box also drops messages to bound its duplicates, which claims
+        // nothing about the program.
         let is_claimed = cluster.environment.forgets && !cluster.protocol.is_black_box();
         if !is_claimed || !matches!(found.end, End::Exhausted) || found.traces[property].is_some() {
             return;
@@ -133,7 +139,8 @@ impl Parts {
         moves
     }
 
-    /// The actions of a shortest run that drops one of the `suspects`, and reaches a state in which its receiver would act on it.
+    /// The actions of a shortest run that drops one of the `suspects`, and reaches a state in which
+    /// its receiver would act on it.
     fn run_that_misses(
         &self,
         suspects: &Messages,

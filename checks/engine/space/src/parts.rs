@@ -1,10 +1,13 @@
-//! The parts that a cluster's state consists of, such as one replica with its inbox. Each distinct part is stored once.
+//! The parts that a cluster's state consists of, such as one replica with its inbox. Each distinct
+//! part is stored once.
 //!
-//! A state has one *node* for each replica, and one *front*. A node is a replica together with the messages in flight to it. The front
-//! is everything else: the clients, the replies in flight, the history, the fault budget and the partition.
+//! A state has one *node* for each replica, and one *front*. A node is a replica together with the
+//! messages in flight to it. The front is everything else: the clients, the replies in flight, the
+//! history, the fault budget and the partition.
 //!
-//! A step changes one part. It affects the other parts only through the messages that it sends and the faults that it uses up. So the
-//! cluster model computes each step once for each part, on a state that contains only that part.
+//! A step changes one part. It affects the other parts only through the messages that it sends and
+//! the faults that it uses up. So the cluster model computes each step once for each part, on a
+//! state that contains only that part.
 
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::AtomicBool;
@@ -27,11 +30,13 @@ pub(crate) type Parcel = Vec<Shared<Envelope>>;
 
 /// All parts of the states of one cluster, with their computed steps and property results.
 pub(crate) struct Parts {
-    /// The cluster with refinement as its only property. Refinement is checked when a reaction is computed.
+    /// The cluster with refinement as its only property. Refinement is checked when a reaction is
+    /// computed.
     pub(crate) cluster: Cluster,
     /// The cluster with its properties.
     pub(crate) judged: Cluster,
-    /// The steps to the state in which the search begins, and that state. Empty for the first state.
+    /// The steps to the state in which the search begins, and that state. Empty for the first
+    /// state.
     pub(crate) start: crate::trace::Path,
     pub(crate) properties: Vec<Property>,
     pub(crate) tables: Tables,
@@ -50,9 +55,11 @@ pub(crate) struct Parts {
     pub(crate) reaction_of: Answers,
     /// Inboxes after an action has consumed a message.
     pub(crate) taken: Answers,
-    /// Caches each inbox without its obsolete messages, together with the violations found while dropping them.
+    /// Caches each inbox without its obsolete messages, together with the violations found while
+    /// dropping them.
     pub(crate) settled: Answers,
-    /// Caches which messages of a parcel stay in flight, together with the violations found while dropping the rest.
+    /// Caches which messages of a parcel stay in flight, together with the violations found while
+    /// dropping the rest.
     pub(crate) kept: Answers,
     /// Merged inboxes and fronts.
     pub(crate) unions: Answers,
@@ -70,7 +77,8 @@ pub(crate) struct Parts {
 pub(crate) struct LocalSteps {
     /// A replica, with its place before and after a step.
     pub(crate) moves: Interner<(usize, u32, u32)>,
-    /// The places in explored states. Memoised steps also lead to others, if they need a fault that is used up.
+    /// The places in explored states. Memoised steps also lead to others, if they need a fault that
+    /// is used up.
     pub(crate) reached: Interner<u32>,
     /// A dropped message, with the place of its receiver at that time.
     pub(crate) drops: Interner<(Shared<Envelope>, u32)>,
@@ -196,8 +204,8 @@ impl Parts {
         self.tables.replicas()
     }
 
-    /// A state with one replica and the messages to it. Each kind of fault in the environment is left once; machine
-    /// crashes twice, so that one of them is not the last.
+    /// A state with one replica and the messages to it. Each kind of fault in the environment is
+    /// left once; machine crashes twice, so that one of them is not the last.
     pub(crate) fn alone(
         &self,
         me: usize,
@@ -218,7 +226,8 @@ impl Parts {
         self.alone(me, node.place, self.inboxes.get(node.inbox).clone(), node.out_of_danger)
     }
 
-    /// Interns the only node in `state`. The node is marked `out_of_danger` if the budget allows no further machine crash.
+    /// Interns the only node in `state`. The node is marked `out_of_danger` if the budget allows no
+    /// further machine crash.
     pub(crate) fn node_of(&self, me: usize, state: &State) -> u32 {
         let place = self.places.intern(state.places[me].clone().into());
         let inbox = self.inboxes.intern(self.to_replica(state, me));

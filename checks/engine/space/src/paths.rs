@@ -1,5 +1,6 @@
-//! Rebuilds the path to a violation, or to a witness (an example that a desired state is reachable). The search stores only numeric
-//! ids, and this module turns them back into whole states and actions.
+//! Rebuilds the path to a violation, or to a witness (an example that a desired state is
+//! reachable). The search stores only numeric ids, and this module turns them back into whole
+//! states and actions.
 
 use holdfast_search::found::{self, Row};
 use holdfast_search::{NO_SYMMETRY, Representatives};
@@ -38,11 +39,12 @@ impl PathBuilder<'_> {
         }
     }
 
-    /// The states of a path with the actions between them. For each step it takes the first action that leads to the
-    /// next state, computed by the cluster itself. So the path is valid.
+    /// The states of a path with the actions between them. For each step it takes the first action
+    /// that leads to the next state, computed by the cluster itself. So the path is valid.
     ///
-    /// With symmetry reduction, it is a path to a state equivalent to the last one, through states equivalent to
-    /// those in between. It ends early if the declared symmetry turns out to be wrong (`is_misled`).
+    /// With symmetry reduction, it is a path to a state equivalent to the last one, through states
+    /// equivalent to those in between. It ends early if the declared symmetry turns out to be wrong
+    /// (`is_misled`).
     pub(crate) fn along(&mut self, rows: &[Row], is_misled: bool) -> Path {
         let mut path: Path = Vec::new();
         for row in rows {
@@ -68,7 +70,8 @@ impl PathBuilder<'_> {
         path
     }
 
-    /// The first action that leads from `before` to `wanted` or an equivalent state, with the state.
+    /// The first action that leads from `before` to `wanted` or an equivalent state, with the
+    /// state.
     fn step(&mut self, before: &State, wanted: &State) -> Option<(Action, State)> {
         let row = self.parts.split(wanted);
         let cluster = &self.parts.judged;

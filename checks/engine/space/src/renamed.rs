@@ -1,4 +1,5 @@
-//! Caches replica states and messages with their ids renamed, so that symmetry reduction computes each renaming only once.
+//! Caches replica states and messages with their ids renamed, so that symmetry reduction computes
+//! each renaming only once.
 
 use std::ops::Range;
 use std::sync::OnceLock;
@@ -17,7 +18,8 @@ pub(crate) struct Renamed {
     pub(crate) inboxes: Answers,
     pub(crate) envelopes: Interner<Shared<Envelope>>,
     pub(crate) renamed_envelopes: Answers,
-    /// Whether every renaming preserves a reaction, by replica state, action and possible machine crashes.
+    /// Whether every renaming preserves a reaction, by replica state, action and possible machine
+    /// crashes.
     pub(crate) symmetric_steps: Answers,
     /// The nodes with a reaction that some renaming changes, by replica and number.
     pub(crate) asymmetric_nodes: Answers,

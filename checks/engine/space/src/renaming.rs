@@ -14,8 +14,8 @@ use crate::model::Envelope;
 use crate::parts::Parts;
 
 impl Parts {
-    /// The renamings of the declared symmetry. `None` if there are none, or with liveness properties: fairness
-    /// depends on the replicas' names.
+    /// The renamings of the declared symmetry. `None` if there are none, or with liveness
+    /// properties: fairness depends on the replicas' names.
     ///
     /// # Errors
     /// If declared replicas or clients are not interchangeable.
@@ -87,7 +87,8 @@ impl Parts {
     }
 }
 
-/// The number that `id` has after renaming `by`. `rename` computes it, unless it is `known` or `by` is the identity.
+/// The number that `id` has after renaming `by`. `rename` computes it, unless it is `known` or `by`
+/// is the identity.
 fn once(known: &Answers, id: u32, by: usize, rename: impl FnOnce() -> u32) -> u32 {
     if by == 0 { id } else { known.get_or([id, by as u32, 0], || [rename(), 0])[0] }
 }

@@ -1,5 +1,5 @@
-//! Shrinks a scenario to fewer requests and faults. It either keeps only the requests and faults that a given path uses, or removes
-//! them one at a time.
+//! Shrinks a scenario to fewer requests and faults. It either keeps only the requests and faults
+//! that a given path uses, or removes them one at a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,8 +39,8 @@ pub(crate) fn shrunk(cluster: &Cluster, path: &[usize]) -> Option<Cluster> {
     Some(cluster)
 }
 
-/// `cluster` with one fault less. Once no limited fault is left, the longest script loses its last step instead. `None` if
-/// only one step is left.
+/// `cluster` with one fault less. Once no limited fault is left, the longest script loses its last
+/// step instead. `None` if only one step is left.
 pub(crate) fn smaller(cluster: &Cluster) -> Option<Cluster> {
     let environment = cluster.environment;
     if let Some(one) = environment.faults.one_of_the_most_frequent() {
@@ -72,7 +72,8 @@ fn asked(path: &Path) -> Asked {
     asked
 }
 
-/// Returns `script` with each request to any replica pinned to the replica that the client actually asked.
+/// Returns `script` with each request to any replica pinned to the replica that the client actually
+/// asked.
 fn pinned<'a>(
     script: &'static [Step],
     asked: impl Fn(usize) -> Option<&'a BTreeSet<ReplicaId>>,

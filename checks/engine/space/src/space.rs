@@ -1,5 +1,5 @@
-//! Implements the search's interface for a cluster, by presenting each state of the cluster as a row of numbers that identify the
-//! state's parts.
+//! Implements the search's interface for a cluster, by presenting each state of the cluster as a
+//! row of numbers that identify the state's parts.
 
 use std::hash::{Hash, Hasher};
 

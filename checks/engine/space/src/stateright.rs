@@ -1,15 +1,18 @@
-//! Exhaustive searches by the Stateright model checker, which serve as a reference for our own search. The breadth-first search also
-//! finds the shortest traces.
+//! Exhaustive searches by the Stateright model checker, which serve as a reference for our own
+//! search. The breadth-first search also finds the shortest traces.
 //!
-//! Four behaviours of Stateright (0.31) would give wrong results here, so this module works around them:
+//! Four behaviours of Stateright (0.31) would give wrong results here, so this module works around
+//! them:
 //!
-//! * Stateright overwrites a counterexample at every later state that also violates the property, so its path can be far from the
-//!   shortest. Here, each condition reports a violation only once. On one thread, that first state is the nearest.
-//! * Stateright stops expanding states once every property has a counterexample or an example. Here, one property never gets either.
-//! * A search that was stopped looks the same as one that has finished. Here, the model offers no more actions once the search has to
-//!   stop, and records that this has happened.
-//! * Some of Stateright's reports treat a worker thread that has panicked as a success. Here, workers never panic, because a panic in
-//!   the model becomes a state with a path.
+//! * Stateright overwrites a counterexample at every later state that also violates the property,
+//!   so its path can be far from the shortest. Here, each condition reports a violation only once.
+//!   On one thread, that first state is the nearest.
+//! * Stateright stops expanding states once every property has a counterexample or an example.
+//!   Here, one property never gets either.
+//! * A search that was stopped looks the same as one that has finished. Here, the model offers no
+//!   more actions once the search has to stop, and records that this has happened.
+//! * Some of Stateright's reports treat a worker thread that has panicked as a success. Here,
+//!   workers never panic, because a panic in the model becomes a state with a path.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -25,7 +28,8 @@ use crate::found::{End, Exploration};
 use crate::model::{Action, Cluster, Property, State};
 use crate::trace::{Path, describe_path, ending_in_panic};
 
-/// Explores `cluster` breadth first with `threads` threads. With one thread, every path is the shortest.
+/// Explores `cluster` breadth first with `threads` threads. With one thread, every path is the
+/// shortest.
 pub(crate) fn search_breadth_first(
     cluster: &Cluster,
     sought: &Sought,
@@ -56,7 +60,8 @@ pub(crate) fn search_breadth_first(
     Exploration { depth, traces, ..counted }
 }
 
-/// Replaces the traces that several threads found by the shortest ones, which need a search with one thread.
+/// Replaces the traces that several threads found by the shortest ones, which need a search with
+/// one thread.
 pub(crate) fn shorten(cluster: &Cluster, found: &mut Exploration, ticket: &Arc<Ticket>) {
     let has_panicked = matches!(found.end, End::Panicked { .. });
     let are_found = found.traces.iter().map(Option::is_some).chain([has_panicked]);
@@ -212,7 +217,8 @@ macro_rules! conditions {
     ($($index:literal)*) => { [$(|watched, state| watched.nothing_new($index, state)),*] };
 }
 
-/// A condition for each property that [`Cluster`] can check: Stateright's conditions are plain functions.
+/// A condition for each property that [`Cluster`] can check: Stateright's conditions are plain
+/// functions.
 fn conditions() -> [Condition; 30] {
     conditions!(0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 18 19 20 21 22 23 24 25 26 27 28 29)
 }

@@ -1,5 +1,5 @@
-//! Computes the steps of one part of a state, such as a replica with its inbox. The cluster model does this once for each part, on a
-//! state that contains only that part.
+//! Computes the steps of one part of a state, such as a replica with its inbox. The cluster model
+//! does this once for each part, on a state that contains only that part.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -58,8 +58,8 @@ impl Parts {
         steps
     }
 
-    /// The reaction to the action with number `id`, the inbox afterwards, and the violations that this shows. `None` if
-    /// nothing changes.
+    /// The reaction to the action with number `id`, the inbox afterwards, and the violations that
+    /// this shows. `None` if nothing changes.
     fn outcome(
         &self,
         me: usize,
@@ -88,7 +88,8 @@ impl Parts {
         Some((noted, inbox, broken))
     }
 
-    /// The reaction of a node of replica `me` to the action with number `id`. `None` if nothing changes.
+    /// The reaction of a node of replica `me` to the action with number `id`. `None` if nothing
+    /// changes.
     pub(crate) fn reaction(&self, me: usize, node: &Node, id: u32) -> Option<&Reaction> {
         let noted = self.memoised(me, node, id);
         (noted != NO_REACTION).then(|| self.tables.reaction(noted[0]))
@@ -149,7 +150,8 @@ impl Parts {
             if self.cluster.closes_connections(*crash))
     }
 
-    /// The inbox after the action with number `id` has consumed its message. A datagram can arrive again.
+    /// The inbox after the action with number `id` has consumed its message. A datagram can arrive
+    /// again.
     fn take(&self, inbox: u32, action: &Action, id: u32) -> u32 {
         let (network, is_lost) =
             (self.cluster.environment.network, matches!(action, Action::Lose(_)));
@@ -167,7 +169,8 @@ impl Parts {
         left
     }
 
-    /// The inbox without messages that the replica will never act on, and the violations that this shows.
+    /// The inbox without messages that the replica will never act on, and the violations that this
+    /// shows.
     fn settle(&self, me: usize, place: u32, inbox: u32, out_of_danger: bool) -> (u32, u32) {
         if !self.cluster.environment.forgets {
             return (inbox, 0);
@@ -181,8 +184,8 @@ impl Parts {
         settled.into()
     }
 
-    /// The node of replica `me` with the messages of `parcel`, and the violations that they show. Whether a message stays in
-    /// flight depends on its receiver, and not on other messages.
+    /// The node of replica `me` with the messages of `parcel`, and the violations that they show.
+    /// Whether a message stays in flight depends on its receiver, and not on other messages.
     pub(crate) fn with_parcel(&self, me: usize, node: &Node, parcel: u32) -> (u32, u32) {
         let [kept, broken] = self.kept.get_or([node.place, parcel, 0], || {
             let mut state = self.alone(me, node.place, Network::empty(), node.out_of_danger);

@@ -1,5 +1,5 @@
-//! Tests a declared symmetry on each memoised step of a replica: the renamed replica has to react to the renamed input with the renamed
-//! result.
+//! Tests a declared symmetry on each memoised step of a replica: the renamed replica has to react
+//! to the renamed input with the renamed result.
 
 use holdfast_cluster::{Shared, Stimulus};
 use holdfast_contract::renaming::Rename;
@@ -9,7 +9,8 @@ use crate::model::{Action, Envelope, Network};
 use crate::parts::Parts;
 
 impl Parts {
-    /// Marks `node` of replica `me` as asymmetric if a renaming changes its reaction to the action with number `action`.
+    /// Marks `node` of replica `me` as asymmetric if a renaming changes its reaction to the action
+    /// with number `action`.
     pub(crate) fn test_symmetry(&self, me: usize, node: &Node, action: u32) {
         if self.renamed.others().is_empty() {
             return;
@@ -28,7 +29,8 @@ impl Parts {
                     (own, other) => own.is_none() && other.is_none(),
                 }
             });
-            // The renamings are a group, so the test of a renamed step would compare the same reactions.
+            // The renamings are a group, so the test of a renamed step would compare the same
+            // reactions.
             images.into_iter().for_each(|image| known.put(image, [is_symmetric.into(), 0]));
             [is_symmetric.into(), 0]
         });

@@ -26,7 +26,8 @@ impl Trace {
         self.story.moments.len() - self.story.cycle
     }
 
-    /// The closing words of a liveness violation that has no cycle. A cycle is described in the story instead.
+    /// The closing words of a liveness violation that has no cycle. A cycle is described in the
+    /// story instead.
     #[must_use]
     pub const fn ending(&self) -> Option<&'static str> {
         match self.then {
@@ -48,8 +49,8 @@ pub(crate) fn ending_in_panic(mut path: Path, message: &str) -> Path {
     path
 }
 
-/// Retraces a path of indices. `None` if the cluster has no such path, or it does not end with the violation or
-/// witness of `property`.
+/// Retraces a path of indices. `None` if the cluster has no such path, or it does not end with the
+/// violation or witness of `property`.
 pub(crate) fn retraced(cluster: &Cluster, path: &[usize], property: usize) -> Option<Trace> {
     let steps = follow(cluster, path)?;
     let last = &steps.last()?.0;
@@ -75,7 +76,8 @@ pub(crate) fn retraced(cluster: &Cluster, path: &[usize], property: usize) -> Op
     describe_path(cluster, &steps, then?, Some(property))
 }
 
-/// Whether a cycle is weakly fair: it only takes steps that are due, and postpones none that is always possible.
+/// Whether a cycle is weakly fair: it only takes steps that are due, and postpones none that is
+/// always possible.
 fn is_fair(cluster: &Cluster, cycle: &[(State, Option<Action>)]) -> bool {
     let due = |state: &State| {
         let mut actions = possible(cluster, state);
@@ -110,7 +112,8 @@ pub(crate) fn follow(cluster: &Cluster, path: &[usize]) -> Option<Path> {
     Some(followed)
 }
 
-/// Describes a path to a finding about `property` as text and as indices. `None` if the cluster has no such path.
+/// Describes a path to a finding about `property` as text and as indices. `None` if the cluster has
+/// no such path.
 pub(crate) fn describe_path(
     cluster: &Cluster,
     steps: &Path,

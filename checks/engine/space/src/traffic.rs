@@ -1,4 +1,5 @@
-//! Collects the messages and timers that occurred in a finished search, by reading the search's tables.
+//! Collects the messages and timers that occurred in a finished search, by reading the search's
+//! tables.
 
 use holdfast_cluster::erased::{AnyMessage, Erased};
 use holdfast_cluster::traffic::Traffic;

@@ -1,5 +1,5 @@
-//! Implements [`Explorable`] for a cluster that still has its protocol's types. Each call erases the types, and forwards to the erased
-//! cluster.
+//! Implements [`Explorable`] for a cluster that still has its protocol's types. Each call erases
+//! the types, and forwards to the erased cluster.
 
 use std::ops::Range;
 use std::sync::Arc;

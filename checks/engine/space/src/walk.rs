@@ -1,8 +1,8 @@
 //! Random walks through a cluster that has too many states for an exhaustive search.
 //!
-//! [`holdfast_search::walk`] takes the walks, on states that are encoded as rows of numbers. When a walk finds a violation, this module
-//! hands it to the shrinker. If the cluster has properties about progress, each walk ends with a calm
-//! period, which is a run without faults.
+//! [`holdfast_search::walk`] takes the walks, on states that are encoded as rows of numbers. When a
+//! walk finds a violation, this module hands it to the shrinker. If the cluster has properties
+//! about progress, each walk ends with a calm period, which is a run without faults.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -48,8 +48,8 @@ impl Walked {
     }
 }
 
-/// A function that takes one walk of limited length for each seed, and reports each violated property once. It caches results between
-/// calls, so later walks are faster.
+/// A function that takes one walk of limited length for each seed, and reports each violated
+/// property once. It caches results between calls, so later walks are faster.
 pub type Walking<'a> =
     Box<dyn FnMut(Range<u64>, usize, &[usize], &Arc<Ticket>) -> Walked + Send + 'a>;
 
@@ -123,7 +123,8 @@ impl Walks {
         checked.fold(0, |bits, index| bits | 1 << index)
     }
 
-    /// Adds a `walk` of the walker to `walked`, and removes what it has violated from the `open` properties.
+    /// Adds a `walk` of the walker to `walked`, and removes what it has violated from the `open`
+    /// properties.
     pub(crate) fn record(&self, walk: Walk, seed: u64, open: &mut Vec<usize>, walked: &mut Walked) {
         let (cluster, Some((parts, _))) = (&self.cluster, &self.tables) else { return };
         let Walk { steps, last, violated, has_panicked } = walk;

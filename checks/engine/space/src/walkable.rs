@@ -1,5 +1,5 @@
-//! Adapts a cluster for random walks. A walk asks for one step of one replica at a time, and keeps track of the messages in flight
-//! itself.
+//! Adapts a cluster for random walks. A walk asks for one step of one replica at a time, and keeps
+//! track of the messages in flight itself.
 
 use std::hash::BuildHasher;
 

@@ -1,4 +1,5 @@
-//! Defines the file format of test vectors. Each test case has a header line, followed by one line for each step.
+//! Defines the file format of test vectors. Each test case has a header line, followed by one line
+//! for each step.
 //!
 //! With this layout, the diff of a pull request shows exactly which steps have changed.
 
@@ -53,7 +54,8 @@ pub struct Step {
     /// What the replica must write, send and arm.
     #[serde(flatten)]
     pub output: Output,
-    /// What a replica that syncs every write at once does instead, if more than [`Output::unsynced`] differs.
+    /// What a replica that syncs every write at once does instead, if more than
+    /// [`Output::unsynced`] differs.
     #[serde(default, skip_serializing_if = "is_default")]
     pub eager: Option<Output>,
     /// The rules of the specification that the step runs.
@@ -188,12 +190,14 @@ impl Input {
     }
 }
 
-/// The name of the enum variant in `json`, followed by the names of nested variants, such as `Log` and then `Append`.
+/// The name of the enum variant in `json`, followed by the names of nested variants, such as `Log`
+/// and then `Append`.
 pub fn names(json: &Value) -> impl Iterator<Item = &str> {
     std::iter::successors(variant(json), |(_, content)| variant((*content)?)).map(|(name, _)| name)
 }
 
-/// Writes observations down. It remembers the last durable state, because a step lists only the fields that change.
+/// Writes observations down. It remembers the last durable state, because a step lists only the
+/// fields that change.
 pub(crate) struct Recorder<'a> {
     specification: &'a Specification,
     disk: Option<Opaque>,
@@ -250,7 +254,8 @@ fn sorted(values: impl Iterator<Item = Value>) -> Vec<Value> {
 }
 
 impl Case {
-    /// The indices of the sections whose settings, operations and messages occur in the case. The first is always among them.
+    /// The indices of the sections whose settings, operations and messages occur in the case. The
+    /// first is always among them.
     #[must_use]
     pub fn sections(&self, specification: &Specification) -> BTreeSet<usize> {
         let mut words = BTreeSet::new();
@@ -266,7 +271,8 @@ impl Case {
             .collect()
     }
 
-    /// Makes the header agree with the steps. The section never moves to an earlier one, because `seed-faults` may know more than the steps show.
+    /// Makes the header agree with the steps. The section never moves to an earlier one, because
+    /// `seed-faults` may know more than the steps show.
     pub fn update_header(&mut self, specification: &Specification) {
         let last = self
             .sections(specification)
@@ -303,7 +309,8 @@ pub fn rule_order(rule: &str) -> Vec<Option<u32>> {
     rule.split('.').map(|it| it.parse().ok()).collect()
 }
 
-/// Adds the names and texts in `json`. A reserved key, such as that of a TTL, counts as its part up to the colon.
+/// Adds the names and texts in `json`. A reserved key, such as that of a TTL, counts as its part up
+/// to the colon.
 fn gather_words<'a>(json: &'a Value, words: &mut BTreeSet<&'a str>) {
     match json {
         Value::String(text) => words.extend(text.split(':').next()),

@@ -36,7 +36,8 @@ fn behaviours_in(specification: &Specification, case: &Case) -> Vec<Behaviour> {
     all
 }
 
-/// Finds short cases for behaviour that occurs in the runs of `seeds` but not in `known`: a kind of input, or of message that it causes.
+/// Finds short cases for behaviour that occurs in the runs of `seeds` but not in `known`: a kind of
+/// input, or of message that it causes.
 #[must_use]
 pub fn for_new_behaviour(runs: &Runs<'_>, seeds: Range<u64>, known: &[Case]) -> Vec<Case> {
     let specification = runs.specification;
@@ -59,8 +60,9 @@ pub fn for_new_behaviour(runs: &Runs<'_>, seeds: Range<u64>, known: &[Case]) -> 
     cases
 }
 
-/// Selects a few `candidates` that together detect all the mutants that any of them detects. This is a greedy set cover, which takes the
-/// most new mutants per byte. It goes section by section, so that an implementer of the first page gets every check that applies there.
+/// Selects a few `candidates` that together detect all the mutants that any of them detects. This
+/// is a greedy set cover, which takes the most new mutants per byte. It goes section by section, so
+/// that an implementer of the first page gets every check that applies there.
 #[must_use]
 pub fn for_mutants(
     specification: &Specification,

@@ -1,7 +1,9 @@
-//! Runs of a whole cluster. A test vector is made from such a run by keeping the steps of one replica.
+//! Runs of a whole cluster. A test vector is made from such a run by keeping the steps of one
+//! replica.
 //!
-//! A run is a list of actions. An action identifies a message by its kind and not by its content, so most actions remain possible when
-//! shrinking removes earlier actions. The remaining actions still form a valid run, in which every delivered message was actually sent.
+//! A run is a list of actions. An action identifies a message by its kind and not by its content,
+//! so most actions remain possible when shrinking removes earlier actions. The remaining actions
+//! still form a valid run, in which every delivered message was actually sent.
 
 use std::rc::Rc;
 
@@ -29,7 +31,8 @@ pub(crate) enum Action {
     Deliver { link: Link, kind: Rc<str>, age: usize },
     /// A timeout, a sync or a crash.
     Local(ReplicaId, Event),
-    /// Restores a disk to its contents of `age` steps ago, but no earlier than the replica's first start.
+    /// Restores a disk to its contents of `age` steps ago, but no earlier than the replica's first
+    /// start.
     Restore { replica: ReplicaId, age: usize, is_detected: bool },
     /// Advances one replica's clock, or all clocks.
     Tick(Option<ReplicaId>, u64),
@@ -78,7 +81,8 @@ pub(crate) struct Cluster {
     pub(crate) steps: Vec<Taken>,
     /// The leader that the last refusal has named.
     pub(crate) leader: ReplicaId,
-    /// Whether a replica has panicked. Faults have no budgets here, so a run may break the protocol's assumptions. It then ends.
+    /// Whether a replica has panicked. Faults have no budgets here, so a run may break the
+    /// protocol's assumptions. It then ends.
     pub(crate) has_ended: bool,
 }
 
@@ -190,7 +194,8 @@ impl Cluster {
         Action::Deliver { link: *link, kind: Rc::clone(kind), age }
     }
 
-    /// Takes the same steps again with new replicas. Returns the index of the first that has another output.
+    /// Takes the same steps again with new replicas. Returns the index of the first that has
+    /// another output.
     pub(crate) fn first_difference(&self) -> Option<usize> {
         let mut replicas = Vec::from_iter(
             (0..self.machine.replicas()).map(|me| Replica::new(&self.machine, ReplicaId(me))),
@@ -200,7 +205,8 @@ impl Cluster {
         })
     }
 
-    /// The case that ends with the step with the index `last`. It has the steps of that step's replica.
+    /// The case that ends with the step with the index `last`. It has the steps of that step's
+    /// replica.
     pub(crate) fn case(
         &self,
         specification: &Specification,

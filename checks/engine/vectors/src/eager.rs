@@ -1,7 +1,9 @@
-//! Records what an *eager* replica does in a case: one that syncs every write at once, although the specification lets it wait.
+//! Records what an *eager* replica does in a case: one that syncs every write at once, although the
+//! specification lets it wait.
 //!
-//! That is safe, so such an implementation has to pass the vectors. Ignoring the time of the sync is not enough, because an eager leader
-//! counts its own copy of an entry sooner, and so commits and replies in an earlier step.
+//! That is safe, so such an implementation has to pass the vectors. Ignoring the time of the sync
+//! is not enough, because an eager leader counts its own copy of an entry sooner, and so commits
+//! and replies in an earlier step.
 
 use crate::case::{Case, Output, Recorder};
 use crate::machine::Input;
@@ -23,7 +25,8 @@ pub fn annotated(specification: &Specification, case: &Case) -> Case {
     case
 }
 
-/// The eager output of each step. There are none if the case has no lazy write, or if its own settings ask for lazy writes.
+/// The eager output of each step. There are none if the case has no lazy write, or if its own
+/// settings ask for lazy writes.
 fn outputs(specification: &Specification, case: &Case) -> Option<Vec<Output>> {
     let mut configuration = case.header.configuration.clone();
     let chosen = configuration.settings.insert(EAGER.0.to_owned(), EAGER.1.to_owned());
@@ -40,7 +43,8 @@ fn outputs(specification: &Specification, case: &Case) -> Option<Vec<Output>> {
                 replica.skip();
                 return Some(Output::default());
             }
-            // A runner gives the same inputs to every replica, even a timer that only the lazy replica has armed.
+            // A runner gives the same inputs to every replica, even a timer that only the lazy
+            // replica has armed.
             Event::Input(Input::Timeout(timer)) => replica.timers.push(timer.clone()),
             _ => {}
         }

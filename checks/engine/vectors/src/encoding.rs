@@ -1,4 +1,5 @@
-//! Test vectors for the wire encoding. Each has a message, request or reply, together with the bytes that encode it.
+//! Test vectors for the wire encoding. Each has a message, request or reply, together with the
+//! bytes that encode it.
 
 use std::collections::BTreeSet;
 
@@ -36,7 +37,8 @@ pub struct Encoding {
 /// A difference between the recorded encodings and the code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// The recorded encoding with this index has other fields or bytes today. `None` if its value no longer exists.
+    /// The recorded encoding with this index has other fields or bytes today. `None` if its value
+    /// no longer exists.
     Changed(usize, Option<Encoding>),
     /// The message with this name has no recorded encoding.
     NewMessage(&'static str),
@@ -96,7 +98,8 @@ fn unrecorded<'a>(
         .filter(move |name| !recorded.iter().any(|it| has(name, it)))
 }
 
-/// The `recorded` encodings with today's bytes, followed by those values in `cases` that have a new variant or field.
+/// The `recorded` encodings with today's bytes, followed by those values in `cases` that have a new
+/// variant or field.
 #[must_use]
 pub fn renewed(
     specification: &Specification,

@@ -1,4 +1,5 @@
-//! A type-erased wrapper around a protocol, so that the rest of this package is compiled once for all protocols.
+//! A type-erased wrapper around a protocol, so that the rest of this package is compiled once for
+//! all protocols.
 
 use std::any::Any;
 use std::fmt::{self, Debug, Write};
@@ -57,8 +58,8 @@ impl Debug for Opaque {
     }
 }
 
-/// The names at the beginning of the `Debug` text of `value`: `Log(Append` for `Log(Append { .. })`. They tell kinds of messages
-/// apart without formatting their contents.
+/// The names at the beginning of the `Debug` text of `value`: `Log(Append` for
+/// `Log(Append { .. })`. They tell kinds of messages apart without formatting their contents.
 pub(crate) fn kind(value: &dyn Debug) -> String {
     struct Names(String);
     impl Write for Names {

@@ -1,7 +1,8 @@
 //! Random runs of a cluster. With the same code, the same seed always gives the same run.
 //!
-//! The random runner chooses the classes of the steps. Each run has only a few kinds of requests. It targets one section of the
-//! specification, and uses no feature that a later section introduces.
+//! The random runner chooses the classes of the steps. Each run has only a few kinds of requests.
+//! It targets one section of the specification, and uses no feature that a later section
+//! introduces.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -63,7 +64,8 @@ impl<'a> Runs<'a> {
         Self { specification, examples }
     }
 
-    /// The index of the section that the run with this seed is meant for. The last two sections cover many settings, and get more runs.
+    /// The index of the section that the run with this seed is meant for. The last two sections
+    /// cover many settings, and get more runs.
     #[must_use]
     pub fn section(&self, seed: u64) -> usize {
         let count = self.specification.sections.len();
@@ -87,7 +89,8 @@ impl<'a> Runs<'a> {
         Run { configuration, actions: run.actions, cluster: run.cluster }
     }
 
-    /// A configuration that may or may not be valid: one or two examples, and some of the settings that the page describes.
+    /// A configuration that may or may not be valid: one or two examples, and some of the settings
+    /// that the page describes.
     fn configuration(&self, section: usize, random: &mut Random) -> Configuration {
         let mut configuration =
             Configuration { replicas: random.pick(&SIZES), settings: BTreeMap::new() };
@@ -271,7 +274,8 @@ fn probe(operation: &Operation, options: Options) -> Request {
     request
 }
 
-/// Some variants of the generated operations, among them those that `section` introduces. Unsupported ones are rare.
+/// Some variants of the generated operations, among them those that `section` introduces.
+/// Unsupported ones are rare.
 fn some_operations(
     specification: &Specification,
     machine: &dyn Machine,

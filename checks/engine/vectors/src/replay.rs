@@ -13,9 +13,11 @@ use crate::specification::Specification;
 /// The result of replaying a case.
 #[derive(Clone, Debug)]
 pub struct Replayed {
-    /// The case with the outputs of the current code. It ends before the first step that is impossible or panics.
+    /// The case with the outputs of the current code. It ends before the first step that is
+    /// impossible or panics.
     pub case: Case,
-    /// A step that panics, or else the first that differs. Later steps follow from another state, so their differences say little.
+    /// A step that panics, or else the first that differs. Later steps follow from another state,
+    /// so their differences say little.
     pub change: Option<Change>,
 }
 

@@ -10,7 +10,8 @@ use crate::machine::Machine;
 use crate::random::Run;
 use crate::specification::{Configuration, Specification};
 
-/// A short case in which a mutant behaves differently, if it does so in `run`. `switch` turns the mutant on and off.
+/// A short case in which a mutant behaves differently, if it does so in `run`. `switch` turns the
+/// mutant on and off.
 #[must_use]
 pub fn detecting(specification: &Specification, run: Run, switch: &dyn Fn(bool)) -> Option<Case> {
     shrunk(specification, run, &|cluster| {

@@ -1,4 +1,5 @@
-//! The information that this package needs about a protocol: its configurations, and the sections of its specification.
+//! The information that this package needs about a protocol: its configurations, and the sections
+//! of its specification.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -15,7 +16,8 @@ use crate::machine::{Encode, Machine, Recordable, Typed, encode};
 /// The setting that [`Configuration::replicas`] stands for.
 const REPLICAS: &str = "replicas";
 
-/// A section of a specification. An implementer who has worked through it and those before can run its cases.
+/// A section of a specification. An implementer who has worked through it and those before can run
+/// its cases.
 #[derive(Clone, Copy, Debug)]
 pub struct Section {
     /// The heading of the section.
@@ -27,9 +29,11 @@ pub struct Section {
 }
 
 impl Section {
-    /// The section of cases with further settings of nodes. It follows those of the protocol's own page.
+    /// The section of cases with further settings of nodes. It follows those of the protocol's own
+    /// page.
     pub const OTHER_SETTINGS: Self = Self::plain("Other settings");
-    /// The last section, with settings that only models have. These cases only serve the behaviour diff.
+    /// The last section, with settings that only models have. These cases only serve the behaviour
+    /// diff.
     pub const MODELS: Self = Self::plain("Settings of models");
 
     const fn plain(title: &'static str) -> Self {
@@ -58,7 +62,8 @@ pub struct Description<P> {
     pub completed: fn(P) -> P,
     /// Whether nodes pass a request on to their replica.
     pub supports: fn(&P, &Request) -> bool,
-    /// Turns the JSON of a durable state into an object with the fields that the specification lists.
+    /// Turns the JSON of a durable state into an object with the fields that the specification
+    /// lists.
     pub disk: fn(Value) -> Value,
 }
 

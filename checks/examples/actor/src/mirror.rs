@@ -1,5 +1,5 @@
-//! A register as a plain Stateright actor. The primary numbers each write, and sends it to the backup until that has stored it. The
-//! backup answers all requests.
+//! A register as a plain Stateright actor. The primary numbers each write, and sends it to the
+//! backup until that has stored it. The backup answers all requests.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

@@ -1,7 +1,9 @@
-//! The same protocol written for Stateright's actors, for comparison: `cargo run --example stateright`.
+//! The same protocol written for Stateright's actors, for comparison:
+//! `cargo run --example stateright`.
 //!
-//! Reads are served either at the tail or at any replica. Crashes are left out, because Stateright would also crash the clients,
-//! which would then reuse their request numbers. Stateright's clients contact any server, so the servers forward requests.
+//! Reads are served either at the tail or at any replica. Crashes are left out, because Stateright
+//! would also crash the clients, which would then reuse their request numbers. Stateright's clients
+//! contact any server, so the servers forward requests.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

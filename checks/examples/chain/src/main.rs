@@ -1,4 +1,5 @@
-//! An example that model-checks chain replication. Try `cargo run`, and then `cargo run -- explain reads-anywhere`.
+//! An example that model-checks chain replication. Try `cargo run`, and then
+//! `cargo run -- explain reads-anywhere`.
 
 mod single_replica;
 mod proof;

@@ -1,4 +1,5 @@
-//! Proves that all replicas store every acknowledged write, in chains of any length. Run it with `cargo run -- prove`.
+//! Proves that all replicas store every acknowledged write, in chains of any length. Run it with
+//! `cargo run -- prove`.
 
 use holdfast::prelude::{Outcome, ReplicaId};
 use holdfast::prove::prelude::*;
@@ -74,7 +75,8 @@ fn statements(s: &Links) -> Statements {
     ]
 }
 
-/// What the states of a chain say about that, for one client that writes one key: `cargo run -- prove chain --try`.
+/// What the states of a chain say about that, for one client that writes one key:
+/// `cargo run -- prove chain --try`.
 pub const SHOWN: Shown<Chain> = Shown {
     theorem: &CHAIN,
     scenarios: &["reads-at-the-tail", "lost-answers"],

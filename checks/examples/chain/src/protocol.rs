@@ -136,8 +136,8 @@ impl Chain {
         effects.reply.push((client, Reply::new(request.id, outcome)));
     }
 
-    /// Stores an entry, unless it has a later one of the key, and sends it to the next replica. The tail acknowledges
-    /// it to the client.
+    /// Stores an entry, unless it has a later one of the key, and sends it to the next replica. The
+    /// tail acknowledges it to the client.
     fn pass(
         &self,
         me: ReplicaId,
@@ -162,8 +162,8 @@ impl Replica {
         self.store.get(&entry.key).is_some_and(|known| known.number >= entry.number)
     }
 
-    /// The entry of a request: the same one for every copy of the request. Nothing if the client has sent a later
-    /// request.
+    /// The entry of a request: the same one for every copy of the request. Nothing if the client
+    /// has sent a later request.
     fn taken(
         &mut self,
         client: ClientId,

@@ -1,5 +1,5 @@
-//! Maps each step of a replica to actions of the abstract model in `proof.rs`, so that the checker can test whether the proof allows
-//! the step.
+//! Maps each step of a replica to actions of the abstract model in `proof.rs`, so that the checker
+//! can test whether the proof allows the step.
 
 use std::sync::LazyLock;
 

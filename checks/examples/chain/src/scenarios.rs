@@ -1,4 +1,5 @@
-//! These scenarios check the guarantees of chain replication, and show why each of its rules is needed.
+//! These scenarios check the guarantees of chain replication, and show why each of its rules is
+//! needed.
 
 use holdfast::prelude::*;
 

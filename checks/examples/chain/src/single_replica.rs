@@ -1,5 +1,5 @@
-//! Checks each replica of a long chain in isolation, against every message that its predecessor may send. Run it with
-//! `cargo run -- run chain:alone`.
+//! Checks each replica of a long chain in isolation, against every message that its predecessor may
+//! send. Run it with `cargo run -- run chain:alone`.
 
 use holdfast::prelude::*;
 
@@ -20,7 +20,8 @@ pub fn cases() -> Vec<Alone<Chain>> {
     (0..chain.replicas).map(world).collect()
 }
 
-/// What comes before the replica with this id: the clients, or a replica that has stored their writes.
+/// What comes before the replica with this id: the clients, or a replica that has stored their
+/// writes.
 struct Predecessor(u8);
 
 impl Peers<Chain> for Predecessor {

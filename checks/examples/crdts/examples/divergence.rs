@@ -1,5 +1,5 @@
-//! Shows, without using Holdfast, that two replicas of a map from the crate `crdts` can diverge. Both apply the same four operations,
-//! each in a causal order.
+//! Shows, without using Holdfast, that two replicas of a map from the crate `crdts` can diverge.
+//! Both apply the same four operations, each in a causal order.
 
 use crdts::{CmRDT, MVReg, Map};
 

@@ -1,5 +1,5 @@
-//! Connects the model checker to an unmodified map of multi-value registers from the crate `crdts`. Replicas send each other their
-//! operations.
+//! Connects the model checker to an unmodified map of multi-value registers from the crate `crdts`.
+//! Replicas send each other their operations.
 
 use std::collections::BTreeSet;
 
@@ -62,7 +62,8 @@ impl Program for Node {
         Facts { applied: self.applied.clone(), values: register.read().val.into_iter().collect() }
     }
 
-    // No digest: the map's state is private, and its `Debug` text has a hash map. So each history is a state.
+    // No digest: the map's state is private, and its `Debug` text has a hash map. So each history
+    // is a state.
 }
 
 impl Node {

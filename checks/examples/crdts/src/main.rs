@@ -1,4 +1,5 @@
-//! An example that checks the crate `crdts` as a black box. Try `cargo run -- explain delete-beside-writes`.
+//! An example that checks the crate `crdts` as a black box. Try
+//! `cargo run -- explain delete-beside-writes`.
 
 mod adapter;
 

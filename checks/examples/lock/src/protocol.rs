@@ -1,8 +1,8 @@
 //! A lock server that grants leases, and a storage that its clients write to.
 //!
-//! A lease ends by itself, so a client that dies blocks others only until then. A client that is only slow may still
-//! believe in its lease. So each lease has a token, greater than all before, and the storage refuses a write whose token
-//! is older than one that it has seen.
+//! A lease ends by itself, so a client that dies blocks others only until then. A client that is
+//! only slow may still believe in its lease. So each lease has a token, greater than all before,
+//! and the storage refuses a write whose token is older than one that it has seen.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -16,7 +16,8 @@ pub const STORAGE: ReplicaId = ReplicaId(1);
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Locks {
     pub replicas: u8,
-    /// How long a lease lasts, in ticks of the lock server's clock. A tick of a node is a millisecond.
+    /// How long a lease lasts, in ticks of the lock server's clock. A tick of a node is a
+    /// millisecond.
     pub lease: u64,
     pub expiry: Expiry,
     pub fencing: Fencing,

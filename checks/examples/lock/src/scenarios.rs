@@ -1,4 +1,5 @@
-//! These scenarios check the guarantees of the lock service, and show why it needs leases and fencing tokens.
+//! These scenarios check the guarantees of the lock service, and show why it needs leases and
+//! fencing tokens.
 
 use holdfast::prelude::*;
 

@@ -1,4 +1,5 @@
-//! Implements a job queue with one broker. Clients push and pop jobs, instead of reading and writing keys.
+//! Implements a job queue with one broker. Clients push and pop jobs, instead of reading and
+//! writing keys.
 
 use std::collections::{BTreeMap, VecDeque};
 

@@ -1,5 +1,5 @@
-//! Reproduces a stale read in the crate `raft` step by step, without using Holdfast. It uses the crate's default settings and a unique
-//! context for each read, and delivers two messages twice.
+//! Reproduces a stale read in the crate `raft` step by step, without using Holdfast. It uses the
+//! crate's default settings and a unique context for each read, and delivers two messages twice.
 
 use raft::prelude::*;
 use raft::storage::MemStorage;

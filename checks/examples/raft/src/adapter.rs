@@ -1,4 +1,5 @@
-//! Connects the model checker to the unmodified crate `raft`, which here replicates a single value that clients read and write.
+//! Connects the model checker to the unmodified crate `raft`, which here replicates a single value
+//! that clients read and write.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +17,8 @@ const HEARTBEAT: Timer = Timer::progress("heartbeat");
 pub struct Node {
     node: RawNode<MemStorage>,
     settings: Settings,
-    /// The state machine: term and command of each applied entry. A command is a request's name, and the value of a write.
+    /// The state machine: term and command of each applied entry. A command is a request's name,
+    /// and the value of a write.
     applied: Vec<(u64, String)>,
     /// The requests that were passed to the library here, each once.
     taken: BTreeSet<String>,

@@ -1,4 +1,5 @@
-//! An example that checks the crate `raft` as a black box. Try `cargo run -- explain duplicated-read-index`.
+//! An example that checks the crate `raft` as a black box. Try
+//! `cargo run -- explain duplicated-read-index`.
 
 mod adapter;
 mod scenarios;

@@ -1,4 +1,5 @@
-//! Defines the guarantees of Raft, and the scenarios in which the crate `raft` is checked against them.
+//! Defines the guarantees of Raft, and the scenarios in which the crate `raft` is checked against
+//! them.
 
 use holdfast::cluster::{Directive, Stage, Verdict};
 use holdfast::prelude::*;

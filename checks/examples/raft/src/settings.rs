@@ -1,4 +1,5 @@
-//! Defines the settings that a scenario can choose, and the parts of a replica's state that properties can read.
+//! Defines the settings that a scenario can choose, and the parts of a replica's state that
+//! properties can read.
 
 use holdfast::prelude::*;
 use raft::{Config, ReadOnlyOption};
@@ -34,7 +35,8 @@ impl Settings {
             id: u64::from(me.0) + 1,
             heartbeat_tick: 1,
             election_tick: 2,
-            // One possible value, so nothing is random. It is never reached: `campaign` starts elections.
+            // One possible value, so nothing is random. It is never reached: `campaign` starts
+            // elections.
             min_election_tick: 100,
             max_election_tick: 101,
             max_size_per_msg: u64::MAX,

@@ -1,4 +1,5 @@
-//! Combines the results of several workloads (small scenarios generated for a configuration) into one answer for each property.
+//! Combines the results of several workloads (small scenarios generated for a configuration) into
+//! one answer for each property.
 
 use std::cmp::{Ordering, Reverse};
 
@@ -12,7 +13,8 @@ use crate::verdict::{Finding, Judged, Judgement, Kind, Status};
 pub struct Answer<'a> {
     /// The decisive finding.
     pub judged: &'a Judged,
-    /// The workloads with this finding. If the property holds, only those that reached its witnesses.
+    /// The workloads with this finding. If the property holds, only those that reached its
+    /// witnesses.
     pub found_in: Vec<&'static str>,
     /// The witnesses without which the property is not tested.
     pub needs: Vec<&'static str>,
@@ -20,8 +22,8 @@ pub struct Answer<'a> {
     pub is_at_stake: bool,
     /// Whether the property is undecided in a workload that the answer depends on.
     pub is_open: bool,
-    /// Whether the answer is only about read-modify-write operations, such as increments, and differs for clients
-    /// that only read and write.
+    /// Whether the answer is only about read-modify-write operations, such as increments, and
+    /// differs for clients that only read and write.
     pub is_of_modifying: bool,
 }
 
@@ -37,7 +39,8 @@ impl Answer<'_> {
         }
     }
 
-    /// Whether the property holds only because a witness was not reached, for example because no update was acknowledged.
+    /// Whether the property holds only because a witness was not reached, for example because no
+    /// update was acknowledged.
     #[must_use]
     pub fn is_vacuous(&self) -> bool {
         self.is_at_stake && self.is_untested()
@@ -134,7 +137,8 @@ pub fn answers_of<'a, 'b>(
     together(answers)
 }
 
-/// Merges the answers for plain and read-modify-write clients, unless only the latter violate a guarantee.
+/// Merges the answers for plain and read-modify-write clients, unless only the latter violate a
+/// guarantee.
 fn together(answers: Vec<Answer<'_>>) -> Vec<Answer<'_>> {
     let (apart, mut answers): (Vec<_>, Vec<_>) =
         answers.into_iter().partition(|answer| answer.is_of_modifying);
@@ -155,8 +159,8 @@ fn together(answers: Vec<Answer<'_>>) -> Vec<Answer<'_>> {
     answers
 }
 
-/// Whether a finding counts. A violation or a reached witness always does; their absence only in a workload that
-/// could show them.
+/// Whether a finding counts. A violation or a reached witness always does; their absence only in a
+/// workload that could show them.
 fn counts(workload: &Workload, judged: &Judged) -> bool {
     let is_telling = workload.is_telling_of(judged.statement.name);
     match judged.finding {
@@ -177,8 +181,8 @@ fn is_reached(judgement: &Judgement, witness: &str) -> bool {
     !missed(judgement).any(|judged| judged.statement.name == witness)
 }
 
-/// The weight of a finding: violations and reached witnesses first, shorter ones before longer ones, then undecided
-/// properties, then the others.
+/// The weight of a finding: violations and reached witnesses first, shorter ones before longer
+/// ones, then undecided properties, then the others.
 fn weight(judged: &Judged) -> (u8, Reverse<u16>) {
     match judged.finding {
         Finding::Decided(Verdict::Violated { steps }) | Finding::ReachedIn(steps) => {

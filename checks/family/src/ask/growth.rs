@@ -1,5 +1,6 @@
-//! Model-checks a configuration in several small generated scenarios (workloads). This module is deprecated, and is kept only because
-//! it is part of the published API. `check ask` itself uses `holdfast_ask::Decision`.
+//! Model-checks a configuration in several small generated scenarios (workloads). This module is
+//! deprecated, and is kept only because it is part of the published API. `check ask` itself uses
+//! `holdfast_ask::Decision`.
 #![allow(deprecated)]
 
 use std::collections::BTreeSet;
@@ -32,7 +33,8 @@ pub struct Patience {
 #[deprecated = "use `holdfast_ask::Decision`"]
 #[derive(Debug)]
 pub struct Growth<'a> {
-    /// The workloads with their latest results, followed by the mixtures in which a random walk has found a violation.
+    /// The workloads with their latest results, followed by the mixtures in which a random walk has
+    /// found a violation.
     workloads: Vec<(&'a Workload, Option<Judgement>)>,
     mixtures: &'a [Workload],
     wanted: Option<BTreeSet<&'static str>>,

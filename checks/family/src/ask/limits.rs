@@ -112,7 +112,8 @@ pub(crate) const fn kind(ask: Ask) -> Option<Data> {
     }
 }
 
-/// Adapts `environment` to `count` replicas. The last replica takes the roles of those that do not exist.
+/// Adapts `environment` to `count` replicas. The last replica takes the roles of those that do not
+/// exist.
 pub(crate) fn among(count: u8, environment: Environment) -> Environment {
     let others = |set: ReplicaSet| -> ReplicaSet {
         if set == Environment::CALM.suspecting {

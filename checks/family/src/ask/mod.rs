@@ -1,8 +1,9 @@
-//! Represents a question of `check ask`: which properties hold in a given configuration of a protocol? A question is built from
-//! command-line flags, and needs no handwritten scenario.
+//! Represents a question of `check ask`: which properties hold in a given configuration of a
+//! protocol? A question is built from command-line flags, and needs no handwritten scenario.
 //!
-//! [`Question`] holds the configuration and its properties, and [`World`] holds the network and the faults. [`workloads`] builds the
-//! small clusters that are explored, and [`Answer`] combines their results.
+//! [`Question`] holds the configuration and its properties, and [`World`] holds the network and the
+//! faults. [`workloads`] builds the small clusters that are explored, and [`Answer`] combines their
+//! results.
 
 mod answer;
 mod growth;
@@ -92,7 +93,8 @@ impl<P: Protocol> Question<P> {
         Cluster { protocol, environment, clients, properties: Vec::new(), stop: Arc::default() }
     }
 
-    /// A question without properties, about a protocol in which every replica takes updates and answers reads.
+    /// A question without properties, about a protocol in which every replica takes updates and
+    /// answers reads.
     #[must_use]
     pub const fn new(protocol: P, replicas: u8, witnesses: Witnesses<P>) -> Self {
         Self {
@@ -183,13 +185,17 @@ pub struct Workload {
     not_at_stake: Vec<&'static str>,
     /// For each property, the witnesses without which it holds vacuously.
     needs: BTreeMap<&'static str, Vec<&'static str>>,
-    /// The properties that this workload violates in some configuration. `None` if they are unknown, so that it may violate any.
+    /// The properties that this workload violates in some configuration. `None` if they are
+    /// unknown, so that it may violate any.
     breaks: Option<Vec<&'static str>>,
-    /// Whether clients use read-modify-write operations, while the protocol makes only reads and writes atomic.
+    /// Whether clients use read-modify-write operations, while the protocol makes only reads and
+    /// writes atomic.
     pub modifies: bool,
-    /// Whether the properties that this workload may violate remain undecided until it is fully explored.
+    /// Whether the properties that this workload may violate remain undecided until it is fully
+    /// explored.
     pub is_needed: bool,
-    /// The names of the handwritten scenarios whose counterexamples this workload tries to reproduce.
+    /// The names of the handwritten scenarios whose counterexamples this workload tries to
+    /// reproduce.
     pub ways: Vec<&'static str>,
 }
 
@@ -198,7 +204,8 @@ pub struct Workload {
 pub struct Worlds {
     /// The workloads to explore exhaustively, the smallest first.
     pub explored: Vec<Workload>,
-    /// How many of `explored` were generated for the configuration. The others come from handwritten scenarios.
+    /// How many of `explored` were generated for the configuration. The others come from
+    /// handwritten scenarios.
     pub small: usize,
     /// The workloads that are too large to exhaust, and get random walks.
     pub walked: Vec<Workload>,
@@ -266,8 +273,9 @@ impl Workload {
         self.case.job(None, time)
     }
 
-    /// Whether findings about `statement` are reported separately, because they concern only read-modify-write clients. Exactly-once needs
-    /// no separate answer, since it always concerns additions.
+    /// Whether findings about `statement` are reported separately, because they concern only
+    /// read-modify-write clients. Exactly-once needs no separate answer, since it always concerns
+    /// additions.
     #[must_use]
     pub fn is_apart(&self, statement: &Statement) -> bool {
         let is_of_additions = statement.name == Guarantee::ExactlyOnce.name();

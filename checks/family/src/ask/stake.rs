@@ -1,12 +1,13 @@
-//! Determines which guarantees a small generated scenario (a workload) can test at all, given what its clients read and write.
+//! Determines which guarantees a small generated scenario (a workload) can test at all, given what
+//! its clients read and write.
 
 use holdfast_cluster::{Ask, Client};
 use holdfast_contract::consistency::Guarantee;
 
 use super::limits::asks;
 
-/// The guarantees that hold for these scripts with any replies, as long as every read returns a written value or
-/// none.
+/// The guarantees that hold for these scripts with any replies, as long as every read returns a
+/// written value or none.
 pub(crate) fn not_at_stake(clients: &[Client]) -> Vec<&'static str> {
     let names = Guarantee::ALL.iter().filter(|guarantee| !is_at_stake(**guarantee, clients));
     names.map(|guarantee| guarantee.name()).collect()

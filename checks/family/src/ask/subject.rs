@@ -1,5 +1,5 @@
-//! Groups the properties that `check ask` reports by subject, such as updates or reads. The subjects are ordered by their importance to
-//! users.
+//! Groups the properties that `check ask` reports by subject, such as updates or reads. The
+//! subjects are ordered by their importance to users.
 
 use holdfast_cluster::Property;
 use holdfast_contract::protocol::Protocol;
@@ -54,8 +54,8 @@ impl Subject {
 /// Property names with their subjects, most important first.
 pub type Subjects = Vec<(&'static str, Subject)>;
 
-/// The properties of `question` with their subjects, most important first. Guarantees that are not listed are about
-/// reads.
+/// The properties of `question` with their subjects, most important first. Guarantees that are not
+/// listed are about reads.
 pub(crate) fn subjects<P: Protocol>(question: &Question<P>) -> Subjects {
     let Question { about_acknowledged, about_reads, about_transactions, .. } = question;
     let Question { about_rest, about_the_end, invariants, .. } = question;

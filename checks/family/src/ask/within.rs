@@ -2,7 +2,8 @@
 
 use holdfast_cluster::{Client, Environment};
 
-/// Whether every run in `one` is a run in `other` as well, because `one` has no other requests and no more faults.
+/// Whether every run in `one` is a run in `other` as well, because `one` has no other requests and
+/// no more faults.
 #[must_use]
 pub fn is_within(one: (&Environment, &[Client]), other: (&Environment, &[Client])) -> bool {
     let Environment { faults, symmetry, clock_skew, suspecting, .. } = *other.0;

@@ -1,12 +1,14 @@
-//! Builds the *workloads* for `check ask`. A workload is a small scenario (replicas, clients and faults) that is explored to answer the
-//! user's question.
+//! Builds the *workloads* for `check ask`. A workload is a small scenario (replicas, clients and
+//! faults) that is explored to answer the user's question.
 //!
-//! Invariants are checked without clients that read, because reads multiply the states and do not change any log. Consistency
-//! guarantees are checked in several workloads that differ in which replicas the clients contact, on networks that do not duplicate
-//! messages. Convergence is checked in a workload that retransmits lost messages, and liveness in one whose clients also retry.
+//! Invariants are checked without clients that read, because reads multiply the states and do not
+//! change any log. Consistency guarantees are checked in several workloads that differ in which
+//! replicas the clients contact, on networks that do not duplicate messages. Convergence is checked
+//! in a workload that retransmits lost messages, and liveness in one whose clients also retry.
 //!
-//! Unlike the search, this module is compiled once for each protocol, because it needs the protocol's typed properties before a cluster
-//! exists. It accounts for about an eighth of a protocol's compiled code, so make it independent of the protocol's types if it grows.
+//! Unlike the search, this module is compiled once for each protocol, because it needs the
+//! protocol's typed properties before a cluster exists. It accounts for about an eighth of a
+//! protocol's compiled code, so make it independent of the protocol's types if it grows.
 
 mod members;
 mod reads;
@@ -21,13 +23,14 @@ use super::world::Pairs;
 use super::{Data, Promises, Question, Workload, World};
 use crate::error::Failure;
 
-/// The largest cluster in which all replicas may suspect each other, or convergence is checked. Larger searches take too long.
+/// The largest cluster in which all replicas may suspect each other, or convergence is checked.
+/// Larger searches take too long.
 const FEW: u8 = 4;
 
 const REGISTER: &str = "x";
 
-/// The workloads that answer `question` in `world`, the smallest first. Each has only the faults and clients that its
-/// own properties need.
+/// The workloads that answer `question` in `world`, the smallest first. Each has only the faults
+/// and clients that its own properties need.
 ///
 /// # Errors
 /// If the flags name a replica that does not exist.
@@ -67,9 +70,9 @@ impl<P: Narrate> Plan<'_, P> {
         self.workload("updates", environment, self.writers(), self.about_updates())
     }
 
-    /// A workload with a partition into two majorities that share one replica: the first leader reaches one, its
-    /// successor the other. Lost messages have the same effect, but with many replicas that takes too long to
-    /// explore.
+    /// A workload with a partition into two majorities that share one replica: the first leader
+    /// reaches one, its successor the other. Lost messages have the same effect, but with many
+    /// replicas that takes too long to explore.
     fn two_majorities(&self) -> Option<Workload> {
         let Question { replicas, about_acknowledged, .. } = &self.question;
         let shared = replicas / 2;
@@ -86,8 +89,8 @@ impl<P: Narrate> Plan<'_, P> {
         Some(self.workload("two-majorities", environment, self.writers(), vec![promises]))
     }
 
-    /// A workload in which a disk is lost between two updates of one client: its replica may reuse the first one's
-    /// number.
+    /// A workload in which a disk is lost between two updates of one client: its replica may reuse
+    /// the first one's number.
     fn around_a_lost_disk(&self) -> Option<Workload> {
         let FaultBudget { amnesias, forgets, .. } = self.environment.faults;
         if amnesias + forgets == 0 {
@@ -98,8 +101,9 @@ impl<P: Narrate> Plan<'_, P> {
         Some(self.workload("around-a-lost-disk", environment, vec![writer], self.about_updates()))
     }
 
-    /// A workload with retransmission, for convergence. `None` with a permanently cut link, where replicas cannot
-    /// converge, or on a network where old messages accumulate, so that no state is at rest.
+    /// A workload with retransmission, for convergence. `None` with a permanently cut link, where
+    /// replicas cannot converge, or on a network where old messages accumulate, so that no state is
+    /// at rest.
     fn at_rest(&self) -> Option<Workload> {
         let is_small = self.question.replicas <= FEW || self.world.repeats_for_ever();
         if self.question.about_rest.is_empty() || !is_small || !self.can_come_to_rest() {
@@ -117,8 +121,9 @@ impl<P: Narrate> Plan<'_, P> {
         Some(self.workload("at-rest", environment, self.writers(), vec![promises]))
     }
 
-    /// A workload with retransmission and retries, for liveness. It has no suspicions, so the first leader stays. Elections need
-    /// suspicions, which count as faults, and a liveness property must not rely on a fault.
+    /// A workload with retransmission and retries, for liveness. It has no suspicions, so the first
+    /// leader stays. Elections need suspicions, which count as faults, and a liveness property must
+    /// not rely on a fault.
     fn in_the_end(&self) -> Option<Workload> {
         let Question { replicas, about_the_end, spared, .. } = &self.question;
         if about_the_end.is_empty() || *replicas >= FEW || !self.can_come_to_rest() {
@@ -146,7 +151,8 @@ impl<P: Narrate> Plan<'_, P> {
         is_datagram && self.environment.cut.is_empty()
     }
 
-    /// The environment with these `suspecting` replicas, on the `usual` network unless a flag chooses one.
+    /// The environment with these `suspecting` replicas, on the `usual` network unless a flag
+    /// chooses one.
     fn environment_on(&self, usual: NetworkKind, suspecting: ReplicaSet) -> Environment {
         Environment { network: self.world.network.unwrap_or(usual), suspecting, ..self.environment }
     }
@@ -190,8 +196,9 @@ impl<P: Narrate> Plan<'_, P> {
         ReplicaSet::of(&[self.last])
     }
 
-    /// The replicas that suspect others where clients read: the last one, or the controller that chooses leaders. If a
-    /// leader may stop waiting for acknowledgements, that takes a suspicion of its own.
+    /// The replicas that suspect others where clients read: the last one, or the controller that
+    /// chooses leaders. If a leader may stop waiting for acknowledgements, that takes a suspicion
+    /// of its own.
     fn suspecting(&self) -> ReplicaSet {
         let controllers = self.question.spared;
         let stops_waiting = controllers.is_empty() && self.environment.faults.suspicions > 1;

@@ -1,5 +1,5 @@
-//! Defines the environment in which `check ask` checks a configuration (`World` in the code), such as the network and the allowed
-//! faults.
+//! Defines the environment in which `check ask` checks a configuration (`World` in the code), such
+//! as the network and the allowed faults.
 
 mod table;
 
@@ -40,7 +40,8 @@ pub struct World {
     cut: Option<Pairs>,
     partition: Option<Pairs>,
     partitions: u8,
-    /// The limits that the user set explicitly. They also apply to workloads that come from handwritten scenarios.
+    /// The limits that the user set explicitly. They also apply to workloads that come from
+    /// handwritten scenarios.
     pub(crate) given: Vec<Setting>,
 }
 
@@ -161,7 +162,8 @@ impl World {
         self.faults.repeats == FaultBudget::UNLIMITED
     }
 
-    /// Adds the faults that exercise the configuration's settings, except where a flag `is_given`. `None` if there are none to add.
+    /// Adds the faults that exercise the configuration's settings, except where a flag `is_given`.
+    /// `None` if there are none to add.
     pub(crate) fn grown(
         &self,
         triggers: Triggers,

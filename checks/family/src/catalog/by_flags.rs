@@ -1,5 +1,6 @@
-//! The older API for checking a configuration of a protocol, in which each call parses the command-line flags again. [`Configuration`]
-//! gives the same answers, and parses the flags only once.
+//! The older API for checking a configuration of a protocol, in which each call parses the
+//! command-line flags again. [`Configuration`] gives the same answers, and parses the flags only
+//! once.
 
 use std::ops::Deref;
 use std::sync::Arc;

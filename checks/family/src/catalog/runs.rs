@@ -1,5 +1,5 @@
-//! The long random runs of a family. For the built-in protocols that nodes run, the scenario of each run is drawn from its seed. For other
-//! protocols, the runs extend the handwritten scenarios.
+//! The long random runs of a family. For the built-in protocols that nodes run, the scenario of
+//! each run is drawn from its seed. For other protocols, the runs extend the handwritten scenarios.
 
 use holdfast_cluster::{Environment, FaultBudget, NetworkKind, Verdict, interned};
 use holdfast_space::random::LongRun;
@@ -43,7 +43,8 @@ impl RandomRuns {
         Self::Extended(vec![(scenario, promised)])
     }
 
-    /// Parses a name such as `single-leader:seed=17` into family, runs and seed. A scenario's name may replace the family's.
+    /// Parses a name such as `single-leader:seed=17` into family, runs and seed. A scenario's name
+    /// may replace the family's.
     #[must_use]
     pub fn named<'a>(families: &'a [Family], name: &str) -> Option<(&'a Family, Self, u64)> {
         let (name, rest) = name.rsplit_once(SEPARATOR)?;
@@ -145,7 +146,8 @@ fn entry(scenario: &Entry, LongRun { cluster, properties, .. }: LongRun, seed: u
     }
 }
 
-/// The properties that `scenario` claims to hold, except those with a known counterexample that a long run could repeat.
+/// The properties that `scenario` claims to hold, except those with a known counterexample that a
+/// long run could repeat.
 fn unrefuted(family: &Family, scenario: &Entry) -> Vec<usize> {
     let within = family.entries().filter(|it| {
         it.settings == scenario.settings && can_have(scenario.environment, it.environment)

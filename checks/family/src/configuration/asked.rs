@@ -151,8 +151,9 @@ impl<P: Protocols> Asked for Of<P> {
         }
         let question = Question { wanted: only.map(<[_]>::to_vec), ..self.question.clone() };
         let mut found = workloads(&self.world, question.clone())?;
-        // Some policies only have an effect after more faults. A controller is one more participant, with a timer for each replica: two
-        // suspicions then take millions of states where a client reads, and the workloads from handwritten scenarios already cover that
+        // Some policies only have an effect after more faults. A controller is one more
+        // participant, with a timer for each replica: two suspicions then take millions of states
+        // where a client reads, and the workloads from handwritten scenarios already cover that
         // case.
         if only.is_some() && self.question.spared.is_empty() {
             found.extend(grown(&self.world, &question)?);

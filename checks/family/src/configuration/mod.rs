@@ -1,5 +1,5 @@
-//! A configuration of any protocol, together with its clients, network and faults. Callers can compare, change and model-check such a
-//! configuration without knowing its protocol.
+//! A configuration of any protocol, together with its clients, network and faults. Callers can
+//! compare, change and model-check such a configuration without knowing its protocol.
 
 mod asked;
 
@@ -24,7 +24,8 @@ use asked::{Asked, Of};
 
 /// The settings of a protocol with their values, and the faults that its environment may have.
 ///
-/// Command lines, products and cluster files are read into it once: see [`Family::read`] and [`Family::configured`].
+/// Command lines, products and cluster files are read into it once: see [`Family::read`] and
+/// [`Family::configured`].
 ///
 /// [`Family::read`]: crate::catalog::Family::read
 /// [`Family::configured`]: crate::catalog::Family::configured
@@ -81,8 +82,8 @@ impl Configuration {
         self.0.choices()
     }
 
-    /// Returns a copy with another value of the setting, limit or fault `name`. `without` takes the names of the safeguards that are off,
-    /// with commas between them.
+    /// Returns a copy with another value of the setting, limit or fault `name`. `without` takes the
+    /// names of the safeguards that are off, with commas between them.
     ///
     /// # Errors
     /// If there is no such setting or value, or if the value does not fit the other settings.
@@ -98,7 +99,8 @@ impl Configuration {
         self.0.with(name, None)
     }
 
-    /// All possible configurations that differ from this one in one setting, each with that setting.
+    /// All possible configurations that differ from this one in one setting, each with that
+    /// setting.
     #[must_use]
     pub fn neighbours(&self) -> Vec<(Setting, Self)> {
         let choices = self.choices().into_iter();
@@ -121,8 +123,9 @@ impl Configuration {
 
     /// A smaller configuration with the same guarantees, and its number of replicas.
     ///
-    /// Returns `None` if there is none, if a limit names particular replicas, or if several replicas may crash. For example, two crashes
-    /// affect a majority of three replicas, but not of five.
+    /// Returns `None` if there is none, if a limit names particular replicas, or if several
+    /// replicas may crash. For example, two crashes affect a majority of three replicas, but not of
+    /// five.
     #[must_use]
     pub fn with_enough_replicas(&self) -> Option<(u8, Self)> {
         const OF_REPLICAS: [&str; 4] = ["suspecting", "down", "cut", "partition"];
@@ -135,7 +138,8 @@ impl Configuration {
         Some((enough, self.with("replicas", &enough.to_string()).ok()?))
     }
 
-    /// The properties that hold for any number of replicas, each with the theorem. Guarantees come first.
+    /// The properties that hold for any number of replicas, each with the theorem. Guarantees come
+    /// first.
     pub fn proved(&self) -> Vec<Proved> {
         self.0.proved()
     }
@@ -151,8 +155,9 @@ impl Configuration {
         self.0.promised(property, environment, clients)
     }
 
-    /// All workloads for this configuration: the generated ones, and those with the environments and clients of handwritten scenarios. A
-    /// workload that comes only from the scenario `except` is omitted.
+    /// All workloads for this configuration: the generated ones, and those with the environments
+    /// and clients of handwritten scenarios. A workload that comes only from the scenario `except`
+    /// is omitted.
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
@@ -180,7 +185,8 @@ impl Configuration {
         self.0.workloads(Some(properties))
     }
 
-    /// Whether a read-modify-write operation runs as a separate read and write, so that other updates can come in between.
+    /// Whether a read-modify-write operation runs as a separate read and write, so that other
+    /// updates can come in between.
     #[must_use]
     pub fn modifies_in_steps(&self) -> bool {
         self.0.modifies_in_steps()

@@ -1,4 +1,5 @@
-//! Helpers for a protocol that defines its command-line flags by hand, instead of deriving them from a table of settings.
+//! Helpers for a protocol that defines its command-line flags by hand, instead of deriving them
+//! from a table of settings.
 
 use std::fmt::Debug;
 

@@ -1,4 +1,5 @@
-//! Defines the command-line flags of a protocol, and converts them into the configuration and the properties that `check ask` checks.
+//! Defines the command-line flags of a protocol, and converts them into the configuration and the
+//! properties that `check ask` checks.
 
 use clap::{Arg, ArgAction, Args, Command};
 

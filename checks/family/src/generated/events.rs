@@ -1,5 +1,6 @@
-//! Lists the *events*, which are the features of a generated scenario that are not settings. They are cluster sizes, prepared initial
-//! states, faults, kinds of requests, and actions of an operator.
+//! Lists the *events*, which are the features of a generated scenario that are not settings. They
+//! are cluster sizes, prepared initial states, faults, kinds of requests, and actions of an
+//! operator.
 
 use holdfast_cluster::{Crash, Kind};
 use holdfast_contract::vocabulary::Operation;
@@ -60,8 +61,8 @@ pub(super) enum Event {
     Leave,
     LeaderLeaves,
     Replace,
-    /// Makes a scenario smaller: only the links that a bare majority needs work, and only the serving replica crashes. The plan does not
-    /// have to cover it.
+    /// Makes a scenario smaller: only the links that a bare majority needs work, and only the
+    /// serving replica crashes. The plan does not have to cover it.
     Lean,
 }
 
@@ -187,8 +188,9 @@ impl Event {
     /// The prepared states in which a log has to fail over.
     const ELECTING: [Self; 3] = [Self::FormerLeader, Self::PutBack, Self::RestartAll];
 
-    /// Whether the scenario of `events` needs a client that only writes. A membership change is itself an update, and so is the first entry
-    /// of a new leader. The fault-free period at the end always writes.
+    /// Whether the scenario of `events` needs a client that only writes. A membership change is
+    /// itself an update, and so is the first entry of a new leader. The fault-free period at the
+    /// end always writes.
     pub(super) fn have_a_writer(events: &[Described]) -> bool {
         let has = |wanted: &[Self]| events.iter().any(|it| wanted.contains(&it.event));
         let is_about_requests = events.iter().any(|it| it.subject == "update")

@@ -1,5 +1,5 @@
-//! Defines the features that a generated scenario can combine, and sets of such features. A feature is a value of a setting, or an
-//! event such as a crash.
+//! Defines the features that a generated scenario can combine, and sets of such features. A feature
+//! is a value of a setting, or an event such as a crash.
 
 use holdfast_cluster::interned;
 use holdfast_contract::settings::Deployment;
@@ -86,7 +86,8 @@ pub(super) struct Feature {
     weight: i8,
     /// The features that exclude it.
     pub(super) rivals: Set,
-    /// The features that this one needs in order to take effect, as far as they are known without a trial.
+    /// The features that this one needs in order to take effect, as far as they are known without a
+    /// trial.
     pub(super) needs: Set,
 }
 
@@ -105,7 +106,8 @@ impl What {
     }
 }
 
-/// All features of one protocol: its events, and then the values of its settings that nodes do not have by default.
+/// All features of one protocol: its events, and then the values of its settings that nodes do not
+/// have by default.
 #[derive(Debug)]
 pub(super) struct Features {
     all: Vec<Feature>,

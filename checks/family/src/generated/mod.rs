@@ -1,13 +1,15 @@
-//! Generated scenarios (*worlds* in the code). They are small scenarios that combine a few features, starting from the nodes' default
-//! settings.
+//! Generated scenarios (*worlds* in the code). They are small scenarios that combine a few
+//! features, starting from the nodes' default settings.
 //!
-//! A *feature* is either a value of a setting or an event. An event is a fault, a kind of request, a prepared initial state, or an
-//! action of an operator. A scenario is named after its features, for example `single-leader:join+read+read=lease=1/3`. It checks every
-//! property that its configuration guarantees under its faults.
+//! A *feature* is either a value of a setting or an event. An event is a fault, a kind of request,
+//! a prepared initial state, or an action of an operator. A scenario is named after its features,
+//! for example `single-leader:join+read+read=lease=1/3`. It checks every property that its
+//! configuration guarantees under its faults.
 //!
-//! `events` lists the events, and `sketch` and `setup` turn a set of features into a scenario. `trial` looks for a run in which all of
-//! these features take effect. `plan` chooses scenarios until every pair or triple of features has taken effect together in at least
-//! one of them. `drawn` makes the large scenario of a random run from a seed, and `random` takes that run.
+//! `events` lists the events, and `sketch` and `setup` turn a set of features into a scenario.
+//! `trial` looks for a run in which all of these features take effect. `plan` chooses scenarios
+//! until every pair or triple of features has taken effect together in at least one of them.
+//! `drawn` makes the large scenario of a random run from a seed, and `random` takes that run.
 
 mod drawn;
 mod events;
@@ -73,12 +75,14 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Builds the scenarios one at a time, because the thorough tier has too many to keep in memory.
+    /// Builds the scenarios one at a time, because the thorough tier has too many to keep in
+    /// memory.
     pub fn worlds(&self) -> impl Iterator<Item = Entry> {
         self.worlds.iter().filter_map(|it| self.of.0.entry(it.features, &it.trial, self.tier).ok())
     }
 
-    /// The coverage without the scenarios called `dropped`. The combinations that were counted for them become too large.
+    /// The coverage without the scenarios called `dropped`. The combinations that were counted for
+    /// them become too large.
     #[must_use]
     pub fn coverage_without(&self, dropped: &[&str]) -> Coverage {
         let features = self.of.0.features();
@@ -103,8 +107,8 @@ impl Generated {
         self.0.features().all().iter().map(|feature| feature.name).collect()
     }
 
-    /// Chooses scenarios for every pair of features in the quick tier, and for every triple in the thorough one. The same handlers always
-    /// give the same plan.
+    /// Chooses scenarios for every pair of features in the quick tier, and for every triple in the
+    /// thorough one. The same handlers always give the same plan.
     #[must_use]
     pub fn plan(&self, tier: Tier) -> Plan {
         let (worlds, coverage) = plan::plan(&*self.0, tier);
@@ -132,7 +136,8 @@ impl Generated {
         self.0.drawn_entry(seed, judging, (cluster.environment, cluster.clients))
     }
 
-    /// The scenario with these features, whose names have `+` between them. `seed=17` is the scenario of that random run.
+    /// The scenario with these features, whose names have `+` between them. `seed=17` is the
+    /// scenario of that random run.
     ///
     /// # Errors
     /// If there is no such feature, or nodes do not run the features together.
@@ -151,8 +156,8 @@ impl Generated {
     }
 }
 
-/// One named configuration of `replicas` replicas for each value of each setting that nodes accept. Each also has the other settings that
-/// the value needs in order to take effect.
+/// One named configuration of `replicas` replicas for each value of each setting that nodes accept.
+/// Each also has the other settings that the value needs in order to take effect.
 #[must_use]
 #[doc(hidden)]
 pub fn with_each_setting<P: Protocols>(replicas: u8) -> Vec<(String, P)> {

@@ -1,9 +1,11 @@
-//! Chooses which scenarios to generate, as a greedy covering array (Cohen, Dalal, Fredman and Patton, *The AETG system*, 1997).
+//! Chooses which scenarios to generate, as a greedy covering array (Cohen, Dalal, Fredman and
+//! Patton, *The AETG system*, 1997).
 //!
-//! A scenario *covers* a combination of features if all of them take effect in one run, and if the scenario's other features do not
-//! weaken the guarantees that the combination would have by itself. A combination of events (features other than settings, such as a
-//! crash) counts as covered only under the nodes' default settings. A scenario that is permanently partitioned, or has lost a member,
-//! covers only the combinations that include that feature.
+//! A scenario *covers* a combination of features if all of them take effect in one run, and if the
+//! scenario's other features do not weaken the guarantees that the combination would have by
+//! itself. A combination of events (features other than settings, such as a crash) counts as
+//! covered only under the nodes' default settings. A scenario that is permanently partitioned, or
+//! has lost a member, covers only the combinations that include that feature.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,13 +30,15 @@ struct Limits {
     heaviest: i8,
 }
 
-/// The limits of the quick tier. In mutation testing, heavier scenarios detect no mutant that cheaper checks miss.
+/// The limits of the quick tier. In mutation testing, heavier scenarios detect no mutant that
+/// cheaper checks miss.
 const PAIRS: Limits = Limits { strength: 2, filled: 10, whole: 12, heaviest: 12 };
 const SMALL_PAIRS: Limits = Limits { strength: 2, filled: 9, whole: 10, heaviest: 10 };
 const LARGE_PAIRS: Limits = Limits { filled: 0, heaviest: 18, ..PAIRS };
 const TRIPLES: Limits = Limits { strength: 3, filled: 12, whole: 14, heaviest: 16 };
 
-/// The numbers of features, and of events among them, at which the planner stops adding to a scenario.
+/// The numbers of features, and of events among them, at which the planner stops adding to a
+/// scenario.
 const MOST_FEATURES: usize = 9;
 const MOST_EVENTS: usize = 4;
 
@@ -50,11 +54,13 @@ pub struct Coverage {
     pub covered_with: BTreeMap<&'static str, usize>,
     /// The number of combinations that nodes do not run, such as two values of one setting.
     pub impossible: usize,
-    /// The combinations whose features never took effect together in a trial, usually because one makes another irrelevant.
+    /// The combinations whose features never took effect together in a trial, usually because one
+    /// makes another irrelevant.
     pub idle: Vec<String>,
     /// The combinations whose smallest scenario is too large to exhaust, or is infinite.
     pub too_large: Vec<String>,
-    /// The features that take effect in no scenario, although their smallest scenario is not too large.
+    /// The features that take effect in no scenario, although their smallest scenario is not too
+    /// large.
     pub never_acting: Vec<&'static str>,
 }
 
@@ -78,8 +84,8 @@ impl Coverage {
     }
 }
 
-/// The scenarios of a tier, and what they cover. The thorough tier also has the pairs that are too large for the quick one. After Ctrl-C,
-/// the plan is incomplete.
+/// The scenarios of a tier, and what they cover. The thorough tier also has the pairs that are too
+/// large for the quick one. After Ctrl-C, the plan is incomplete.
 pub(super) fn plan(generator: &dyn Generator, tier: Tier) -> (Vec<Chosen>, Coverage) {
     let quick = if generator.features().has_small_quick_tier { &SMALL_PAIRS } else { &PAIRS };
     match tier {
@@ -110,7 +116,8 @@ struct Planner<'a> {
     impairing: Set,
     /// For each feature, the other features that it needs in order to take effect.
     needs: Vec<Set>,
-    /// The uncovered combinations. Maps a combination that lacks one feature to the features that complete it.
+    /// The uncovered combinations. Maps a combination that lacks one feature to the features that
+    /// complete it.
     open: BTreeMap<Set, Set>,
     promises: BTreeMap<Set, Option<GuaranteeSet>>,
     /// The trials so far, with their number of runs.
@@ -194,7 +201,8 @@ impl<'a> Planner<'a> {
         (worlds, coverage)
     }
 
-    /// For each setting without declared needs, finds the lightest event that makes it take effect, if it needs one.
+    /// For each setting without declared needs, finds the lightest event that makes it take effect,
+    /// if it needs one.
     fn find_needs(&mut self) {
         let settings = self.all.difference(self.events);
         let mut unknown: Set = settings.filter(|at| self.needs[*at] == Set::EMPTY).collect();
@@ -211,7 +219,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Adds to `set` the features that it needs, and then the needs of its events. Skips features that conflict with the set.
+    /// Adds to `set` the features that it needs, and then the needs of its events. Skips features
+    /// that conflict with the set.
     fn with_needs(&self, set: Set) -> Set {
         let with = |grown: Set, needed: usize| {
             let fits = self.features.all()[needed].rivals.intersection(grown) == Set::EMPTY;
@@ -284,7 +293,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Adds to `world` the features that complete the most uncovered combinations without weakening its guarantees.
+    /// Adds to `world` the features that complete the most uncovered combinations without weakening
+    /// its guarantees.
     fn filled(&mut self, mut world: Set, only_events: bool) -> Set {
         let made = self.promises_in(world);
         let heaviest = self.limits.filled.max(self.features.weight(world));

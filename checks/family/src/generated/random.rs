@@ -52,8 +52,8 @@ impl Generated {
         self.0.drawn(seed, options.judging()).run(seed, options.steps)
     }
 
-    /// Shrinks the run of `seed`, if it fails. Returns a scenario with only the necessary requests and faults, the index of the violated
-    /// property (`None` for a panic), and the trace.
+    /// Shrinks the run of `seed`, if it fails. Returns a scenario with only the necessary requests
+    /// and faults, the index of the violated property (`None` for a panic), and the trace.
     #[doc(hidden)]
     #[must_use]
     pub fn counterexample(

@@ -1,4 +1,5 @@
-//! Adds the network, the faults and the clients to the outline (sketch) of a generated scenario, so that the search can explore it.
+//! Adds the network, the faults and the clients to the outline (sketch) of a generated scenario, so
+//! that the search can explore it.
 
 use holdfast_cluster::script::{Limited, Transaction};
 use holdfast_cluster::{
@@ -15,7 +16,8 @@ pub(super) const TIME_OF_DAY: i64 = 1_800_000_000_000;
 
 const MINUTE: i64 = 60_000;
 
-/// How often a client sends a request that is refused. The first request to add a learner is always refused.
+/// How often a client sends a request that is refused. The first request to add a learner is always
+/// refused.
 const ATTEMPTS: u8 = 2;
 
 /// The environment and clients that are built from a sketch.
@@ -58,13 +60,15 @@ impl Sketch {
         steps.into_iter().find_map(|(event, by)| self.has(event).then_some(by))
     }
 
-    /// Whether a wall clock is corrected, or a watched key has a TTL. Neither could matter if no time passed.
+    /// Whether a wall clock is corrected, or a watched key has a TTL. Neither could matter if no
+    /// time passed.
     fn needs_a_tick(&self) -> bool {
         self.correction().is_some() || self.has(Event::Watch) && self.has(Event::TimeToLive)
     }
 
     fn set_clocks(&mut self) {
-        // A successor's clock is further ahead where that could shorten a TTL, and behind where it could turn the logged time back.
+        // A successor's clock is further ahead where that could shorten a TTL, and behind where it
+        // could turn the logged time back.
         let lead = if self.has(Event::TimeToLive) {
             MINUTE
         } else if self.has(Event::TimeOfDay) {
@@ -222,7 +226,8 @@ impl Sketch {
         } else if let Some(operator) =
             scripts.last_mut().filter(|_| writer.len() > 1 || kind.is_some())
         {
-            // The operator sends the writes itself, because a concurrent writer would multiply the states.
+            // The operator sends the writes itself, because a concurrent writer would multiply the
+            // states.
             operator.extend(writer);
         }
         scripts

@@ -1,9 +1,10 @@
-//! Makes a *sketch* of a generated scenario from its events, such as a crash or a join. The sketch consists of the replicas, and a
-//! scripted run that prepares the initial state.
+//! Makes a *sketch* of a generated scenario from its events, such as a crash or a join. The sketch
+//! consists of the replicas, and a scripted run that prepares the initial state.
 //!
-//! Events refer to roles, and not to replica ids. The first member *serves*, which means that it is the leader or the coordinator. The
-//! *second* replica takes over after a failure, receives the requests that go to another replica, and may also crash. The last member
-//! is the one that lags behind or is lost.
+//! Events refer to roles, and not to replica ids. The first member *serves*, which means that it is
+//! the leader or the coordinator. The *second* replica takes over after a failure, receives the
+//! requests that go to another replica, and may also crash. The last member is the one that lags
+//! behind or is lost.
 
 use holdfast_cluster::{Ask, Crash, Stage};
 use holdfast_contract::vocabulary::{ReplicaId, majority};
@@ -35,8 +36,8 @@ pub(super) struct Sketch {
 }
 
 impl Sketch {
-    /// The replicas and the preparation for `events`, in a cluster of `usual` members unless they say otherwise. `noticing`
-    /// are the timers by which the serving replica notices a loss.
+    /// The replicas and the preparation for `events`, in a cluster of `usual` members unless they
+    /// say otherwise. `noticing` are the timers by which the serving replica notices a loss.
     pub(super) fn new(
         events: Vec<Described>,
         usual: u8,
@@ -83,7 +84,8 @@ impl Sketch {
         self.members[0]
     }
 
-    /// The replica that takes over. If the cluster is split, it is on the other side from the serving replica.
+    /// The replica that takes over. If the cluster is split, it is on the other side from the
+    /// serving replica.
     pub(super) fn second(&self) -> u8 {
         self.members[self.near.unwrap_or(1)]
     }
@@ -157,18 +159,21 @@ impl Sketch {
 
     fn prepare_logs(&mut self) {
         if self.has(Event::Diverged) || self.has(Event::FormerLeader) {
-            // The largest minority goes with the deposed replica, so that a follower has its entries, too.
+            // The largest minority goes with the deposed replica, so that a follower has its
+            // entries, too.
             let minority = (self.members.len() - majority(self.members.len())).max(1);
             let (deposed, successor) = (self.server(), self.members[minority]);
             if self.has_leader && self.has(Event::FormerLeader) {
-                // Give the leader acknowledgements and read confirmations from its first epoch, which it must later discard.
+                // Give the leader acknowledgements and read confirmations from its first epoch,
+                // which it must later discard.
                 self.succeed(deposed);
                 self.stages.push(Stage::Succeed(Ask::Read("x"), deposed));
             }
             let cut_off = self.members[..minority].to_vec();
             self.isolate(&cut_off);
             if self.has_leader {
-                // The deposed leader's log is longer than its successor's, and ends in an older epoch.
+                // The deposed leader's log is longer than its successor's, and ends in an older
+                // epoch.
                 self.send(if self.has(Event::Diverged) { 4 } else { 2 }, deposed);
                 self.succeed(successor);
                 self.members.retain(|id| ![deposed, successor].contains(id));

@@ -1,8 +1,8 @@
-//! Takes a few random runs (*trials*) through a generated scenario, to confirm that its features (settings, and events such as a crash)
-//! all take effect in the same run.
+//! Takes a few random runs (*trials*) through a generated scenario, to confirm that its features
+//! (settings, and events such as a crash) all take effect in the same run.
 //!
-//! An event takes effect when it happens. A setting takes effect when the same steps produce different messages, replies or disk
-//! contents than they do with the nodes' default value.
+//! An event takes effect when it happens. A setting takes effect when the same steps produce
+//! different messages, replies or disk contents than they do with the nodes' default value.
 
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, State};
@@ -14,7 +14,8 @@ use super::features::{Features, Set};
 use super::setup::Setup;
 use crate::explore::{AnyCluster, Random};
 
-/// The runs of a trial: `HASTY` if another scenario can still cover the features, and otherwise `PATIENT`.
+/// The runs of a trial: `HASTY` if another scenario can still cover the features, and otherwise
+/// `PATIENT`.
 pub(super) const HASTY: u64 = 4;
 pub(super) const PATIENT: u64 = 24;
 
@@ -29,8 +30,8 @@ pub(super) struct Trial {
     pub(super) is_complete: bool,
 }
 
-/// The memoised steps of the configurations that were tried last. Scenarios with the same settings share their steps, and so the result of
-/// a common preparation.
+/// The memoised steps of the configurations that were tried last. Scenarios with the same settings
+/// share their steps, and so the result of a common preparation.
 #[derive(Default)]
 pub(super) struct Memos(Vec<Erased>);
 
@@ -56,13 +57,14 @@ pub(super) struct Tried<'a> {
     pub(super) set: Set,
     pub(super) setup: &'a Setup,
     pub(super) cluster: &'a AnyCluster,
-    /// For each setting, a twin of the cluster that has the default value. A setting without a twin always counts as effective.
+    /// For each setting, a twin of the cluster that has the default value. A setting without a twin
+    /// always counts as effective.
     pub(super) twins: Vec<(usize, Option<AnyCluster>)>,
 }
 
 impl Tried<'_> {
-    /// Takes up to `runs` runs, until all features have taken effect in one run and some run is complete. If the preparation fails, no
-    /// feature takes effect.
+    /// Takes up to `runs` runs, until all features have taken effect in one run and some run is
+    /// complete. If the preparation fails, no feature takes effect.
     pub(super) fn trial(&self, runs: u64) -> Trial {
         let mut trial = Trial::default();
         let Some(first) = self.cluster.prepared_state() else { return trial };
@@ -112,7 +114,8 @@ impl Tried<'_> {
         (acted, state)
     }
 
-    /// A random action that changes the state. A fault is `calm` times less likely than another one.
+    /// A random action that changes the state. A fault is `calm` times less likely than another
+    /// one.
     fn step(
         &self,
         state: &State<Erased>,
@@ -163,8 +166,8 @@ impl Tried<'_> {
         }
     }
 
-    /// Whether a replica accepts the last request that `event` adds. A membership change has to succeed, unless the cluster is impaired. It
-    /// also counts if a follower redirects a read.
+    /// Whether a replica accepts the last request that `event` adds. A membership change has to
+    /// succeed, unless the cluster is impaired. It also counts if a follower redirects a read.
     fn takes_up(
         &self,
         event: Event,
@@ -197,7 +200,8 @@ impl Tried<'_> {
     }
 }
 
-/// Lets `twin` take `action` in its `own` state. Returns whether its messages and disks are still those of `other`.
+/// Lets `twin` take `action` in its `own` state. Returns whether its messages and disks are still
+/// those of `other`.
 fn keeps_up(
     twin: &AnyCluster,
     own: &mut State<Erased>,

@@ -1,8 +1,8 @@
-//! Derives command-line flags for the configuration of a protocol outside this project, from the way that the configuration is
-//! serialized.
+//! Derives command-line flags for the configuration of a protocol outside this project, from the
+//! way that the configuration is serialized.
 //!
-//! Each field becomes a flag with the same name. Values are written in kebab case. For example, the variant `ReadAnywhere` is written
-//! as `read-anywhere`, and the variant `Count(2)` as `count=2`.
+//! Each field becomes a flag with the same name. Values are written in kebab case. For example, the
+//! variant `ReadAnywhere` is written as `read-anywhere`, and the variant `Count(2)` as `count=2`.
 
 use holdfast_cluster::interned;
 use holdfast_contract::settings::{Setting, Table};
@@ -59,7 +59,8 @@ pub(super) fn flag(field: &str) -> String {
     if is_taken { format!("own-{name}") } else { name }
 }
 
-/// Derives a setting from each field of a configuration. `name` converts the field's name, and `usual` has the defaults.
+/// Derives a setting from each field of a configuration. `name` converts the field's name, and
+/// `usual` has the defaults.
 pub(super) fn table<P>(usual: &P, name: fn(&str) -> String) -> Table<P>
 where
     P: Clone + PartialEq + Serialize + DeserializeOwned + 'static,

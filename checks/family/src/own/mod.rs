@@ -1,7 +1,8 @@
 //! Makes a protocol from outside this project available on the command line.
 //!
-//! `Own` derives the settings and the wording of traces from the serialization and `Debug` output of the protocol's types. The built-in
-//! protocols implement `Protocols` instead, which lets them choose better wording for settings and traces.
+//! `Own` derives the settings and the wording of traces from the serialization and `Debug` output
+//! of the protocol's types. The built-in protocols implement `Protocols` instead, which lets them
+//! choose better wording for settings and traces.
 
 mod configuration;
 pub mod policies;
@@ -21,12 +22,13 @@ use crate::source::{Source, source};
 use crate::trial::Shown;
 use configuration::REPLICAS;
 
-/// Gives your own protocol a name and scenarios, so that the command line can check it. The front page of the crate `holdfast` has a
-/// complete example.
+/// Gives your own protocol a name and scenarios, so that the command line can check it. The front
+/// page of the crate `holdfast` has a complete example.
 ///
-/// Implement this trait for the protocol's configuration, which must be a struct with named fields. Each field becomes a flag of `ask`, and
-/// the first scenario supplies the default values. [`Protocols`] is then implemented automatically. A protocol with safeguards, or with
-/// other flags, implements that trait instead.
+/// Implement this trait for the protocol's configuration, which must be a struct with named fields.
+/// Each field becomes a flag of `ask`, and the first scenario supplies the default values.
+/// [`Protocols`] is then implemented automatically. A protocol with safeguards, or with other
+/// flags, implements that trait instead.
 pub trait Own: Narrate + Serialize + DeserializeOwned {
     /// The protocol's name in reports and on the command line.
     const NAME: &'static str;
@@ -34,14 +36,15 @@ pub trait Own: Narrate + Serialize + DeserializeOwned {
     /// The theorems about the protocol, which hold for any number of replicas.
     const THEOREMS: &'static [&'static Theorem] = &[];
 
-    /// The mappings from cluster states to the theorems' relations, with which `prove --try` tests their statements.
+    /// The mappings from cluster states to the theorems' relations, with which `prove --try` tests
+    /// their statements.
     const SHOWN: &'static [Shown<Self>] = &[];
 
     /// See [`Protocols::NEVER_DELIVERED`].
     const NEVER_DELIVERED: &'static [(&'static str, &'static str)] = &[];
 
-    /// The names of the scenarios whose claims rely on their exact requests, or on their limits of timeouts and ticks. They get no long
-    /// random runs.
+    /// The names of the scenarios whose claims rely on their exact requests, or on their limits of
+    /// timeouts and ticks. They get no long random runs.
     const BOUNDED: &'static [&'static str] = &[];
 
     /// The scenarios by section.
@@ -53,7 +56,8 @@ pub trait Own: Narrate + Serialize + DeserializeOwned {
         Vec::new()
     }
 
-    /// The properties that `ask` checks besides guarantees of clients: by default all invariants and liveness properties of the scenarios.
+    /// The properties that `ask` checks besides guarantees of clients: by default all invariants
+    /// and liveness properties of the scenarios.
     #[must_use]
     fn properties() -> Vec<Property<Self>> {
         let judged = scenarios::<Self>().flat_map(|scenario| scenario.verdicts);
@@ -117,7 +121,8 @@ impl<P: Own> Protocols for P {
     }
 }
 
-/// Derives a setting from each field of the configuration. `None` if there is no scenario to supply the defaults.
+/// Derives a setting from each field of the configuration. `None` if there is no scenario to supply
+/// the defaults.
 fn table<P: Own>(name: fn(&str) -> String) -> Option<Table<P>> {
     let has_possible_size = |protocol: &P| {
         let most = ReplicaSet::CAPACITY;

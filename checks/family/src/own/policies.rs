@@ -1,4 +1,5 @@
-//! Converts the configuration of a protocol outside this project to the form that it has in the nodes' cluster file.
+//! Converts the configuration of a protocol outside this project to the form that it has in the
+//! nodes' cluster file.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +34,8 @@ pub fn chosen<P: Own>(matches: &ArgMatches) -> Result<P, Failure> {
     read(&table, &said(matches, &flags::<P>(Command::new(""))))
 }
 
-/// The fields of `protocol` as policies of a cluster file. The number of replicas is omitted, because the file lists the replicas.
+/// The fields of `protocol` as policies of a cluster file. The number of replicas is omitted,
+/// because the file lists the replicas.
 #[must_use]
 pub fn policies<P: Own>(protocol: &P) -> BTreeMap<String, String> {
     let table: Option<Table<P>> = table(policy);
@@ -42,10 +44,12 @@ pub fn policies<P: Own>(protocol: &P) -> BTreeMap<String, String> {
     settings.map(|setting| (setting.name.to_owned(), setting.text(protocol))).collect()
 }
 
-/// Reads a configuration of `replicas` replicas from a cluster file's policies. A missing field has its value from the first scenario.
+/// Reads a configuration of `replicas` replicas from a cluster file's policies. A missing field has
+/// its value from the first scenario.
 ///
 /// # Errors
-/// If the policies are invalid. The error has the name of the policy, which may be empty, and the reason.
+/// If the policies are invalid. The error has the name of the policy, which may be empty, and the
+/// reason.
 pub fn configured<P: Own>(
     policies: &BTreeMap<String, String>,
     replicas: u8,

@@ -1,7 +1,9 @@
-//! Builds scenarios for random walks. They are too large for an exhaustive search, and differ from every handwritten scenario.
+//! Builds scenarios for random walks. They are too large for an exhaustive search, and differ from
+//! every handwritten scenario.
 //!
-//! Each scenario for random walks takes the requests of a handwritten scenario, distributes them at random among clients that may
-//! contact any replica, and allows all kinds of faults. This tests a configuration in ways that the handwritten scenarios do not.
+//! Each scenario for random walks takes the requests of a handwritten scenario, distributes them at
+//! random among clients that may contact any replica, and allows all kinds of faults. This tests a
+//! configuration in ways that the handwritten scenarios do not.
 
 use std::collections::BTreeSet;
 
@@ -65,8 +67,8 @@ pub fn mixtures<P: Protocols>(
     Ok(some.map(|mixture| mixture.workload(question)).collect())
 }
 
-/// All properties except those of quiescent states. A walk retransmits only a few times, so it may end with a replica that has missed a
-/// message.
+/// All properties except those of quiescent states. A walk retransmits only a few times, so it may
+/// end with a replica that has missed a message.
 fn judged<P: Protocols>() -> Vec<Property<P>> {
     let properties = P::properties().into_iter();
     properties.filter(|property| property.subject() != Subject::Rest).collect()

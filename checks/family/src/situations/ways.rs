@@ -1,12 +1,13 @@
-//! Tests whether the requests and faults of a known counterexample also violate the same property in another configuration.
+//! Tests whether the requests and faults of a known counterexample also violate the same property
+//! in another configuration.
 //!
-//! A handwritten scenario that violates a property shows one *way* to violate it. The way consists of the scenario's clients, network
-//! and faults, reduced to those that the shortest trace uses. The reduced scenario is small, so it can be explored completely with any
-//! configuration.
+//! A handwritten scenario that violates a property shows one *way* to violate it. The way consists
+//! of the scenario's clients, network and faults, reduced to those that the shortest trace uses.
+//! The reduced scenario is small, so it can be explored completely with any configuration.
 //!
-//! If a protocol's replicas do not recognise duplicate requests, a client that retries a write at another replica writes twice. Such
-//! retries are explored only if the user asks for them, because otherwise every quorum configuration would be reported as returning
-//! stale reads.
+//! If a protocol's replicas do not recognise duplicate requests, a client that retries a write at
+//! another replica writes twice. Such retries are explored only if the user asks for them, because
+//! otherwise every quorum configuration would be reported as returning stale reads.
 
 use holdfast_cluster::Ask;
 use holdfast_cluster::{Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry};
@@ -40,7 +41,8 @@ struct Tried<P: Protocols> {
     judged: Vec<Property<P>>,
 }
 
-/// The workloads that try `ways` on `question`, within the limits of `world`. Equal workloads are merged.
+/// The workloads that try `ways` on `question`, within the limits of `world`. Equal workloads are
+/// merged.
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
@@ -69,7 +71,8 @@ pub fn tried<P: Protocols>(
             question.protocol.can_be_judged_by(property.name)
                 && is_fair(property, &environment, question)
         };
-        // Removing a replica that does not exist is refused, so trying such a way would test nothing.
+        // Removing a replica that does not exist is refused, so trying such a way would test
+        // nothing.
         let is_absent = |ask| matches!(ask, Ask::RemoveReplica(id) if id >= question.replicas);
         let can_change = (!question.members.is_empty() || !changes_members(&clients))
             && !clients.iter().flat_map(super::asks).any(is_absent);
@@ -109,7 +112,8 @@ impl<P: Protocols> Tried<P> {
         // Properties of steps come first, since fewer bits are reserved for them.
         sort_few(&mut self.judged, |property| !matches!(property.judge, Judge::Transition(_)));
         let breaks = self.judged.iter().map(|property| property.name).collect();
-        // The leak is bounded, because a configuration is asked about a few times in the life of a process.
+        // The leak is bounded, because a configuration is asked about a few times in the life of a
+        // process.
         let cluster = question.cluster(self.environment, self.clients.leak());
         let witnesses = vec![question.witnesses.acknowledged];
         let promises = vec![Promises { properties: self.judged, witnesses }];
@@ -121,8 +125,9 @@ impl<P: Protocols> Tried<P> {
     }
 }
 
-/// Whether it is fair to check `property` in `environment`. Convergence and liveness need messages that are repeated until they arrive, and
-/// a leader that is never suspected wrongly. A lost request is repeated by its client only.
+/// Whether it is fair to check `property` in `environment`. Convergence and liveness need messages
+/// that are repeated until they arrive, and a leader that is never suspected wrongly. A lost
+/// request is repeated by its client only.
 fn is_fair<P: Protocols>(
     property: &Property<P>,
     environment: &Environment,

@@ -7,8 +7,8 @@ use super::{Source, WIDTH};
 /// The indentation of the parts of a row.
 const INDENT: usize = 8;
 
-/// Formats the row of the scenario `name`. `world` has its configuration, environment and clients, and `claims` has the expression for each
-/// property with its verdict.
+/// Formats the row of the scenario `name`. `world` has its configuration, environment and clients,
+/// and `claims` has the expression for each property with its verdict.
 #[must_use]
 pub fn row(name: &str, question: &str, world: [Source; 3], claims: &[(String, Verdict)]) -> String {
     let margin = " ".repeat(INDENT);

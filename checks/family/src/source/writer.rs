@@ -15,7 +15,8 @@ const MADE_OF: &str = "Links";
 /// The type that is written as all safeguards minus those that are off.
 const SAFEGUARDS: &str = "Safeguards";
 
-/// The expression that constructs `value`. A type without literals, such as a map, is written in its serialized form.
+/// The expression that constructs `value`. A type without literals, such as a map, is written in
+/// its serialized form.
 pub fn source(value: &impl Serialize) -> Source {
     value.serialize(Writer).unwrap_or_else(|error| Source::Text(error.to_string()))
 }

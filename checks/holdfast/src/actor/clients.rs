@@ -13,7 +13,8 @@ pub trait Clients<M> {
     /// Converts a client's request into a message for the actor.
     ///
     /// # Errors
-    /// If the actor has no message for the request. The error's text completes the sentence "the adapter does not support ...".
+    /// If the actor has no message for the request. The error's text completes the sentence "the
+    /// adapter does not support ...".
     fn request(client: ClientId, request: &Request) -> Result<M, String>;
 
     /// The reply that a message to `client` stands for. `None` if the client ignores the message.
@@ -28,7 +29,8 @@ pub trait Clients<M> {
     }
 }
 
-/// The [`Clients`] of actors that take no requests, and react only to their start, to timers and to each other's messages.
+/// The [`Clients`] of actors that take no requests, and react only to their start, to timers and to
+/// each other's messages.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct NoClients;
@@ -43,16 +45,18 @@ impl<M> Clients<M> for NoClients {
     }
 }
 
-/// The [`Clients`] of actors whose messages are Stateright's `RegisterMsg`. Clients write and read the key `x`. A read that returns the
-/// default of the value's type has found nothing.
+/// The [`Clients`] of actors whose messages are Stateright's `RegisterMsg`. Clients write and read
+/// the key `x`. A read that returns the default of the value's type has found nothing.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Register;
 
-/// The factor that makes request ids unique among all clients, as an actor may expect. Request 2 of client 1 has the id 201.
+/// The factor that makes request ids unique among all clients, as an actor may expect. Request 2 of
+/// client 1 has the id 201.
 const CLIENTS: u64 = 100;
 
-/// The character that encodes the number 0. Long runs write numbers, but the values of a register are usually of type `char`.
+/// The character that encodes the number 0. Long runs write numbers, but the values of a register
+/// are usually of type `char`.
 const FIRST_LETTER: u32 = 'Ā' as u32;
 
 impl<R, V, I> Clients<RegisterMsg<R, V, I>> for Register

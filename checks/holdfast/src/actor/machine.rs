@@ -32,7 +32,8 @@ pub struct Actors<S>(S);
 #[derive(Clone, PartialEq, Hash)]
 pub struct Replica<S: System> {
     state: State<S>,
-    /// The armed timers. The model cannot cancel a timer, so a cancelled timer still fires, and is ignored because it is not listed here.
+    /// The armed timers. The model cannot cancel a timer, so a cancelled timer still fires, and is
+    /// ignored because it is not listed here.
     armed: BTreeSet<&'static Timer<S>>,
 }
 
@@ -112,7 +113,8 @@ impl<S: System> Actors<S> {
     }
 }
 
-/// Panics because the actor uses an unsupported feature. The search reports the panic with the steps that lead to it.
+/// Panics because the actor uses an unsupported feature. The search reports the panic with the
+/// steps that lead to it.
 fn refuse(what: &str) -> ! {
     panic!("the adapter for Stateright actors does not support {what}")
 }

@@ -1,7 +1,7 @@
 //! Checks an unchanged Stateright actor.
 //!
-//! Implement [`System`] to say which actors there are. [`Actors`] turns that into a protocol, and [`main`] gives it
-//! all commands. `checks/examples/actor` is a whole package.
+//! Implement [`System`] to say which actors there are. [`Actors`] turns that into a protocol, and
+//! [`main`] gives it all commands. `checks/examples/actor` is a whole package.
 
 mod clients;
 mod machine;
@@ -20,7 +20,8 @@ use stateright::actor::{Actor, Id};
 pub use clients::{Clients, NoClients, Register};
 pub use machine::{Actors, Replica, Stored};
 
-/// The configuration of a cluster of Stateright actors. It must be a struct with named fields, which become the flags of `ask`.
+/// The configuration of a cluster of Stateright actors. It must be a struct with named fields,
+/// which become the flags of `ask`.
 ///
 /// # Example
 ///
@@ -89,11 +90,13 @@ pub trait System:
     const SCENARIOS: Section<Actors<Self>>;
     /// See [`Own::BOUNDED`](crate::own::Own::BOUNDED).
     const BOUNDED: &'static [&'static str] = &[];
-    /// Whether an actor handles a message to itself in the step that sends it. Stateright may also delay or lose such a message, which
-    /// Holdfast cannot. So Holdfast refuses these messages unless you accept the difference here.
+    /// Whether an actor handles a message to itself in the step that sends it. Stateright may also
+    /// delay or lose such a message, which Holdfast cannot. So Holdfast refuses these messages
+    /// unless you accept the difference here.
     const DELIVERS_TO_SELF_AT_ONCE: bool = false;
-    /// Whether a message that its receiver ignores stays in flight, as in Stateright. With `.at_most_once()` this saves many states,
-    /// and changes no verdict about safety. It could hide a stall, so properties about liveness or quiescence are then refused.
+    /// Whether a message that its receiver ignores stays in flight, as in Stateright. With
+    /// `.at_most_once()` this saves many states, and changes no verdict about safety. It could hide
+    /// a stall, so properties about liveness or quiescence are then refused.
     const IGNORED_MESSAGES_STAY: bool = false;
 
     /// The number of actors. Their ids begin at 0, and those of clients follow.
@@ -102,7 +105,8 @@ pub trait System:
     /// Creates the actor with this `id`.
     fn actor(&self, id: Id) -> Self::Actor;
 
-    /// Chooses the fault budget that limits how often `timer` fires: the scenario's `suspicions` (the default) or its `repeats`.
+    /// Chooses the fault budget that limits how often `timer` fires: the scenario's `suspicions`
+    /// (the default) or its `repeats`.
     #[must_use]
     fn purpose(timer: &<Self::Actor as Actor>::Timer) -> Purpose {
         let _ = timer;
@@ -110,10 +114,12 @@ pub trait System:
     }
 }
 
-/// Explores the quick scenarios, extends them to long random runs, and prints their verdicts. Call it from a test.
+/// Explores the quick scenarios, extends them to long random runs, and prints their verdicts. Call
+/// it from a test.
 ///
 /// # Panics
-/// If a result is not the claimed verdict. The message has the traces, and the commands that open them.
+/// If a result is not the claimed verdict. The message has the traces, and the commands that open
+/// them.
 #[track_caller]
 pub fn assert_scenarios<S: System>() {
     crate::assertion::assert_as_claimed(&Family::of::<Actors<S>>());

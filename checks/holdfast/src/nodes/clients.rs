@@ -1,5 +1,5 @@
-//! Runs the clients of a scenario against real nodes. The clients follow the same scripts as in the model, and their history is
-//! checked against the same properties.
+//! Runs the clients of a scenario against real nodes. The clients follow the same scripts as in the
+//! model, and their history is checked against the same properties.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -47,7 +47,8 @@ pub(super) fn scenario<P: Own>(name: &str) -> Result<&'static Scenario<P>, Strin
     })
 }
 
-/// Runs the clients of `scenario` against the nodes, prints the replies, and checks the history. Writes custom calls to `file`.
+/// Runs the clients of `scenario` against the nodes, prints the replies, and checks the history.
+/// Writes custom calls to `file`.
 pub(super) fn run<P: Own>(
     protocol: &P,
     scenario: &Scenario<P>,
@@ -91,7 +92,8 @@ pub(super) fn run<P: Own>(
     judge(scenario, &told.history)
 }
 
-/// Checks `history` against the properties of `scenario`, and prints the results. Fails if it violates one that is claimed to hold.
+/// Checks `history` against the properties of `scenario`, and prints the results. Fails if it
+/// violates one that is claimed to hold.
 fn judge<P: Own>(scenario: &Scenario<P>, history: &History) -> Result<(), String> {
     let unanswered = history.operations().filter(|(_, record)| record.returned.is_none()).count();
     println!();

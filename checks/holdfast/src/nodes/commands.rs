@@ -7,7 +7,8 @@ use holdfast_family::own::Own;
 /// The maximum number of examples.
 const MOST: usize = 4;
 
-/// Example commands from the requests of the first scenario, each with its target replica. Skips replicas that do not exist.
+/// Example commands from the requests of the first scenario, each with its target replica. Skips
+/// replicas that do not exist.
 pub(super) fn examples<P: Own>(replicas: u8) -> Vec<(u8, String)> {
     let mut scenarios = P::sections().iter().flat_map(|section| section.scenarios);
     let clients = scenarios.next().map_or(&[][..], |scenario| scenario.clients);

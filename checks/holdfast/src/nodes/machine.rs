@@ -131,7 +131,8 @@ impl<P: Sendable> Hosted for AsNode<P> {
         }
     }
 
-    /// Arming a failure detector again postpones it. A retransmission timer is never postponed, or it would not fire under load.
+    /// Arming a failure detector again postpones it. A retransmission timer is never postponed, or
+    /// it would not fire under load.
     fn is_put_off(&self, timer: P::Timer) -> bool {
         match self.purpose(timer) {
             Purpose::Progress => false,

@@ -1,5 +1,5 @@
-//! Runs a user's protocol as real nodes. Everything that a node needs is derived from the protocol's types, so the user writes no
-//! further code.
+//! Runs a user's protocol as real nodes. Everything that a node needs is derived from the
+//! protocol's types, so the user writes no further code.
 
 mod clients;
 mod machine;
@@ -42,7 +42,8 @@ impl<P> Sendable for P where
 {
 }
 
-/// The `main` function of a protocol's package. It provides the model checker's commands, and also `demo` and `node`.
+/// The `main` function of a protocol's package. It provides the model checker's commands, and also
+/// `demo` and `node`.
 ///
 /// Without the feature `nodes`, messages, timers and durable states need not be serializable.
 #[must_use]

@@ -1,8 +1,8 @@
-//! The audit, which tests that the digest (hash) that a checked program computes of its state includes everything that affects its
-//! behaviour.
+//! The audit, which tests that the digest (hash) that a checked program computes of its state
+//! includes everything that affects its behaviour.
 //!
-//! The search merges two histories of events into one state if they lead to the same digest. The audit runs the same next steps after
-//! both histories, and checks that the results are the same.
+//! The search merges two histories of events into one state if they lead to the same digest. The
+//! audit runs the same next steps after both histories, and checks that the results are the same.
 
 use super::interface::Program;
 use super::table::{
@@ -10,12 +10,14 @@ use super::table::{
     nondeterministic,
 };
 
-/// The number of merges that one audit tests, evenly spread. Each costs a replay for each step that leaves its state.
+/// The number of merges that one audit tests, evenly spread. Each costs a replay for each step that
+/// leaves its state.
 const MOST_MERGES: usize = 1_000;
 
 /// Tests merges of `table`. Returns how many have passed so far, or the report on a defect.
 pub(super) fn audit<P: Program>(table: &Table<P>) -> Result<usize, String> {
-    // The lock is held to the end, so that a search on another thread cannot pass while its merges are being tested here.
+    // The lock is held to the end, so that a search on another thread cannot pass while its merges
+    // are being tested here.
     let mut audited = locked(&table.audited);
     audited.append(&mut locked(&table.merges));
     let is_due = |merge: &&mut Merge<P>| merge.tested < locked(&merge.into.steps).len();
@@ -36,7 +38,8 @@ pub(super) fn audit<P: Program>(table: &Table<P>) -> Result<usize, String> {
 fn test<P: Program>(table: &Table<P>, merge: &mut Merge<P>) -> Result<(), String> {
     let into = merge.into;
     let known = Vec::from_iter(locked(&into.steps).clone());
-    // If a step leaves the state unchanged, the same program takes the next step too, which saves a replay.
+    // If a step leaves the state unchanged, the same program takes the next step too, which saves a
+    // replay.
     let (mut staying, mut taken) = (None, Vec::new());
     for (input, expected) in &known {
         let mut program = match staying.take() {
@@ -83,7 +86,8 @@ fn difference<P: Program>(
     }
 }
 
-/// Describes a difference. The digest is blamed only if the step is deterministic after the first history.
+/// Describes a difference. The digest is blamed only if the step is deterministic after the first
+/// history.
 fn report<P: Program>(
     table: &Table<P>,
     Merge { history, into, .. }: &Merge<P>,

@@ -1,7 +1,7 @@
 //! The adapter that lets the model checker treat a `Program` as a `Protocol`.
 //!
-//! The limits (budgets) that apply only to a wrapped `Program` are kept in the adapter, because adding them as fields would break the
-//! checker's public types.
+//! The limits (budgets) that apply only to a wrapped `Program` are kept in the adapter, because
+//! adding them as fields would break the checker's public types.
 
 use std::fmt::{self, Debug};
 use std::hash::{Hash, Hasher};
@@ -24,11 +24,13 @@ use super::table::{Local, Stepped, Table};
 
 /// The guarantees that a [`Program`] should provide, and the configuration in which to check them.
 ///
-/// The three required constants are enough for a *sweep* ([`assert_sweep`](super::assert_sweep)), which generates its own scenarios.
+/// The three required constants are enough for a *sweep* ([`assert_sweep`](super::assert_sweep)),
+/// which generates its own scenarios.
 ///
 /// # Example
 ///
-/// `Server` is a [`Program`] whose configuration is `Settings`. The last line belongs in a test, and panics if it finds a violation.
+/// `Server` is a [`Program`] whose configuration is `Settings`. The last line belongs in a test,
+/// and panics if it finds a violation.
 ///
 /// ```no_run
 /// use holdfast::prelude::*;
@@ -61,21 +63,25 @@ pub trait Checked: Program {
     const USUAL: BlackBox<Self>;
     /// The guarantees and invariants that a sweep tries to violate.
     const PROMISES: &'static [Property<BlackBox<Self>>];
-    /// The requests from which a sweep builds the clients' scripts, at most ten. Each write gets a value of its own.
+    /// The requests from which a sweep builds the clients' scripts, at most ten. Each write gets a
+    /// value of its own.
     const REQUESTS: &'static [Ask] = &[Ask::Write("x", "0"), Ask::Read("x")];
-    /// The minimum reliable network that a sweep uses. A library that relies on TCP needs [`NetworkKind::Fifo`].
+    /// The minimum reliable network that a sweep uses. A library that relies on TCP needs
+    /// [`NetworkKind::Fifo`].
     const NETWORK: NetworkKind = NetworkKind::Datagram;
     /// See [`Own::BOUNDED`].
     const BOUNDED: &'static [&'static str] = &[];
 
-    /// Handwritten scenarios, with clients, faults and expected verdicts of your choice. By default there are none.
+    /// Handwritten scenarios, with clients, faults and expected verdicts of your choice. By default
+    /// there are none.
     #[must_use]
     fn sections() -> &'static [Section<BlackBox<Self>>] {
         &[]
     }
 }
 
-/// Adapts a [`Program`] to the model checker's [`Protocol`]. It holds the program's configuration and the limits for each replica.
+/// Adapts a [`Program`] to the model checker's [`Protocol`]. It holds the program's configuration
+/// and the limits for each replica.
 #[derive(Serialize, Deserialize)]
 #[serde(bound = "")]
 pub struct BlackBox<P: Program> {
@@ -101,8 +107,9 @@ impl<P: Program> BlackBox<P> {
         self
     }
 
-    /// Lets each replica receive up to `duplicates` messages twice after each boot. Use it with [`Environment::at_most_once`], because a
-    /// datagram network already delivers a message any number of times.
+    /// Lets each replica receive up to `duplicates` messages twice after each boot. Use it with
+    /// [`Environment::at_most_once`], because a datagram network already delivers a message any
+    /// number of times.
     #[must_use]
     pub const fn with_duplicates_each(mut self, duplicates: u8) -> Self {
         self.duplicates_each = duplicates;
@@ -150,14 +157,16 @@ impl<P: Program> BlackBox<P> {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Packet {
     message: Message,
-    /// Whether this is the second copy of the message, which counts against the receiver's budget of duplicates.
+    /// Whether this is the second copy of the message, which counts against the receiver's budget
+    /// of duplicates.
     is_duplicate: bool,
 }
 
 /// A running replica of a program. It dereferences to the program's [facts](Program::Facts).
 pub struct Replica<P: Program> {
     local: State<P>,
-    /// The armed timers. The model cannot cancel a timer, so a cancelled timer still fires, and is ignored because it is not listed here.
+    /// The armed timers. The model cannot cancel a timer, so a cancelled timer still fires, and is
+    /// ignored because it is not listed here.
     armed: Vec<Timer>,
     timeouts_left: Option<u8>,
     duplicates_left: u8,
@@ -198,7 +207,8 @@ impl<P: Program> Replica<P> {
         Some(match input {
             Input::Request { from, request } => Event::Request(from, request),
             Input::Message { from, message: Packet { message, is_duplicate } } => {
-                // A message of an earlier epoch must not use the budget, or the search could not drop it as obsolete.
+                // A message of an earlier epoch must not use the budget, or the search could not
+                // drop it as obsolete.
                 if is_duplicate && !self.is_past(&message) {
                     self.duplicates_left = self.duplicates_left.checked_sub(1)?;
                 }
@@ -214,7 +224,8 @@ impl<P: Program> Replica<P> {
         })
     }
 
-    /// Whether `message` is from an earlier epoch. Always false without a digest, because even an ignored message then makes a new state.
+    /// Whether `message` is from an earlier epoch. Always false without a digest, because even an
+    /// ignored message then makes a new state.
     fn is_past(&self, message: &Message) -> bool {
         let State::Cached(Local { seen, .. }) = self.local else { return false };
         seen.digest.is_some() && message.epoch.is_some_and(|epoch| epoch < seen.epoch)

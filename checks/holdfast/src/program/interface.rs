@@ -11,8 +11,9 @@ use serde::de::DeserializeOwned;
 
 /// One running replica of the code under test.
 ///
-/// Holdfast never copies or compares a program. It returns to a state by replaying the events that led there. So the program must be
-/// deterministic, and must not use clocks, random numbers, sockets or files of its own.
+/// Holdfast never copies or compares a program. It returns to a state by replaying the events that
+/// led there. So the program must be deterministic, and must not use clocks, random numbers,
+/// sockets or files of its own.
 ///
 /// # Example
 ///
@@ -75,13 +76,15 @@ pub trait Program: Sized + 'static {
     /// Returns the [`Facts`](Self::Facts) of the current state.
     fn describe(&self) -> Self::Facts;
 
-    /// A text that covers all state that can affect a later step. Histories with equal digests are merged, and an audit tests the merges.
-    /// Random runs need no digest. An exhaustive search without one ends only in small scenarios.
+    /// A text that covers all state that can affect a later step. Histories with equal digests are
+    /// merged, and an audit tests the merges. Random runs need no digest. An exhaustive search
+    /// without one ends only in small scenarios.
     fn digest(&self) -> Option<String> {
         None
     }
 
-    /// The current epoch (term). The replica ignores messages [of earlier ones](Message::of_epoch), also after a crash.
+    /// The current epoch (term). The replica ignores messages [of earlier ones](Message::of_epoch),
+    /// also after a crash.
     fn epoch(&self) -> u64 {
         0
     }
@@ -121,14 +124,15 @@ pub struct Message {
 }
 
 impl Message {
-    /// Creates a message with the payload `bytes`. Traces show it as `text`, whose first word names the kind of message.
+    /// Creates a message with the payload `bytes`. Traces show it as `text`, whose first word names
+    /// the kind of message.
     #[must_use]
     pub fn new(text: &str, bytes: &[u8]) -> Self {
         Self { text: text.into(), bytes: bytes.into(), epoch: None }
     }
 
-    /// Declares that a receiver in a later [epoch](Program::epoch) than `epoch` ignores this message. The search checks the declaration,
-    /// and saves states by dropping such messages.
+    /// Declares that a receiver in a later [epoch](Program::epoch) than `epoch` ignores this
+    /// message. The search checks the declaration, and saves states by dropping such messages.
     #[must_use]
     pub fn of_epoch(self, epoch: Option<u64>) -> Self {
         Self { epoch, ..self }
@@ -155,7 +159,8 @@ pub struct Timer {
 }
 
 impl Timer {
-    /// A failure-detection timer, such as an election timeout. Each timeout costs one of the fault budget's `suspicions`.
+    /// A failure-detection timer, such as an election timeout. Each timeout costs one of the fault
+    /// budget's `suspicions`.
     #[must_use]
     pub const fn suspicion(name: &'static str) -> Self {
         Self { name, purpose: Purpose::Suspicion }

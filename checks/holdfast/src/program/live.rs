@@ -1,7 +1,8 @@
 //! Steps a program in place, for long runs.
 //!
-//! Each thread keeps one running program for each replica. A run always continues from its latest state, so it finds the program
-//! there. Only a step from an earlier state, as in shrinking, starts a new program and repeats the history.
+//! Each thread keeps one running program for each replica. A run always continues from its latest
+//! state, so it finds the program there. Only a step from an earlier state, as in shrinking, starts
+//! a new program and repeats the history.
 
 use std::any::Any;
 use std::cell::RefCell;

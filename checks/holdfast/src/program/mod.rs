@@ -1,8 +1,9 @@
 //! Checks existing code that was not written for Holdfast, treating it as a black box.
 //!
-//! Implement [`Program`] to pass events to your code, and [`Checked`] to state the guarantees that you expect. [`BlackBox`] then
-//! turns the program into a protocol that the model checker can explore. Call [`assert_scenarios`] and [`assert_sweep`] from tests,
-//! or call [`main`] to get all commands on the command line.
+//! Implement [`Program`] to pass events to your code, and [`Checked`] to state the guarantees that
+//! you expect. [`BlackBox`] then turns the program into a protocol that the model checker can
+//! explore. Call [`assert_scenarios`] and [`assert_sweep`] from tests, or call [`main`] to get all
+//! commands on the command line.
 
 mod audit;
 mod black_box;

@@ -1,5 +1,6 @@
-//! A sweep checks a program without handwritten scenarios. It takes long random runs, and then explores generated scenarios (`Workload`
-//! in the code) with more and more requests and faults. It counts steps and states and reads no clock, so every machine checks the same.
+//! A sweep checks a program without handwritten scenarios. It takes long random runs, and then
+//! explores generated scenarios (`Workload` in the code) with more and more requests and faults. It
+//! counts steps and states and reads no clock, so every machine checks the same.
 
 use std::io::{Write, stderr};
 use std::time::Duration;
@@ -17,10 +18,12 @@ use holdfast_family::units::thousands;
 use super::black_box::Checked;
 use super::workload::Workload;
 
-/// The work for each second of a sweep: steps of random runs, and states of searches with and without a digest.
+/// The work for each second of a sweep: steps of random runs, and states of searches with and
+/// without a digest.
 const STEPS_A_SECOND: f64 = 4_000.0;
 const STATES_A_SECOND: [f64; 2] = [10_000.0, 1_000.0];
-/// The lengths of the runs, in turn. A short run has short logs and therefore cheap steps, but some bugs need a long one.
+/// The lengths of the runs, in turn. A short run has short logs and therefore cheap steps, but some
+/// bugs need a long one.
 const LENGTHS: [usize; 8] =
     [300, 300, 300, 300, 300, 300, Options::USUAL.steps, Options::USUAL.steps];
 /// What it costs to set up a run or a search, in steps or states.
@@ -34,7 +37,8 @@ const MEMORY: u64 = 4 << 30;
 /// The largest number of requests and faults in a scenario.
 const LARGEST: usize = 7;
 
-/// Runs a sweep whose size is proportional to `time`. Returns a summary of what was checked, or the report of a failure.
+/// Runs a sweep whose size is proportional to `time`. Returns a summary of what was checked, or the
+/// report of a failure.
 pub(super) fn sweep<P: Checked>(time: Duration) -> Result<String, String> {
     if P::REQUESTS.is_empty() || P::PROMISES.is_empty() {
         return Err("a sweep needs REQUESTS and PROMISES".to_owned());
@@ -150,7 +154,8 @@ impl Searches {
         Ok(())
     }
 
-    /// Explores `workload`, and returns its number of states if the search completes. On success, the caller must audit the digest.
+    /// Explores `workload`, and returns its number of states if the search completes. On success,
+    /// the caller must audit the digest.
     fn exhaust<P: Checked>(&mut self, workload: &Workload) -> Result<Option<usize>, String> {
         let (entry, ticket) = (workload.entry::<P>(), self.supervisor.watch(Duration::MAX));
         let Some(cluster) = entry.cluster.any().filter(|_| entry.problem.is_none()) else {

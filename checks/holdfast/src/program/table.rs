@@ -1,10 +1,10 @@
 //! A cache of the states and steps of a program that the search has seen so far.
 //!
-//! A program cannot be copied, so each state is represented by the first history of events that led to it. To compute a new step from
-//! a state, that history is replayed first.
+//! A program cannot be copied, so each state is represented by the first history of events that led
+//! to it. To compute a new step from a state, that history is replayed first.
 //!
-//! There is one cache for each configuration. Scenarios are constants and cannot own a cache, so each cache lives as long as the
-//! process.
+//! There is one cache for each configuration. Scenarios are constants and cannot own a cache, so
+//! each cache lives as long as the process.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -149,7 +149,8 @@ impl<P: Program> Table<P> {
         Ok((local, effects))
     }
 
-    /// Recreates a program by replaying `history`. Records a defect unless the digest is that of `seen` again.
+    /// Recreates a program by replaying `history`. Records a defect unless the digest is that of
+    /// `seen` again.
     pub(super) fn revive(&self, history: &History<P>, seen: &Seen<P>) -> Result<P, String> {
         let replayed = self.replay(history).and_then(|program| {
             let digest = guarded(|| program.digest()).map_err(|panic| history.panicked(&panic))?;
@@ -163,7 +164,8 @@ impl<P: Program> Table<P> {
         replayed.inspect_err(|defect| _ = self.defect.get_or_init(|| defect.clone()))
     }
 
-    /// Replays `history` on a new program. Fails if a step has different effects than the first time.
+    /// Replays `history` on a new program. Fails if a step has different effects than the first
+    /// time.
     fn replay(&self, history: &History<P>) -> Result<P, String> {
         let stepped = match &history.last {
             Cause::Start(boot) => guarded(|| self::boot(&self.config, boot)),
@@ -181,7 +183,8 @@ impl<P: Program> Table<P> {
 }
 
 impl<P: Program> Local<P> {
-    /// Returns the result of `input`. Panics are cached too, because the search repeats a step to build its trace.
+    /// Returns the result of `input`. Panics are cached too, because the search repeats a step to
+    /// build its trace.
     pub(super) fn step(&'static self, input: Input) -> Stepped<P> {
         let mut steps = locked(&self.steps);
         if let Some(known) = steps.get(&input) {

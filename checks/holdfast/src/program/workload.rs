@@ -1,5 +1,6 @@
-//! The scenarios (`Workload` in the code) that are generated to check a program without handwritten scenarios. Each consists of clients
-//! and faults. The name of a scenario encodes all of its contents, so a command can rebuild the scenario from the name alone.
+//! The scenarios (`Workload` in the code) that are generated to check a program without handwritten
+//! scenarios. Each consists of clients and faults. The name of a scenario encodes all of its
+//! contents, so a command can rebuild the scenario from the name alone.
 
 use std::fmt;
 
@@ -21,13 +22,15 @@ pub(super) const PREFIX: &str = "sweep+";
 /// The kinds of faults whose budgets a sweep varies.
 const FAULTS: [&str; 4] = ["timeouts", "crashes", "power", "repeats"];
 
-/// A request of a script: its index in [`Checked::REQUESTS`], and the target replica (`None` for any).
+/// A request of a script: its index in [`Checked::REQUESTS`], and the target replica (`None` for
+/// any).
 type Request = (usize, Option<u8>);
 
 /// The clients and faults of a generated scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Workload {
-    /// Whether the search begins after the first kind of request has succeeded at replica 0, which then usually leads.
+    /// Whether the search begins after the first kind of request has succeeded at replica 0, which
+    /// then usually leads.
     is_prepared: bool,
     scripts: Vec<Vec<Request>>,
     /// The number of each of the [`FAULTS`].
@@ -43,7 +46,8 @@ pub(super) struct Workload {
 }
 
 impl Workload {
-    /// The scenarios with `size` requests and faults in all, of one or two clients. Duplicates count as one fault.
+    /// The scenarios with `size` requests and faults in all, of one or two clients. Duplicates
+    /// count as one fault.
     pub(super) fn all<P: Checked>(size: usize) -> Vec<Self> {
         let mut workloads = Vec::new();
         for requests in (1..=size).rev() {
@@ -57,8 +61,8 @@ impl Workload {
         workloads
     }
 
-    /// Failover scenarios, in which one client sends `requests` requests, a link is cut, and a replica at one end of it times out. They
-    /// have few states but long traces.
+    /// Failover scenarios, in which one client sends `requests` requests, a link is cut, and a
+    /// replica at one end of it times out. They have few states but long traces.
     pub(super) fn failovers<P: Checked>(requests: usize) -> Vec<Self> {
         let (ids, mut workloads) = (0..P::USUAL.replicas(), Vec::new());
         let pairs = ids.clone().flat_map(|one| ids.clone().map(move |other| (one, other)));
@@ -82,7 +86,8 @@ impl Workload {
         Self { is_prepared, ..self }
     }
 
-    /// The scenario that the long run of `seed` extends. Each client sends all kinds of requests, to any replica.
+    /// The scenario that the long run of `seed` extends. Each client sends all kinds of requests,
+    /// to any replica.
     pub(super) fn drawn<P: Checked>(seed: u64) -> Self {
         let (mut random, kinds) = (Random(seed.rotate_left(32)), P::REQUESTS.len());
         let script = |first| (first..first + kinds).map(|kind| (kind % kinds, None)).collect();
@@ -98,7 +103,8 @@ impl Workload {
         }
     }
 
-    /// Whether this scenario has every behaviour of `other`, so that its search takes at least as long.
+    /// Whether this scenario has every behaviour of `other`, so that its search takes at least as
+    /// long.
     pub(super) fn includes(&self, other: &Self) -> bool {
         self.is_prepared == other.is_prepared
             && self.has_duplicates >= other.has_duplicates
@@ -118,7 +124,8 @@ impl Workload {
         Entry::of("Sweep", &self.scenario::<P>())
     }
 
-    /// Builds the scenario. Its parts must be `'static`, so a few hundred bytes are leaked for each search.
+    /// Builds the scenario. Its parts must be `'static`, so a few hundred bytes are leaked for each
+    /// search.
     pub(super) fn scenario<P: Checked>(&self) -> Scenario<BlackBox<P>> {
         let verdicts = P::PROMISES.iter().map(|promise| (*promise, Verdict::Holds));
         Scenario {
@@ -239,7 +246,8 @@ fn valued(ask: Ask, number: usize) -> Ask {
     if let Ask::Write(key, _) = ask { Ask::Write(key, interned(&number.to_string())) } else { ask }
 }
 
-/// The ways to have `count` faults: whether there are duplicates, and the number of each other kind.
+/// The ways to have `count` faults: whether there are duplicates, and the number of each other
+/// kind.
 fn faults(count: usize) -> Vec<(bool, [u8; 4])> {
     let spread = |count: usize| {
         let digits = move |code: usize| {
@@ -252,7 +260,8 @@ fn faults(count: usize) -> Vec<(bool, [u8; 4])> {
     spread(count).map(|each| (false, each)).chain(duplicated.map(|each| (true, each))).collect()
 }
 
-/// All scripts for one or two clients with a total of `requests` requests, each chosen from `kinds` kinds.
+/// All scripts for one or two clients with a total of `requests` requests, each chosen from `kinds`
+/// kinds.
 fn scripts(requests: usize, kinds: usize) -> Vec<Vec<Vec<Request>>> {
     let mut all = Vec::new();
     for code in 0..kinds.pow(requests as u32) {

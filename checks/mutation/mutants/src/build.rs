@@ -1,4 +1,5 @@
-//! Compiles the sources that contain the mutants. If a mutant does not compile, it is removed and the build is repeated.
+//! Compiles the sources that contain the mutants. If a mutant does not compile, it is removed and
+//! the build is repeated.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,11 +13,12 @@ use crate::sources::{Refused, Seeding, Sources};
 const ROUNDS: usize = 40;
 
 impl Seeding {
-    /// Builds a copy of the sources. `write` puts it into the folder `copy`, and `cargo` builds it there with
-    /// `--message-format json`. The folder remembers refused switches for the next time.
+    /// Builds a copy of the sources. `write` puts it into the folder `copy`, and `cargo` builds it
+    /// there with `--message-format json`. The folder remembers refused switches for the next time.
     ///
     /// # Errors
-    /// If a file cannot be read or written, or the copy does not compile for another reason than a switch.
+    /// If a file cannot be read or written, or the copy does not compile for another reason than a
+    /// switch.
     pub fn build(
         &self,
         copy: &Path,
@@ -58,7 +60,8 @@ pub fn first_error(built: &Output) -> String {
 
 /// An error of the compiler.
 struct Error {
-    /// The source spans of the error: first the primary span, then the secondary spans, nearest first.
+    /// The source spans of the error: first the primary span, then the secondary spans, nearest
+    /// first.
     places: Vec<(PathBuf, (usize, usize))>,
     said: String,
 }

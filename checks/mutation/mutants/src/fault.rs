@@ -24,13 +24,15 @@ pub struct Fault {
 }
 
 impl Fault {
-    /// The text that identifies the mutant in recorded lists. It stays the same when the code moves to other lines.
+    /// The text that identifies the mutant in recorded lists. It stays the same when the code moves
+    /// to other lines.
     #[must_use]
     pub fn description(&self) -> String {
         if self.is_derived { format!("{}: {}", self.function, self.what) } else { self.id.clone() }
     }
 
-    /// Whether `name` selects this mutant by its id, function or file. `m15` also selects every `m15-…`.
+    /// Whether `name` selects this mutant by its id, function or file. `m15` also selects every
+    /// `m15-…`.
     #[must_use]
     pub fn is(&self, name: &str) -> bool {
         let rest = self.id.strip_prefix(name);
@@ -74,7 +76,8 @@ pub(crate) fn edited(text: &str, edits: &[Edit]) -> String {
     new
 }
 
-/// The offset in the source that became `offset` in the edited text, and the edit whose text is there.
+/// The offset in the source that became `offset` in the edited text, and the edit whose text is
+/// there.
 pub(crate) fn original(edits: &[Edit], offset: usize) -> (usize, Option<&Edit>) {
     let mut edits: Vec<_> = edits.iter().collect();
     edits.sort_by_key(|edit| edit.start);

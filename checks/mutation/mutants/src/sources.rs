@@ -10,7 +10,8 @@ use crate::derive::derive;
 use crate::fault::{Edit, Fault, Place, edited, original};
 use crate::written::{Functions, Written};
 
-/// The number of switch ids reserved for each file, so that editing one file does not renumber and recompile the others.
+/// The number of switch ids reserved for each file, so that editing one file does not renumber and
+/// recompile the others.
 const BLOCK: u32 = 1_024;
 
 /// The path by which switches are called, unless a seeding has another.
@@ -25,7 +26,8 @@ pub struct Seeding {
     switches: String,
 }
 
-/// The places that the compiler refuses to switch, for each file. They are valid for a text of this length.
+/// The places that the compiler refuses to switch, for each file. They are valid for a text of this
+/// length.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Refused(BTreeMap<PathBuf, (usize, BTreeSet<Place>)>);
 
@@ -61,13 +63,15 @@ impl Refused {
 }
 
 impl Seeding {
-    /// Combines the mutants derived from the files `handlers` with the `written` ones. Paths are relative to `root`.
+    /// Combines the mutants derived from the files `handlers` with the `written` ones. Paths are
+    /// relative to `root`.
     #[must_use]
     pub fn new(root: &Path, handlers: BTreeSet<PathBuf>, written: Vec<Written>) -> Self {
         Self { root: root.to_owned(), handlers, written, switches: SWITCHES.to_owned() }
     }
 
-    /// Sets the path by which the sources reach the package `holdfast-switch`, such as `::holdfast::switch::`.
+    /// Sets the path by which the sources reach the package `holdfast-switch`, such as
+    /// `::holdfast::switch::`.
     #[must_use]
     pub fn switching_by(self, switches: String) -> Self {
         Self { switches, ..self }
@@ -158,8 +162,8 @@ impl Sources {
         texts.map(|(file, source)| (file.clone(), edited(&source.text, &source.edits))).collect()
     }
 
-    /// Refuses the switch that has the bytes `start..end` of a file with switches, or else the innermost one around
-    /// them. Returns whether there is one.
+    /// Refuses the switch that has the bytes `start..end` of a file with switches, or else the
+    /// innermost one around them. Returns whether there is one.
     pub(crate) fn refuse(
         &self,
         file: &Path,

@@ -1,8 +1,10 @@
-//! Puts handwritten mutants behind run-time switches. Such a mutant is a text edit. The edited function is compiled in both its
-//! original and its mutated form, and the switch selects one of them.
+//! Puts handwritten mutants behind run-time switches. Such a mutant is a text edit. The edited
+//! function is compiled in both its original and its mutated form, and the switch selects one of
+//! them.
 //!
-//! A handwritten mutant replaces a piece of text that must occur exactly once in its file, so a refactoring may have to update it. Add
-//! a handwritten mutant only for a realistic bug that no mutation operator produces.
+//! A handwritten mutant replaces a piece of text that must occur exactly once in its file, so a
+//! refactoring may have to update it. Add a handwritten mutant only for a realistic bug that no
+//! mutation operator produces.
 
 use std::ops::Range;
 use std::path::PathBuf;
@@ -93,7 +95,8 @@ impl<'a> Functions<'a> {
         Self { text, bodies: Bodies::of(syntax) }
     }
 
-    /// A handwritten mutant, with the function that it changes first. Outside functions it has the name of its file.
+    /// A handwritten mutant, with the function that it changes first. Outside functions it has the
+    /// name of its file.
     pub(crate) fn fault(&self, listed: &Written) -> Fault {
         let (place, _) = difference(self.text, listed).unwrap_or((0..self.text.len(), ""));
         let around = self.bodies.iter().find(|body| body.range.contains(&place.start));

@@ -1,4 +1,5 @@
-//! Makes a copy of the workspace in which the protocols contain the mutants, and builds that copy once for all mutants.
+//! Makes a copy of the workspace in which the protocols contain the mutants, and builds that copy
+//! once for all mutants.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -16,8 +17,8 @@ const COPIED: [&str; 5] = ["Cargo.toml", "Cargo.lock", "models", "impl", "checks
 /// The folder of the copy.
 const COPY: &str = "target/seeded-faults";
 
-/// Copies the sources below `root`, inserts the mutants that are in `scope`, and builds this program there. Returns the sources and the
-/// program.
+/// Copies the sources below `root`, inserts the mutants that are in `scope`, and builds this
+/// program there. Returns the sources and the program.
 ///
 /// # Errors
 /// If a file cannot be read or written, or the copy does not compile.
@@ -32,7 +33,8 @@ pub(crate) fn build(
     Ok((sources, copy.join("target/debug/seed-faults")))
 }
 
-/// Builds the program once more, with a `listed` mutant instead of the switches of its file. Returns why that is impossible, if it is.
+/// Builds the program once more, with a `listed` mutant instead of the switches of its file.
+/// Returns why that is impossible, if it is.
 ///
 /// # Errors
 /// If a file cannot be read or written, or cargo cannot be started.

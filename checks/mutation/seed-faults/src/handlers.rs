@@ -8,8 +8,8 @@ use holdfast_check::faults::about;
 
 use crate::protocols::PROTOCOLS;
 
-/// The shared code that handlers use: logs and causal contexts. Quorum arithmetic is `const` and cannot have switches, so its mutants are
-/// written by hand.
+/// The shared code that handlers use: logs and causal contexts. Quorum arithmetic is `const` and
+/// cannot have switches, so its mutants are written by hand.
 const ARITHMETIC: [&str; 2] =
     ["models/contract/src/vocabulary/log.rs", "models/contract/src/vocabulary/version.rs"];
 
@@ -25,7 +25,8 @@ pub(crate) fn handlers(root: &Path) -> Result<BTreeSet<PathBuf>, String> {
     Ok(found)
 }
 
-/// Adds the file of `module` and those of its submodules, except the ones that nodes do not compile.
+/// Adds the file of `module` and those of its submodules, except the ones that nodes do not
+/// compile.
 fn add_module(root: &Path, module: &Path, found: &mut BTreeSet<PathBuf>) -> Result<(), String> {
     let file = Some(module.with_extension("rs")).filter(|file| root.join(file).is_file());
     let file = file.unwrap_or_else(|| module.join("mod.rs"));

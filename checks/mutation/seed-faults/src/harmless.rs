@@ -1,4 +1,5 @@
-//! Reads `harmless.toml`, which lists the mutants that no check detects and that do no harm, each with the reason why it is harmless.
+//! Reads `harmless.toml`, which lists the mutants that no check detects and that do no harm, each
+//! with the reason why it is harmless.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -27,7 +28,8 @@ struct Explained {
     protocol: String,
     /// Why they do no harm.
     why: String,
-    /// A derived mutant is listed by its description, such as `on_repeat: left out: self.send();`, and a handwritten one by its name.
+    /// A derived mutant is listed by its description, such as `on_repeat: left out: self.send();`,
+    /// and a handwritten one by its name.
     faults: Vec<String>,
 }
 
@@ -40,8 +42,8 @@ impl Harmless {
         toml::from_str(&text).map_err(|error| format!("{}: {error}", file.display()))
     }
 
-    /// A sentence for each entry of a protocol in `scope` that is not among the `undetected` mutants. These are given by their protocols
-    /// and descriptions.
+    /// A sentence for each entry of a protocol in `scope` that is not among the `undetected`
+    /// mutants. These are given by their protocols and descriptions.
     pub(crate) fn needless(
         &self,
         scope: &Scope,

@@ -1,10 +1,11 @@
-//! `seed-faults` is mutation testing for `check`. It inserts bugs (mutants, or `Fault`s in the code) into the protocols, one at a time,
-//! and tests that the checks detect each of them.
+//! `seed-faults` is mutation testing for `check`. It inserts bugs (mutants, or `Fault`s in the
+//! code) into the protocols, one at a time, and tests that the checks detect each of them.
 //!
-//! All mutants are compiled in one build, each behind a [switch](holdfast_switch). The exceptions are a few mutants that change more
-//! than the body of a function, and so need a build of their own. The mutants in `checks/mutation/written/*.toml` were written by hand,
-//! and the others are derived from the [handlers](mod@handlers). If no scenario detects a mutant, then either the mutant is harmless,
-//! or a property or a scenario is missing.
+//! All mutants are compiled in one build, each behind a [switch](holdfast_switch). The exceptions
+//! are a few mutants that change more than the body of a function, and so need a build of their
+//! own. The mutants in `checks/mutation/written/*.toml` were written by hand, and the others are
+//! derived from the [handlers](mod@handlers). If no scenario detects a mutant, then either the
+//! mutant is harmless, or a property or a scenario is missing.
 
 mod copy;
 mod handlers;
@@ -58,7 +59,8 @@ Exit codes:
   1  a mutant survived, or harmless.toml has an entry that is no longer needed
   2  a mutant does not apply or does not compile, or a file could not be read or written";
 
-/// Mutation testing: inserts bugs (mutants) into the protocols, and prints the scenario that detects each.
+/// Mutation testing: inserts bugs (mutants) into the protocols, and prints the scenario that
+/// detects each.
 #[derive(Parser)]
 #[command(name = "seed-faults", version, after_help = EXAMPLES, max_term_width = 100)]
 struct CommandLine {
@@ -67,16 +69,16 @@ struct CommandLine {
     /// The root folder of the Holdfast sources.
     #[arg(long, value_name = "FOLDER", default_value = concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."))]
     root: PathBuf,
-    /// The time after which a worker that hangs is ended, with a warning. Such a worker has detected nothing. To make a run shorter,
-    /// lower --steps.
+    /// The time after which a worker that hangs is ended, with a warning. Such a worker has
+    /// detected nothing. To make a run shorter, lower --steps.
     #[arg(long, value_name = "TIME", default_value = "2m", value_parser = duration)]
     time: Duration,
-    /// The total number of steps that the scenarios for one mutant may take, in each stage of the search. A million steps take a
-    /// few tenths of a second.
+    /// The total number of steps that the scenarios for one mutant may take, in each stage of the
+    /// search. A million steps take a few tenths of a second.
     #[arg(long, value_name = "N", default_value_t = 1_000_000)]
     steps: usize,
-    /// If a mutant survives without a known reason, tries it in all quick scenarios that reach it. Handwritten mutants are always
-    /// tried in this way.
+    /// If a mutant survives without a known reason, tries it in all quick scenarios that reach it.
+    /// Handwritten mutants are always tried in this way.
     #[arg(long)]
     exhaustive: bool,
     /// The number of worker processes [default: the number of cores].
@@ -85,19 +87,22 @@ struct CommandLine {
     /// Lists the selected mutants instead of trying them.
     #[arg(long)]
     list: bool,
-    /// Tries no mutants, and instead checks that the test vectors exercise every rule of the specifications.
+    /// Tries no mutants, and instead checks that the test vectors exercise every rule of the
+    /// specifications.
     #[arg(long, conflicts_with_all = ["list", "record", "derived", "changed", "faults"])]
     rules: bool,
-    /// Adds test vectors for the mutants that the published vectors miss, and records which rules each step runs. To choose all
-    /// cases of a protocol again, delete its file of vectors first.
+    /// Adds test vectors for the mutants that the published vectors miss, and records which rules
+    /// each step runs. To choose all cases of a protocol again, delete its file of vectors first.
     #[arg(long, conflicts_with_all = ["list", "record", "derived", "changed", "faults", "rules"])]
     vectors: bool,
-    /// Prints only the summary and the mutants that no scenario detects. With --vectors, prints the mutants that no vector detects.
+    /// Prints only the summary and the mutants that no scenario detects. With --vectors, prints the
+    /// mutants that no vector detects.
     #[arg(long)]
     survivors: bool,
-    /// Updates the recorded results. Runs the unit tests with each mutant that no scenario detects, and records which test detects
-    /// it. Records which scenarios reach which functions, which `check` uses to choose the order of scenarios. If all derived mutants
-    /// of a protocol were tried, also writes the counts for the manual to checks/mutation/recorded/seeded.json.
+    /// Updates the recorded results. Runs the unit tests with each mutant that no scenario detects,
+    /// and records which test detects it. Records which scenarios reach which functions, which
+    /// `check` uses to choose the order of scenarios. If all derived mutants of a protocol were
+    /// tried, also writes the counts for the manual to checks/mutation/recorded/seeded.json.
     #[arg(long)]
     record: bool,
 }
@@ -160,7 +165,8 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
     Ok(u8::from(!is_complete))
 }
 
-/// Tries the selected mutants of `sources`, which are compiled into `program`. Returns the exit code.
+/// Tries the selected mutants of `sources`, which are compiled into `program`. Returns the exit
+/// code.
 fn try_faults(
     command_line: &CommandLine,
     (root, scope): (&Path, &Scope),
@@ -171,7 +177,8 @@ fn try_faults(
     let selection = &command_line.selection;
     let faults = selection.select(root, sources)?;
     let mut by_vectors = BTreeMap::new();
-    // Handwritten mutants are realistic bugs. A changed vector is not enough for them, because an author can accept the change.
+    // Handwritten mutants are realistic bugs. A changed vector is not enough for them, because an
+    // author can accept the change.
     let derived = faults.switched.iter().filter(|(_, it)| it.is_derived).map(|(number, _)| *number);
     for vectors in vectors {
         by_vectors.extend(vectors.detected(derived.clone())?);
@@ -233,7 +240,8 @@ fn try_faults(
     Ok(code.max(print_needless(&harmless, scope, sources, |fault| results.is_detected(fault))))
 }
 
-/// Prints the entries of `harmless` that explain no undetected mutant of `sources`. Returns the exit code.
+/// Prints the entries of `harmless` that explain no undetected mutant of `sources`. Returns the
+/// exit code.
 fn print_needless(
     harmless: &Harmless,
     scope: &Scope,

@@ -22,15 +22,16 @@ pub(crate) fn new_worker(program: &Path) -> Worker {
     Worker::new(command)
 }
 
-/// Warns that the trial of `mutant` in `place` has no result. Only such trials can differ between two runs.
+/// Warns that the trial of `mutant` in `place` has no result. Only such trials can differ between
+/// two runs.
 pub(crate) fn warn_of_lost_trial(mutant: &str, place: &str) {
     eprintln!(
         "{mutant}: the process for {place} died or took longer than --time, so it has detected nothing"
     );
 }
 
-/// Does `work` on each item with several threads, each with a `worker` of its own, and reports the progress. The results are in the
-/// order of the items.
+/// Does `work` on each item with several threads, each with a `worker` of its own, and reports the
+/// progress. The results are in the order of the items.
 pub(crate) fn in_parallel<T: Sync, W, R: Send>(
     threads: usize,
     items: &[T],

@@ -1,7 +1,8 @@
-//! Measures coverage with all mutants switched off: which mutants each scenario reaches, and how expensive the scenario is to explore.
+//! Measures coverage with all mutants switched off: which mutants each scenario reaches, and how
+//! expensive the scenario is to explore.
 //!
-//! If a scenario reaches no state in which a mutant makes a difference, the scenario cannot detect that mutant. The scenario is then
-//! skipped for that mutant.
+//! If a scenario reaches no state in which a mutant makes a difference, the scenario cannot detect
+//! that mutant. The scenario is then skipped for that mutant.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -49,7 +50,8 @@ impl Reached {
         let worker = || new_worker(program);
         let found = in_parallel(threads, &missing, worker, |worker, name| {
             let scenario = (**name).to_owned();
-            // Incomplete coverage would hide scenarios from the mutants, so this search has no time limit.
+            // Incomplete coverage would hide scenarios from the mutants, so this search has no time
+            // limit.
             match worker.ask(&Question::Scenario(Asked { scenario, fault: None }), Duration::MAX)? {
                 Some(Answer::Reached(reach)) => Ok(reach),
                 Some(Answer::Detected(it)) => Err(format!(
@@ -108,8 +110,8 @@ impl Reached {
         found
     }
 
-    /// For each scenario, the number of scenarios that exercise its rarest mutant among `faults`. A low number means that the scenario
-    /// takes a branch that few others take.
+    /// For each scenario, the number of scenarios that exercise its rarest mutant among `faults`. A
+    /// low number means that the scenario takes a branch that few others take.
     pub(crate) fn rarity(
         &self,
         faults: impl Iterator<Item = u32>,

@@ -1,4 +1,5 @@
-//! Replays test vectors (recorded inputs and outputs of a replica) and random runs in the worker process, with one mutant switched on.
+//! Replays test vectors (recorded inputs and outputs of a replica) and random runs in the worker
+//! process, with one mutant switched on.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -12,7 +13,8 @@ use holdfast_vectors::replay::Prepared;
 use holdfast_vectors::{Case, Specification, case, choose, shrink};
 use serde::{Deserialize, Serialize};
 
-/// The numbers of random runs in which to look for cases that detect mutants, and for cases with new kinds of inputs.
+/// The numbers of random runs in which to look for cases that detect mutants, and for cases with
+/// new kinds of inputs.
 const RUNS: u64 = 20_000;
 const RUNS_FOR_INPUTS: u64 = 4_000;
 
@@ -22,11 +24,14 @@ const TRIES: usize = 120;
 /// A question about the vectors of one protocol.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Task {
-    /// In which random runs of the section with this index may each mutant make a difference? Answered by [`Done::Seeds`].
+    /// In which random runs of the section with this index may each mutant make a difference?
+    /// Answered by [`Done::Seeds`].
     Survey { section: usize },
-    /// Does one of these runs detect the mutant? Answered by [`Done::Cases`], with one short case or none.
+    /// Does one of these runs detect the mutant? Answered by [`Done::Cases`], with one short case
+    /// or none.
     Hunt { fault: u32, seeds: Vec<u64> },
-    /// Which kinds of inputs and messages do the cases in this file lack? Answered by [`Done::Cases`].
+    /// Which kinds of inputs and messages do the cases in this file lack? Answered by
+    /// [`Done::Cases`].
     Extend(PathBuf),
     /// Which cases in this file detect the mutant? Answered by [`Done::Detecting`].
     Detect { file: PathBuf, fault: u32, at_most: usize },

@@ -45,7 +45,8 @@ pub(crate) struct Results<'a> {
     pub(crate) by_vectors: BTreeSet<Identity<'a>>,
 }
 
-/// The file and the name of a mutant. The name is not enough, because protocols have files of the same name.
+/// The file and the name of a mutant. The name is not enough, because protocols have files of the
+/// same name.
 pub(crate) type Identity<'a> = (&'a Path, &'a str);
 
 pub(crate) fn identity(fault: &Fault) -> Identity<'_> {

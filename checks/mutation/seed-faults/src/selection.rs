@@ -24,13 +24,15 @@ pub(crate) struct Selection {
     /// Tries the mutants that are derived from the handlers, instead of the handwritten ones.
     #[arg(long)]
     derived: bool,
-    /// Tries both derived and handwritten mutants, in the functions that have changed since the last commit.
+    /// Tries both derived and handwritten mutants, in the functions that have changed since the
+    /// last commit.
     #[arg(long, conflicts_with = "derived")]
     changed: bool,
     /// The commit that `--changed` compares with.
     #[arg(long, value_name = "COMMIT", default_value = "HEAD", requires = "changed")]
     since: String,
-    /// Tries only the mutants of these protocols, which makes the build faster. `shared` selects the code that all protocols use.
+    /// Tries only the mutants of these protocols, which makes the build faster. `shared` selects
+    /// the code that all protocols use.
     #[arg(long, value_name = "NAME", value_delimiter = ',')]
     protocol: Vec<String>,
 }
@@ -111,7 +113,8 @@ impl Selection {
     }
 }
 
-/// The quick scenarios, single-replica checks, generated scenarios and random runs for `faults`, without those of other protocols.
+/// The quick scenarios, single-replica checks, generated scenarios and random runs for `faults`,
+/// without those of other protocols.
 pub(crate) fn scenarios<'a>(
     scope: &Scope,
     faults: impl IntoIterator<Item = &'a Fault>,

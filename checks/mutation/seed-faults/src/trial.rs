@@ -1,5 +1,6 @@
-//! Tries each mutant in the scenarios that reach the mutated code, beginning with the cheapest scenario, until one of them detects the
-//! mutant. A mutant's result must not depend on the mutants that were tried before it, because that order differs between runs.
+//! Tries each mutant in the scenarios that reach the mutated code, beginning with the cheapest
+//! scenario, until one of them detects the mutant. A mutant's result must not depend on the mutants
+//! that were tried before it, because that order differs between runs.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -19,10 +20,12 @@ const NO_SWITCH: u32 = 0;
 /// The number of unfinished searches after which a mutant is given up.
 const MOST_UNFINISHED: usize = 3;
 
-/// The number of generated scenarios for a mutant that does not need all. Most are tiny, so steps are no measure of their cost.
+/// The number of generated scenarios for a mutant that does not need all. Most are tiny, so steps
+/// are no measure of their cost.
 const SOME_GENERATED: usize = 24;
 
-/// Once a mutant is known to change behaviour, each stage of the search for harm gets at most this many steps.
+/// Once a mutant is known to change behaviour, each stage of the search for harm gets at most this
+/// many steps.
 const STEPS_AFTER_A_CHANGE: usize = 100_000;
 
 /// The result of a mutant.
@@ -34,7 +37,8 @@ pub(crate) enum Fate {
     Idle,
     /// No scenario reaches the mutated code.
     Unreached,
-    /// None of the `tried` scenarios detected the mutant. The `unfinished` ones grew too large, or lost their worker.
+    /// None of the `tried` scenarios detected the mutant. The `unfinished` ones grew too large, or
+    /// lost their worker.
     Survived { tried: usize, unfinished: usize, left: usize },
 }
 
@@ -43,7 +47,8 @@ impl Fate {
         matches!(self, Self::Detected { .. })
     }
 
-    /// The result of two trials of one mutant together: the more serious finding, or else the sum of what was tried.
+    /// The result of two trials of one mutant together: the more serious finding, or else the sum
+    /// of what was tried.
     fn and(self, other: Self) -> Self {
         match (self, other) {
             (
@@ -77,7 +82,8 @@ pub(crate) struct Effort {
     pub(crate) threads: usize,
     /// The time after which a worker that does not answer is ended.
     pub(crate) time: Duration,
-    /// The number of steps, without the mutant, that the scenarios for one mutant may have together.
+    /// The number of steps, without the mutant, that the scenarios for one mutant may have
+    /// together.
     pub(crate) steps: usize,
 }
 
@@ -107,7 +113,8 @@ type Costed<T> = (T, Cost);
 type Scenarios<'a> = Vec<Costed<&'a str>>;
 
 impl Trials<'_> {
-    /// Tries `faults`. One that `needs_all` scenarios has no limit on steps, unless something has detected it.
+    /// Tries `faults`. One that `needs_all` scenarios has no limit on steps, unless something has
+    /// detected it.
     ///
     /// # Errors
     /// If the program cannot be started.
@@ -127,8 +134,9 @@ impl Trials<'_> {
         )
     }
 
-    /// Looks for harm in the single-replica check, then in the cheapest scenarios, then in those that are special to the mutant's function,
-    /// and then in generated scenarios. A mutant that none of them detects gets the random runs.
+    /// Looks for harm in the single-replica check, then in the cheapest scenarios, then in those
+    /// that are special to the mutant's function, and then in generated scenarios. A mutant that
+    /// none of them detects gets the random runs.
     fn try_fault(
         &self,
         worker: &mut Worker,
@@ -148,7 +156,8 @@ impl Trials<'_> {
             None if self.reached.passes(number, self.wanted) => return Ok(Fate::Idle),
             None => return Ok(Fate::Unreached),
         };
-        // Handwritten mutants are realistic bugs, so they should change a verdict and not only the length of a trace.
+        // Handwritten mutants are realistic bugs, so they should change a verdict and not only the
+        // length of a trace.
         let effort = |fate: &Fate| match fate {
             Fate::Detected { detected, .. } if detected.by <= DetectedBy::Panic => None,
             Fate::Detected { detected, .. }
@@ -191,7 +200,8 @@ impl Trials<'_> {
     }
 }
 
-/// Splits `scenarios` after the longest prefix that fits into `steps`. The prefix always includes the first scenario.
+/// Splits `scenarios` after the longest prefix that fits into `steps`. The prefix always includes
+/// the first scenario.
 fn split_by_cost<T>(
     scenarios: &mut [Costed<T>],
     steps: usize,
@@ -251,7 +261,8 @@ fn try_one(
         if detected.by <= DetectedBy::Panic {
             return Ok(fate);
         }
-        // Another scenario may show harm. It is sought with less effort, since the mutant is detected now.
+        // Another scenario may show harm. It is sought with less effort, since the mutant is
+        // detected now.
         if changed.is_none() && detected.by == DetectedBy::Behaviour {
             effort.steps = effort.steps.min(spent + STEPS_AFTER_A_CHANGE);
         }

@@ -1,7 +1,7 @@
 //! Runs the protocols' unit tests against the mutants that no scenario detects.
 //!
-//! Unit tests can detect further mutants, because they read private fields and call code that only nodes use. Building the tests
-//! takes minutes, so their results are recorded in a file.
+//! Unit tests can detect further mutants, because they read private fields and call code that only
+//! nodes use. Building the tests takes minutes, so their results are recorded in a file.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -68,7 +68,8 @@ impl Findings {
         self.0.get(&key(fault)).map(|test| &**test)
     }
 
-    /// Runs the unit tests against the `survivors`, and replaces the recorded findings of all `tried` mutants.
+    /// Runs the unit tests against the `survivors`, and replaces the recorded findings of all
+    /// `tried` mutants.
     ///
     /// # Errors
     /// If the tests do not compile, or fail without a mutant.
@@ -111,8 +112,8 @@ fn key(fault: &Fault) -> (String, String) {
     (protocol(&fault.file).to_owned(), fault.description())
 }
 
-/// Runs each test of `program` without a mutant. Returns the tests, the narrowest first: those are fast, and an order by measured time
-/// would name other tests in each record.
+/// Runs each test of `program` without a mutant. Returns the tests, the narrowest first: those are
+/// fast, and an order by measured time would name other tests in each record.
 fn coverage(program: &Path, threads: usize) -> Result<Vec<Test>, String> {
     let list = Command::new(program).arg("--list").output().map_err(about(program))?;
     let list = String::from_utf8_lossy(&list.stdout).into_owned();
@@ -135,7 +136,8 @@ fn coverage(program: &Path, threads: usize) -> Result<Vec<Test>, String> {
     Ok(tests)
 }
 
-/// The first of `tests` that fails with `fault`. A test that crashes or takes longer than `time` has detected nothing.
+/// The first of `tests` that fails with `fault`. A test that crashes or takes longer than `time`
+/// has detected nothing.
 fn detecting_test(
     program: &Path,
     tests: &[Test],

@@ -1,5 +1,6 @@
-//! Runs the test vectors (recorded inputs and outputs of a replica) against mutants. This module finds out which mutants the vectors
-//! detect, generates new cases for the other mutants, and records which rules of the specification each step runs.
+//! Runs the test vectors (recorded inputs and outputs of a replica) against mutants. This module
+//! finds out which mutants the vectors detect, generates new cases for the other mutants, and
+//! records which rules of the specification each step runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -19,7 +20,8 @@ use crate::replaying::{Done, Task, read};
 use crate::trial::Effort;
 use crate::worker::{Answer, Question};
 
-/// The folder with inputs that were written by hand, for classic bugs that random runs seldom reach or that no mutant has.
+/// The folder with inputs that were written by hand, for classic bugs that random runs seldom reach
+/// or that no mutant has.
 const CLASSIC: &str = "checks/mutation/classic";
 
 /// The vectors of one protocol, and the program that has its mutants.
@@ -128,7 +130,8 @@ impl<'a> Vectors<'a> {
         self.specified.cases(self.root).map_err(|it| it.to_string())
     }
 
-    /// Adds cases for the mutants that the vectors miss, and notes the rules of every step. Returns a sentence about the result.
+    /// Adds cases for the mutants that the vectors miss, and notes the rules of every step. Returns
+    /// a sentence about the result.
     pub(crate) fn extend(&self) -> Result<String, String> {
         let (specification, mut cases) = ((self.specified.specification)(), self.published()?);
         let missed = Vec::from_iter(self.missed()?.into_iter().map(|(number, _)| number));
@@ -221,7 +224,8 @@ impl<'a> Vectors<'a> {
         Ok(file)
     }
 
-    /// Sets the rules of each step to those whose handlers it runs. Returns the rules that no step runs.
+    /// Sets the rules of each step to those whose handlers it runs. Returns the rules that no step
+    /// runs.
     fn note_rules(
         &self,
         specification: &Specification,
@@ -241,7 +245,8 @@ impl<'a> Vectors<'a> {
                 };
                 Vec::from_iter(rules.iter().zip(&switches).filter(is_entered).map(|(rule, _)| rule))
             };
-            // The rule of an input needs its section. Any other handler of a later section may be called where it has nothing to do.
+            // The rule of an input needs its section. Any other handler of a later section may be
+            // called where it has nothing to do.
             let mut sections = case.sections(specification);
             for (at, step) in case.steps.iter().enumerate() {
                 sections.extend(
@@ -269,8 +274,9 @@ impl<'a> Vectors<'a> {
             .collect())
     }
 
-    /// The switches that show that `rule` runs. Entering the handler is enough for the rule of an input. Any other handler also has
-    /// to execute one of its statements, if it has any that can be left out.
+    /// The switches that show that `rule` runs. Entering the handler is enough for the rule of an
+    /// input. Any other handler also has to execute one of its statements, if it has any that can
+    /// be left out.
     fn switches_of(&self, rule: &Rule) -> BTreeSet<u32> {
         let own = || {
             self.faults

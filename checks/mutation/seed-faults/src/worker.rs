@@ -1,5 +1,5 @@
-//! The worker process, which explores scenarios with one mutant switched on. It is this same program, built from the mutated copy of
-//! the workspace.
+//! The worker process, which explores scenarios with one mutant switched on. It is this same
+//! program, built from the mutated copy of the workspace.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -32,7 +32,8 @@ pub(crate) enum Question {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Asked {
     pub(crate) scenario: String,
-    /// The mutant that is active, and the limit of the search. Without a mutant, those that would matter are recorded.
+    /// The mutant that is active, and the limit of the search. Without a mutant, those that would
+    /// matter are recorded.
     pub(crate) fault: Option<(u32, Work)>,
 }
 
@@ -149,7 +150,8 @@ fn answer(entry: &Entry, supervisor: &Supervisor, asked: &Asked) -> Result<Answe
     let found = judged(entry, &judgement);
     holdfast_switch::act(0);
     require_resources(&judgement)?;
-    // As in `check`: a failed postcondition ends the search of a single replica, and may hide a step outside the proof.
+    // As in `check`: a failed postcondition ends the search of a single replica, and may hide a
+    // step outside the proof.
     let may_hide_harm = matches!(&found, Answer::Detected(it) if it.by == DetectedBy::Behaviour)
         && entry.name.contains(ALONE);
     let relaxed = may_hide_harm.then(|| entry.relaxed()).flatten();
@@ -193,7 +195,8 @@ fn answer_of_run(runs: &RandomRuns, seed: u64, fault: Option<(u32, Work)>) -> An
     }
 }
 
-/// Fails if anything but its counted limit has stopped a search. How far it got would then depend on this worker's earlier searches.
+/// Fails if anything but its counted limit has stopped a search. How far it got would then depend
+/// on this worker's earlier searches.
 fn require_resources(judgement: &Judgement) -> Result<(), String> {
     match judgement.truncated() {
         None | Some(Cause::Time) => Ok(()),

@@ -1,6 +1,8 @@
-//! Counts the calls and loop iterations of mutated code, so that no clock has to decide whether a mutant runs forever.
+//! Counts the calls and loop iterations of mutated code, so that no clock has to decide whether a
+//! mutant runs forever.
 //!
-//! An endless loop or recursion becomes an ordinary panic, which searches, test vectors and unit tests all report.
+//! An endless loop or recursion becomes an ordinary panic, which searches, test vectors and unit
+//! tests all report.
 
 use std::cell::Cell;
 
@@ -48,7 +50,8 @@ pub fn iterate(iterations: &mut u32) {
     assert!(*iterations <= MOST_ITERATIONS, "a loop does not end");
 }
 
-/// The result of `run`, and the number of its calls on this thread, up to `limit`. The first call beyond the limit runs `at_limit`.
+/// The result of `run`, and the number of its calls on this thread, up to `limit`. The first call
+/// beyond the limit runs `at_limit`.
 pub fn with_call_limit<T>(
     limit: u64,
     at_limit: impl FnOnce() + 'static,

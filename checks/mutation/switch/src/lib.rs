@@ -1,8 +1,10 @@
-//! Run-time switches that choose between the correct code and one of many mutants, so that one build serves all mutants.
+//! Run-time switches that choose between the correct code and one of many mutants, so that one
+//! build serves all mutants.
 //!
-//! `seed-faults` inserts calls to these functions into a copy of the protocols. Each call identifies its mutants by number, starting at
-//! one. At most one mutant is switched on at a time, for the whole process. While the process records which mutants a scenario reaches,
-//! all mutants are switched off.
+//! `seed-faults` inserts calls to these functions into a copy of the protocols. Each call
+//! identifies its mutants by number, starting at one. At most one mutant is switched on at a time,
+//! for the whole process. While the process records which mutants a scenario reaches, all mutants
+//! are switched off.
 
 #[doc(hidden)]
 pub mod counters;
@@ -10,11 +12,12 @@ pub mod counters;
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 
-/// The environment variable for programs that do not call [`act`], such as unit tests: the number of the mutant that is active, or
-/// [`RECORD`].
+/// The environment variable for programs that do not call [`act`], such as unit tests: the number
+/// of the mutant that is active, or [`RECORD`].
 pub const VARIABLE: &str = "HOLDFAST_FAULT";
 
-/// The value of [`VARIABLE`] that prints each mutant that makes a difference, as a line on standard error.
+/// The value of [`VARIABLE`] that prints each mutant that makes a difference, as a line on standard
+/// error.
 pub const RECORD: &str = "record";
 
 /// The number of mutants that there is room for.
@@ -94,7 +97,8 @@ fn read_variable() -> u32 {
     acting
 }
 
-/// Whether `fault` is active. During recording, `matters` says whether it would make a difference here.
+/// Whether `fault` is active. During recording, `matters` says whether it would make a difference
+/// here.
 #[inline]
 fn acts(fault: u32, matters: impl FnOnce() -> bool) -> bool {
     let acting = acting();

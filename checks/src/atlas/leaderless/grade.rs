@@ -1,5 +1,5 @@
-//! Defines the result for one leaderless configuration in the table of `check atlas`: the strongest guarantee for reads, and whether
-//! acknowledged writes are kept.
+//! Defines the result for one leaderless configuration in the table of `check atlas`: the strongest
+//! guarantee for reads, and whether acknowledged writes are kept.
 
 use crate::atlas::multi_leader::Mark;
 use holdfast_ask::Decision;
@@ -15,7 +15,8 @@ pub(super) const ABOUT_WRITES: &str = "acknowledged-updates-are-stored";
 pub struct Grade {
     /// The strongest guarantee of reads.
     pub reads: Reads,
-    /// Whether every acknowledged write, or a newer one, stays on w replicas. `None` if the search ended early.
+    /// Whether every acknowledged write, or a newer one, stays on w replicas. `None` if the search
+    /// ended early.
     pub stored: Option<bool>,
 }
 

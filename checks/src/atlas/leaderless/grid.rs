@@ -1,5 +1,6 @@
-//! Prints the table of guarantees for leaderless configurations (`check atlas`). There is one grid for each combination of n,
-//! versioning rule and fault. A grid has a line for each kind of read repair, and a column for each pair of r and w.
+//! Prints the table of guarantees for leaderless configurations (`check atlas`). There is one grid
+//! for each combination of n, versioning rule and fault. A grid has a line for each kind of read
+//! repair, and a column for each pair of r and w.
 
 use super::{Atlas, Cell, LARGEST, ONE_WRITER};
 

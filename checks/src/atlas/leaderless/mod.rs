@@ -1,8 +1,9 @@
-//! The atlas of leaderless replication. It shows which guarantees hold for each combination of n, w, r, read repair, fault, and
-//! versioning rule that picks a single winner.
+//! The atlas of leaderless replication. It shows which guarantees hold for each combination of n,
+//! w, r, read repair, fault, and versioning rule that picks a single winner.
 //!
-//! Each cell of the table represents two `check ask` questions, one about reads and one about lost writes, and has a command line that
-//! repeats them. [`Cell`] defines the questions, [`survey`] explores them, [`Grade`] is the result, and [`grid`] prints it.
+//! Each cell of the table represents two `check ask` questions, one about reads and one about lost
+//! writes, and has a command line that repeats them. [`Cell`] defines the questions, [`survey`]
+//! explores them, [`Grade`] is the result, and [`grid`] prints it.
 
 mod grade;
 mod grid;
@@ -74,8 +75,8 @@ impl Cell {
         })
     }
 
-    /// A cell with the same behaviour: with r = 1 no replica lags behind the single answer, so kinds of read repair
-    /// that only update lagging replicas are equal.
+    /// A cell with the same behaviour: with r = 1 no replica lags behind the single answer, so
+    /// kinds of read repair that only update lagging replicas are equal.
     #[must_use]
     pub fn representative(self) -> Self {
         let repairs_those_behind = !["nobody", "write-quorum"].contains(&self.write_back);

@@ -1,5 +1,5 @@
-//! Reads and writes the recorded results of `check atlas` for leaderless configurations, so that the manual can show them without
-//! exploring again.
+//! Reads and writes the recorded results of `check atlas` for leaderless configurations, so that
+//! the manual can show them without exploring again.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -1,4 +1,5 @@
-//! Explores each leaderless configuration in the table of `check atlas`, in the same way as `check ask` would.
+//! Explores each leaderless configuration in the table of `check atlas`, in the same way as
+//! `check ask` would.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -13,7 +14,8 @@ use crate::schedule::Resources;
 /// The family of the cells.
 const FAMILY: &str = "leaderless";
 
-/// The grades of `cells`, with the time limit `time` for each question. Equivalent cells are explored once.
+/// The grades of `cells`, with the time limit `time` for each question. Equivalent cells are
+/// explored once.
 ///
 /// # Errors
 /// If there is no such family, or a cell's flags are invalid.

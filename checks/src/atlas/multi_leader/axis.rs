@@ -1,4 +1,5 @@
-//! Defines the axes of a table (chart) in `check atlas`. An axis lists the values of the settings that the table varies.
+//! Defines the axes of a table (chart) in `check atlas`. An axis lists the values of the settings
+//! that the table varies.
 
 /// Flags that change together, with their values.
 #[derive(Clone, Debug)]

@@ -1,5 +1,5 @@
-//! A chart is one table of `check atlas`, and compares configurations of one protocol. Each of its lines is one configuration with one
-//! fault.
+//! A chart is one table of `check atlas`, and compares configurations of one protocol. Each of its
+//! lines is one configuration with one fault.
 
 use super::Axis;
 use super::axis::words;

@@ -1,5 +1,5 @@
-//! Defines the tables (charts) that `check atlas` prints for each multi-leader protocol, by choosing the settings that each table
-//! varies.
+//! Defines the tables (charts) that `check atlas` prints for each multi-leader protocol, by
+//! choosing the settings that each table varies.
 
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 
@@ -124,7 +124,8 @@ fn home_regions() -> Chart {
     }
 }
 
-/// The chart of the guarantees of locking. It omits duplicated messages, which multiply the states and do not affect the guarantees.
+/// The chart of the guarantees of locking. It omits duplicated messages, which multiply the states
+/// and do not affect the guarantees.
 fn locks() -> Chart {
     use locking::spelling::{CONFLICTS, READ_RULES};
     Chart {

@@ -1,5 +1,5 @@
-//! Prints a table (chart) of `check atlas` as one grid for each fault. A grid has a line for each configuration, and a column for each
-//! property that at least one line violates.
+//! Prints a table (chart) of `check atlas` as one grid for each fault. A grid has a line for each
+//! configuration, and a column for each property that at least one line violates.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -57,7 +57,8 @@ fn legend(chart: &Chart, kept: &[String], broken: &[String]) -> String {
     text
 }
 
-/// The order of properties: those of replicas first, then guarantees of clients from strong to weak.
+/// The order of properties: those of replicas first, then guarantees of clients from strong to
+/// weak.
 fn place(families: &[Family], family: &str, promise: &str) -> (usize, usize) {
     let own = families.iter().filter(|known| known.name == family);
     let of_replicas = own.flat_map(|own| &own.properties).position(|one| one.name == promise);

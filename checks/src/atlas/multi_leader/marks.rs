@@ -1,4 +1,5 @@
-//! Defines the result for one configuration and fault in `check atlas`, which is a verdict for each property.
+//! Defines the result for one configuration and fault in `check atlas`, which is a verdict for each
+//! property.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -1,4 +1,5 @@
-//! Explores each multi-leader configuration in the tables of `check atlas`, in the same way as `check ask` would.
+//! Explores each multi-leader configuration in the tables of `check atlas`, in the same way as
+//! `check ask` would.
 
 use std::time::Duration;
 

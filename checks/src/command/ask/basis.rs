@@ -1,5 +1,5 @@
-//! The assumptions and evidence behind an answer about a database product, such as its release, its number of servers, and what was
-//! observed on real servers.
+//! The assumptions and evidence behind an answer about a database product, such as its release, its
+//! number of servers, and what was observed on real servers.
 
 use std::collections::BTreeMap;
 
@@ -61,7 +61,8 @@ impl Basis {
         }
     }
 
-    /// Whether the answer about writes depends on open facts. It then describes no deployment, since that would be a guess.
+    /// Whether the answer about writes depends on open facts. It then describes no deployment,
+    /// since that would be a guess.
     pub(super) const fn is_undecided(&self) -> bool {
         self.gaps.is_some() && self.causes.is_none()
     }

@@ -1,4 +1,5 @@
-//! Implements `check ask --cluster FILE`, by translating a node's cluster file into the flags of the protocol that it configures.
+//! Implements `check ask --cluster FILE`, by translating a node's cluster file into the flags of
+//! the protocol that it configures.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -8,8 +9,8 @@ use holdfast_cluster_file::{ConfigError, Source};
 use crate::catalog::{Family, families, family};
 use crate::error::Failure;
 
-/// The command line `words` with `--cluster FILE` after `ask` replaced by the family and its flags. Flags that follow take
-/// the place of the file's.
+/// The command line `words` with `--cluster FILE` after `ask` replaced by the family and its flags.
+/// Flags that follow take the place of the file's.
 ///
 /// # Errors
 /// If the file cannot be read, or nodes would refuse its structure or its policies.

@@ -1,6 +1,6 @@
-//! Handles differences between the command line and the input files. A flag that states a fact, such as the number of servers, is
-//! refused if it contradicts the files. A flag for a setting may override the files, because users want to ask what would happen if
-//! they changed that setting.
+//! Handles differences between the command line and the input files. A flag that states a fact,
+//! such as the number of servers, is refused if it contradicts the files. A flag for a setting may
+//! override the files, because users want to ask what would happen if they changed that setting.
 
 use holdfast_products::Product;
 use holdfast_products::file::Claim;

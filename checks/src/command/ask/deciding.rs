@@ -1,7 +1,8 @@
 //! Finds the deciding settings of a *yes*: those for which another value changes the answer.
 //!
-//! No input proves what is in force on every server, so a *yes* lists these settings for the user to confirm. A setting is left out
-//! only if the model keeps the *yes* for its other values. A search that runs out of time therefore makes the list longer, not wrong.
+//! No input proves what is in force on every server, so a *yes* lists these settings for the user
+//! to confirm. A setting is left out only if the model keeps the *yes* for its other values. A
+//! search that runs out of time therefore makes the list longer, not wrong.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -12,7 +13,8 @@ use serde_json::{Value, json};
 use super::model::{Model, Outcome, relevant_flags};
 use super::scopes::Scope;
 
-/// The time limits for one variant. Most violations take milliseconds, so all variants get a short search before any gets a long one.
+/// The time limits for one variant. Most violations take milliseconds, so all variants get a short
+/// search before any gets a long one.
 const SHORT: Duration = Duration::from_millis(200);
 const LONG: Duration = Duration::from_secs(2);
 
@@ -79,7 +81,8 @@ pub(super) fn deciding(
             *outcome = trials.weakest(setting.name, &variants(chosen, setting), time);
         }
     }
-    // If either of two settings is enough, neither decides alone, but one of them has to be in force.
+    // If either of two settings is enough, neither decides alone, but one of them has to be in
+    // force.
     let mut harmless = Vec::new();
     for (setting, outcome) in all.iter_mut().filter(|(_, it)| *it == Outcome::Holds) {
         let pairs: Vec<_> = harmless.iter().flat_map(|it| variants(it, setting)).collect();
@@ -115,7 +118,8 @@ struct Trials<'a> {
     model: &'a Model<'a>,
     chosen: &'a Chosen<'static>,
     properties: &'a [&'static str],
-    /// The result of each search, its time limit and whether it reached that limit, by the protocol's flags and the property.
+    /// The result of each search, its time limit and whether it reached that limit, by the
+    /// protocol's flags and the property.
     known: BTreeMap<(Option<String>, &'static str), (Outcome, Duration, bool)>,
     /// The settings for which the latest search ran out of time.
     out_of_time: BTreeSet<&'static str>,
@@ -155,7 +159,8 @@ impl Trials<'_> {
         weakest
     }
 
-    /// Whether a *yes* about `variant` would be withheld, or have a further condition such as "while the only disk lasts".
+    /// Whether a *yes* about `variant` would be withheld, or have a further condition such as
+    /// "while the only disk lasts".
     fn has_a_new_condition(&self, variant: &Chosen<'_>) -> bool {
         let own = self.chosen.conditions().unwrap_or_default();
         variant.doubts().len() > self.chosen.doubts().len()

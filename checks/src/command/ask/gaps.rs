@@ -1,6 +1,7 @@
-//! Finds the facts that the input does not state, such as the number of servers. A configuration file can show that writes are lost,
-//! but never that they are safe. So the answer is *yes* (the guarantee holds) only if every fact is stated. It is *no* only if the
-//! violation occurs whatever the missing facts are.
+//! Finds the facts that the input does not state, such as the number of servers. A configuration
+//! file can show that writes are lost, but never that they are safe. So the answer is *yes* (the
+//! guarantee holds) only if every fact is stated. It is *no* only if the violation occurs whatever
+//! the missing facts are.
 
 use holdfast_products::{Chosen, Product, Setting};
 
@@ -17,7 +18,8 @@ pub(super) struct Gaps {
     pub(super) missing: Vec<Missing>,
     /// The sentence about the settings that a *yes* needs, but that may not be in force.
     pub(super) unconfirmed: Option<String>,
-    /// Whether the input allows the usual value of each missing fact, so that the explored deployment may be the user's.
+    /// Whether the input allows the usual value of each missing fact, so that the explored
+    /// deployment may be the user's.
     pub(super) may_be_usual: bool,
     /// The included files and parts of manifests that were not read.
     pub(super) skipped: Vec<String>,
@@ -27,7 +29,8 @@ pub(super) struct Gaps {
     pub(super) depends_on: Vec<String>,
     /// The properties that are violated whatever the missing facts are.
     pub(super) certain: Vec<&'static str>,
-    /// The deployment to explore. If a loss of writes is certain, it is the smallest one that shows the loss.
+    /// The deployment to explore. If a loss of writes is certain, it is the smallest one that shows
+    /// the loss.
     pub(super) shown: Chosen<'static>,
     /// The command line that states all facts.
     pub(super) command: String,
@@ -187,8 +190,8 @@ fn depends_on(
     all
 }
 
-/// The configuration lines that cause lost writes in `shown`, with their locations. If no line causes a loss by itself, returns all
-/// lines that weaken durability.
+/// The configuration lines that cause lost writes in `shown`, with their locations. If no line
+/// causes a loss by itself, returns all lines that weaken durability.
 pub(super) fn causes(
     (product, scope): (&Product, &Scope),
     shown: &Chosen<'_>,

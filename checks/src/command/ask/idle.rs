@@ -1,4 +1,5 @@
-//! Finds settings that had no effect on an answer. Such a setting is called idle: its other values lead to the same reachable states.
+//! Finds settings that had no effect on an answer. Such a setting is called idle: its other values
+//! lead to the same reachable states.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -37,7 +38,8 @@ const FAULTS: &[Fault] = &[
     ("clock-skew", |world| world.clock_skew = 0),
 ];
 
-/// The settings and faults that were chosen and made no difference in any world, each with a scenario where it does.
+/// The settings and faults that were chosen and made no difference in any world, each with a
+/// scenario where it does.
 pub(super) fn told(
     family: &Family,
     configuration: &Configuration,
@@ -63,8 +65,8 @@ fn elsewhere(family: &Family, configuration: &Configuration, setting: &Setting) 
     Some(format!("It matters{with}: {} explain {}", program(), nearest.name))
 }
 
-/// The faults that were asked for but that change no exhausted world of `decision`, such as clock skew where no replica
-/// reads a clock.
+/// The faults that were asked for but that change no exhausted world of `decision`, such as clock
+/// skew where no replica reads a clock.
 fn idle_faults(configuration: &Configuration, decision: &Decision, memory: u64) -> Vec<Setting> {
     let supervisor = Supervisor::new(memory);
     let idle = FAULTS.iter().filter_map(|(name, remove)| {
@@ -81,8 +83,8 @@ fn idle_faults(configuration: &Configuration, decision: &Decision, memory: u64) 
     idle.collect()
 }
 
-/// Whether a change `differs` in any of the worlds that were searched to their end, the smallest first. Each comparison
-/// is given the time that is left.
+/// Whether a change `differs` in any of the worlds that were searched to their end, the smallest
+/// first. Each comparison is given the time that is left.
 fn in_any_world(decision: &Decision, differs: &dyn Fn(&Workload, Duration) -> bool) -> bool {
     let mut worlds: Vec<_> = decision.found().collect();
     worlds.retain(|(_, judgement)| matches!(judgement.exploration.end, End::Exhausted));
@@ -94,8 +96,8 @@ fn in_any_world(decision: &Decision, differs: &dyn Fn(&Workload, Duration) -> bo
     })
 }
 
-/// The settings whose other values change no exhausted world of `decision`. The other values are the default and those
-/// that the table's scenarios use.
+/// The settings whose other values change no exhausted world of `decision`. The other values are
+/// the default and those that the table's scenarios use.
 fn idle_settings(
     family: &Family,
     configuration: &Configuration,
@@ -118,8 +120,8 @@ fn idle_settings(
     idle
 }
 
-/// The configurations with another value of `setting`. Those that are invalid together with the other settings are
-/// left out.
+/// The configurations with another value of `setting`. Those that are invalid together with the
+/// other settings are left out.
 fn alternatives(
     family: &Family,
     configuration: &Configuration,
@@ -139,7 +141,8 @@ fn alternatives(
     std::iter::once(configuration.with_usual(setting.flag)).chain(others).flatten().collect()
 }
 
-/// The numbers of reachable states and steps of a configuration in `environment` with the clients of `workload`.
+/// The numbers of reachable states and steps of a configuration in `environment` with the clients
+/// of `workload`.
 fn reached(
     configuration: &Configuration,
     workload: &Workload,

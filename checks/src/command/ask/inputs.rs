@@ -1,4 +1,5 @@
-//! Splits the inputs into parts that each describe one thing, such as a server, a topic or a connection.
+//! Splits the inputs into parts that each describe one thing, such as a server, a topic or a
+//! connection.
 
 use std::fs;
 use std::path::{Path, PathBuf};

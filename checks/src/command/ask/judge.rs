@@ -1,6 +1,7 @@
-//! `check ask table` tests `check ask` against the handwritten scenarios, by asking about each scenario's configuration. If a scenario
-//! violates a property, `check ask` must not answer that the property holds. If a property holds in a scenario, `check ask` must not
-//! report a violation that uses the same requests and faults.
+//! `check ask table` tests `check ask` against the handwritten scenarios, by asking about each
+//! scenario's configuration. If a scenario violates a property, `check ask` must not answer that
+//! the property holds. If a property holds in a scenario, `check ask` must not report a violation
+//! that uses the same requests and faults.
 
 use std::io::Write;
 use std::time::Duration;
@@ -57,8 +58,8 @@ pub enum Outcome {
     Found,
     /// Undecided or not tested.
     Open,
-    /// Holds, because `check ask` judges liveness after the faults have ended, while the scenario's faults last:
-    /// messages are not resent, or a link stays cut.
+    /// Holds, because `check ask` judges liveness after the faults have ended, while the scenario's
+    /// faults last: messages are not resent, or a link stays cut.
     NotRepeated,
     /// No answer: a setting of the scenario has no flag.
     NoFlag,
@@ -118,8 +119,8 @@ pub(super) fn execute(
     })
 }
 
-/// Runs `check ask` for the configuration of `entry`, and returns the outcome for each property that `entry`
-/// violates or shows to hold.
+/// Runs `check ask` for the configuration of `entry`, and returns the outcome for each property
+/// that `entry` violates or shows to hold.
 ///
 /// # Errors
 /// If its settings are invalid.
@@ -152,7 +153,8 @@ pub fn judge(
     let except = without_itself.then_some(entry.name);
     let mut decision = Decision::except(family, &configuration, &names, except)?;
     decision.run(time, resources);
-    // The answer says that it is not about updates that read first. Only additions can take effect twice.
+    // The answer says that it is not about updates that read first. Only additions can take effect
+    // twice.
     let reads_first = configuration.modifies_in_steps() && modifies(entry.clients);
     let is_excluded = |name: &str| {
         reads_first && Guarantee::called(name).is_some_and(|one| one != Guarantee::ExactlyOnce)
@@ -178,8 +180,8 @@ pub fn judge(
     Ok(claims.into_iter().map(outcome).collect())
 }
 
-/// Whether the faults of `entry` end, so that its liveness verdicts are comparable: links heal, and lost messages are
-/// resent. True for all other properties.
+/// Whether the faults of `entry` end, so that its liveness verdicts are comparable: links heal, and
+/// lost messages are resent. True for all other properties.
 fn is_over(entry: &Entry, name: &str) -> bool {
     let Environment { faults, cut, .. } = entry.environment;
     let FaultBudget { repeats, retries, losses, .. } = faults;
@@ -198,7 +200,8 @@ fn is_about_the_end(entry: &Entry, name: &str) -> bool {
     })
 }
 
-/// The configuration of `entry`, with the faults that its operator knows. `None` if a setting has no name.
+/// The configuration of `entry`, with the faults that its operator knows. `None` if a setting has
+/// no name.
 pub(in super::super) fn configuration(family: &Family, entry: &Entry) -> Option<Configuration> {
     let Environment { faults, clock_skew, jump_ticks, unnoticed, down, .. } = entry.environment;
     let known = [

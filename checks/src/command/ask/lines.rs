@@ -1,4 +1,5 @@
-//! Reassembles the configuration lines that a user pasted on the command line, which the shell may have split into words.
+//! Reassembles the configuration lines that a user pasted on the command line, which the shell may
+//! have split into words.
 
 use holdfast_products::file::pasted;
 use holdfast_products::{Product, is_same};

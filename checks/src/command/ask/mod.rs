@@ -58,7 +58,8 @@ const USUAL_TIME: Duration = Duration::from_mins(1);
 /// The caveat on a *yes* with `--only-small`.
 const ONLY_SMALL: &str = "With --only-small, no known way to break a guarantee was tried. Without that flag, the answer may be no.";
 
-/// Time limit for finding what to change, and the same where only the smallest worlds are asked about.
+/// Time limit for finding what to change, and the same where only the smallest worlds are asked
+/// about.
 const TIME_FOR_A_CURE: Duration = Duration::from_secs(10);
 const TIME_FOR_A_QUICK_CURE: Duration = Duration::from_secs(2);
 /// The time limit for finding safer settings for a product, which may need several changes.
@@ -91,7 +92,8 @@ impl Args for Ask {
                 .after_help(JUDGED)
         });
         let is_own = catalog::is_own();
-        // Products are translated to this project's protocols, so a catalog of one's own does not have them.
+        // Products are translated to this project's protocols, so a catalog of one's own does not
+        // have them.
         let products = product::commands().filter(|_| !is_own);
         let subcommands = of_families.chain(products).map(with_limits);
         command
@@ -219,7 +221,8 @@ impl Ask {
         self.answer(family, &configuration, (&words, &notes, unknown), (&cure, &deciding), out)
     }
 
-    /// The properties by which `scope` is compared with others. Keeping writes comes first, even if it is not asked about.
+    /// The properties by which `scope` is compared with others. Keeping writes comes first, even if
+    /// it is not asked about.
     fn compared(&self, model: &Model<'_>, scope: &Scope) -> Result<Vec<&'static str>, Failure> {
         let (family, configuration, _) = model.configured(&scope.chosen)?;
         let kept = Promise::Kept.property(family.name);
@@ -296,7 +299,8 @@ impl Ask {
         report.write(out)
     }
 
-    /// The time limit for finding safer settings. It shares `--time` with the main search, which took `used`.
+    /// The time limit for finding safer settings. It shares `--time` with the main search, which
+    /// took `used`.
     fn time_for_a_cure(&self, words: &Words, used: Duration) -> Duration {
         let usual = match words.product {
             _ if self.options.only_small => TIME_FOR_A_QUICK_CURE,

@@ -48,7 +48,8 @@ impl<'a> Model<'a> {
         Ok((family, configuration, translation))
     }
 
-    /// The result for each property, after a search of at `most` this long. Settings that cannot run together show nothing.
+    /// The result for each property, after a search of at `most` this long. Settings that cannot
+    /// run together show nothing.
     pub(super) fn outcomes(
         &self,
         chosen: &Chosen<'_>,
@@ -64,7 +65,8 @@ impl<'a> Model<'a> {
     pub(super) fn search(&self, chosen: &Chosen<'_>, names: &[&'static str]) -> Search {
         let prepared = || {
             let (family, configuration, _) = self.configured(chosen).ok()?;
-            // Other settings may be those of another family, which has another name for keeping writes.
+            // Other settings may be those of another family, which has another name for keeping
+            // writes.
             let names: Vec<_> =
                 names.iter().map(|name| promise::in_family(name, family.name)).collect();
             let decision =
@@ -122,7 +124,8 @@ impl Search {
     }
 }
 
-/// The protocol and those of its flags that can affect `property`. Settings with the same ones have the same result.
+/// The protocol and those of its flags that can affect `property`. Settings with the same ones have
+/// the same result.
 pub(super) fn relevant_flags(chosen: &Chosen<'_>, property: &str) -> Option<String> {
     let translation = chosen.translation().ok()?;
     let is_of_writes = promise::is_about_lost_writes(property);

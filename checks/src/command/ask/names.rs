@@ -1,4 +1,5 @@
-//! The names by which users accept what was skipped or not understood. An entry is such a name, usually followed by its place.
+//! The names by which users accept what was skipped or not understood. An entry is such a name,
+//! usually followed by its place.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +8,8 @@ pub(super) fn name_in(entry: &str) -> &str {
     entry.rsplit_once(" (").map_or(entry, |(name, _)| name)
 }
 
-/// A name without the characters that a shell interprets in double quotes, and without the commas that separate names.
+/// A name without the characters that a shell interprets in double quotes, and without the commas
+/// that separate names.
 pub(super) fn plain(name: &str) -> String {
     match name.replace(['$', '"', '`', '\\', '!', ','], "").trim() {
         "" => "unnamed".to_owned(),

@@ -1,4 +1,5 @@
-//! Defines the flags that all forms of `check ask` share. They set the limits, the properties to check, and the output format.
+//! Defines the flags that all forms of `check ask` share. They set the limits, the properties to
+//! check, and the output format.
 
 use std::path::PathBuf;
 
@@ -30,16 +31,20 @@ pub(super) struct Options {
     /// Asks about this property only. May be repeated.
     #[arg(long = "property", id = "property", value_name = "NAME")]
     pub(super) properties: Vec<String>,
-    /// Explores only the smallest scenarios. This is faster, but a guarantee that holds in them may still be violated in a larger one.
+    /// Explores only the smallest scenarios. This is faster, but a guarantee that holds in them may
+    /// still be violated in a larger one.
     #[arg(long)]
     pub(super) only_small: bool,
-    /// Skips the search for settings that prevent a violation. That search takes up to ten seconds, or up to thirty for a database.
+    /// Skips the search for settings that prevent a violation. That search takes up to ten seconds,
+    /// or up to thirty for a database.
     #[arg(long)]
     pub(super) no_advice: bool,
-    /// Prints every counterexample, instead of only the shortest one for the most important guarantee.
+    /// Prints every counterexample, instead of only the shortest one for the most important
+    /// guarantee.
     #[arg(long)]
     pub(super) traces: bool,
-    /// Also reports the internal invariants of the protocol, and lists every scenario that was explored.
+    /// Also reports the internal invariants of the protocol, and lists every scenario that was
+    /// explored.
     #[arg(long)]
     pub(super) all: bool,
     /// The output format.
@@ -48,8 +53,8 @@ pub(super) struct Options {
     /// Prints only the diagram of the main counterexample, in Mermaid syntax.
     #[arg(long, conflicts_with = "format")]
     pub(super) mermaid: bool,
-    /// Prints only the Rust source of a scenario with this name that asks the same question. You can paste it into a table of
-    /// scenarios.
+    /// Prints only the Rust source of a scenario with this name that asks the same question. You
+    /// can paste it into a table of scenarios.
     #[arg(long, value_name = "NAME", conflicts_with_all = ["format", "mermaid"])]
     pub(super) save: Option<String>,
     /// Opens the main counterexample in the browser, as `explore` does.
@@ -76,7 +81,8 @@ impl Options {
         self.format == Format::Text && !self.mermaid && self.save.is_none()
     }
 
-    /// Whether machine-readable output covers every property, and not only the guarantees to clients.
+    /// Whether machine-readable output covers every property, and not only the guarantees to
+    /// clients.
     pub(super) fn is_about_everything(&self) -> bool {
         self.properties.is_empty()
             && (self.all || self.traces || self.save.is_some() || self.format == Format::Json)

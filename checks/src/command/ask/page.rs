@@ -1,5 +1,5 @@
-//! Generates the manual's page "Your database", which shows what each database product guarantees with its usual and with its safest
-//! settings.
+//! Generates the manual's page "Your database", which shows what each database product guarantees
+//! with its usual and with its safest settings.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -205,7 +205,8 @@ pub(super) fn execute(
     Ok(if is_open { Status::Truncated } else { Status::Fine })
 }
 
-/// The paragraph above the counterexamples. Its anchor keeps an earlier address of the section valid.
+/// The paragraph above the counterexamples. Its anchor keeps an earlier address of the section
+/// valid.
 const WAYS: &str = "<a id=\"how-promises-break\"></a>Each *no* in the table links to one of these counterexamples.";
 
 const OPEN: &str = "not decided";

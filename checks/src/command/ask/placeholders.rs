@@ -1,5 +1,5 @@
-//! Builds the command that `check ask` suggests when it lacks the facts for an answer. The command repeats the user's input, and has a
-//! placeholder for each fact that the input does not state.
+//! Builds the command that `check ask` suggests when it lacks the facts for an answer. The command
+//! repeats the user's input, and has a placeholder for each fact that the input does not state.
 
 use holdfast_products::file::Claim;
 use holdfast_products::{Chosen, Product};
@@ -59,7 +59,8 @@ impl Missing {
     }
 }
 
-/// The question again, with the `missing` facts. Pasted lines may hold passwords, so their settings are repeated as flags.
+/// The question again, with the `missing` facts. Pasted lines may hold passwords, so their settings
+/// are repeated as flags.
 pub(super) fn command(
     (product, asked, scope): (&Product, &Asked, &Scope),
     missing: &[Missing],
@@ -72,7 +73,8 @@ pub(super) fn command(
     flags
         .extend(said.has_pasted_manifest.then_some(("config", "<the pasted manifest, as a file>")));
     flags.extend(asked.release.as_deref().map(|release| ("release", release)));
-    // A pasted setting that may not be in force gets a placeholder, because a flag would confirm it.
+    // A pasted setting that may not be in force gets a placeholder, because a flag would confirm
+    // it.
     let is_missing = |name: &str| missing.iter().any(|it| it.name == name);
     let typed = scope.given.iter().filter(|it| it.is_typed() && !is_missing(&it.name));
     let typed = typed.map(|it| (&*it.name, scope.chosen.get(&it.name)));

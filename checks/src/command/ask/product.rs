@@ -1,5 +1,5 @@
-//! The subcommands for database products, such as `check ask postgresql`. They translate a product's settings into the settings of one of
-//! Holdfast's protocols.
+//! The subcommands for database products, such as `check ask postgresql`. They translate a
+//! product's settings into the settings of one of Holdfast's protocols.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -80,7 +80,8 @@ pub(super) fn commands() -> impl Iterator<Item = Command> {
     })
 }
 
-/// The product with this name. Products are translated to this project's protocols, so a catalog of one's own has none.
+/// The product with this name. Products are translated to this project's protocols, so a catalog of
+/// one's own has none.
 pub(super) fn called(name: &str) -> Option<&'static Product> {
     find(name).filter(|_| !catalog::is_own())
 }
@@ -114,8 +115,8 @@ fn argument(setting: &'static Setting) -> Arg {
     if is_switch(setting) { argument.num_args(0..=1).default_missing_value("on") } else { argument }
 }
 
-/// The command line `words` with products and their settings in the spelling of this program: users write both as
-/// manuals do. `reenact` has no flags for settings, so they become pasted lines.
+/// The command line `words` with products and their settings in the spelling of this program: users
+/// write both as manuals do. `reenact` has no flags for settings, so they become pasted lines.
 pub(crate) fn spelt_out(words: Vec<OsString>) -> Vec<OsString> {
     let command = words.iter().position(|word| word == "ask" || word == "reenact");
     let found = command.and_then(|at| Some((at, find(words.get(at + 1)?.to_str()?)?)));
@@ -185,7 +186,8 @@ pub(super) struct Asked {
     pub(super) repeated: Vec<String>,
 }
 
-/// The settings in `matches`: those in files, then those in pasted lines, then flags. The last one counts.
+/// The settings in `matches`: those in files, then those in pasted lines, then flags. The last one
+/// counts.
 ///
 /// # Errors
 /// If a file cannot be read, or a value is invalid.
@@ -258,7 +260,8 @@ fn state_release(product: &Product, said: &mut Said, release: &str) -> Result<()
     let is_exact = said.implied.iter().all(|(it, _)| it.fact != RELEASE);
     let other = said.releases.iter().find(|(.., it)| is_exact && major(it) != major(release));
     let Some((.., other)) = other else { return Ok(()) };
-    // Relatives count their releases differently, and Galera's release is not that of the server around it.
+    // Relatives count their releases differently, and Galera's release is not that of the server
+    // around it.
     let is_own = |it: &str| !it.trim_start_matches(&format!("{}-", product.name)).contains('-');
     if is_own(other) && is_own(release) && product.name != "galera" {
         return Err(Failure::Usage(format!(
@@ -274,7 +277,8 @@ fn state_release(product: &Product, said: &mut Said, release: &str) -> Result<()
 /// Removes what the user has accepted by `names`, which are separated by commas.
 ///
 /// # Errors
-/// If a name is modelled or not in the input. A harmless one passes, so that a command still works once Holdfast knows that setting.
+/// If a name is modelled or not in the input. A harmless one passes, so that a command still works
+/// once Holdfast knows that setting.
 fn accept(product: &Product, said: &mut Said, names: &str) -> Result<(), Failure> {
     for name in names.split(',').map(str::trim).filter(|name| !name.is_empty()) {
         let count =

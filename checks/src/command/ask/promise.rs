@@ -1,4 +1,5 @@
-//! Describes guarantees to clients (`Promise` in the code) in words that need no knowledge of Holdfast.
+//! Describes guarantees to clients (`Promise` in the code) in words that need no knowledge of
+//! Holdfast.
 
 use holdfast_contract::consistency::Guarantee;
 use holdfast_family::invariants::NO_ACKNOWLEDGED_WRITE_IS_LOST;
@@ -12,8 +13,8 @@ use crate::verdict::Statement;
 /// The read guarantees that clients rely on: they see their own writes, and reads are current.
 const OF_READS: [Guarantee; 2] = [Guarantee::ReadYourWrites, Guarantee::Linearizable];
 
-/// The properties that a question is about by default: the most important one about updates, those of reads,
-/// and that of transactions where there are any.
+/// The properties that a question is about by default: the most important one about updates, those
+/// of reads, and that of transactions where there are any.
 pub(super) fn usual(configuration: &Configuration) -> Vec<&'static str> {
     let subjects = configuration.subjects();
     let first = |wanted| subjects.iter().find(|(_, subject)| *subject == wanted);

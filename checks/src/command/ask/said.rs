@@ -1,5 +1,6 @@
-//! Reads a database product's configuration files, the files that they include, and lines pasted on the command line. Each setting is
-//! classified as modelled, known to be irrelevant, or not understood.
+//! Reads a database product's configuration files, the files that they include, and lines pasted on
+//! the command line. Each setting is classified as modelled, known to be irrelevant, or not
+//! understood.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -70,7 +71,8 @@ pub(super) struct Said {
     pub(super) read: Vec<String>,
     /// The settings that are not understood, each with its place.
     pub(super) not_understood: Vec<String>,
-    /// Included files and parts of manifests that were not read, each with its place. Only their names accept them.
+    /// Included files and parts of manifests that were not read, each with its place. Only their
+    /// names accept them.
     pub(super) skipped: Vec<String>,
     /// What the input implies about facts, each with its place and the position of its input.
     pub(super) implied: Vec<(Implication, (String, usize))>,
@@ -196,7 +198,8 @@ impl Said {
         Ok(())
     }
 
-    /// Reads pasted lines. What is not understood is noted without its value, which may be a password.
+    /// Reads pasted lines. What is not understood is noted without its value, which may be a
+    /// password.
     ///
     /// # Errors
     /// If a value is invalid, or a name is a slip of the pen.
@@ -249,7 +252,8 @@ impl Said {
         Ok(())
     }
 
-    /// Reads a file of the current input. The first file gives the input its role, and is refused unless it is the product's.
+    /// Reads a file of the current input. The first file gives the input its role, and is refused
+    /// unless it is the product's.
     fn read_file(&mut self, product: &Product, file: &Path) -> Result<(), Failure> {
         let original = decoded(&fs::read(file).map_err(failed("reading", file))?);
         let foreign = || foreign_format(file, &original).map(|it| not_read(product, file, it));
@@ -371,7 +375,8 @@ impl Said {
         Ok(())
     }
 
-    /// Begins the statements about a server, topic or resource. If `scope` is empty, about all of the current files.
+    /// Begins the statements about a server, topic or resource. If `scope` is empty, about all of
+    /// the current files.
     fn enter(&mut self, scope: &str) {
         scope.clone_into(&mut self.scope);
         let input = self.inputs.last_mut().filter(|it| !it.scopes.contains(&self.scope));
@@ -380,8 +385,8 @@ impl Said {
         }
     }
 
-    /// Reads what the current file includes, if that is below the folder of the first one. Elsewhere, a copy of the file
-    /// would meet the files of another server.
+    /// Reads what the current file includes, if that is below the folder of the first one.
+    /// Elsewhere, a copy of the file would meet the files of another server.
     fn include(
         &mut self,
         product: &Product,
@@ -424,7 +429,8 @@ impl Said {
         self.read_file(product, file)
     }
 
-    /// The files that the user has passed for an `included` file or folder. They have its name, and are all in one folder.
+    /// The files that the user has passed for an `included` file or folder. They have its name, and
+    /// are all in one folder.
     fn copies(&self, included: &Path) -> Vec<PathBuf> {
         let mut all: Vec<_> = self.files.iter().map(PathBuf::from).collect();
         all.retain(|file| {
@@ -450,7 +456,8 @@ fn not_read(product: &Product, file: &Path, format: &str) -> Failure {
     ))
 }
 
-/// The error for a file in which no setting is known to be the product's. It has these `unknown` ones.
+/// The error for a file in which no setting is known to be the product's. It has these `unknown`
+/// ones.
 fn no_known_setting(product: &Product, file: &Path, unknown: &[String]) -> Failure {
     let (file, name, usual) = (file.display(), product.words.name, product.file.0);
     if !unknown.is_empty() && unknown.iter().all(|entry| name_in(entry).is_empty()) {
@@ -483,7 +490,8 @@ fn refuse_a_slip(product: &Product, name: &str) -> Result<(), Failure> {
     }
 }
 
-/// Text in UTF-8 or UTF-16, with any line ends. Comments are often in other encodings, settings are in ASCII.
+/// Text in UTF-8 or UTF-16, with any line ends. Comments are often in other encodings, settings are
+/// in ASCII.
 fn decoded(bytes: &[u8]) -> String {
     #[cfg(feature = "judge")]
     let text = holdfast_judge::input::decode(bytes.to_vec()).ok();

@@ -1,7 +1,9 @@
-//! Combines the inputs into scopes. A scope is the settings of one topic, resource or client on one server.
+//! Combines the inputs into scopes. A scope is the settings of one topic, resource or client on one
+//! server.
 //!
-//! Inputs with the same role are alternatives: three files are three servers, so a safe file never supplies what another one lacks.
-//! Inputs with different roles are layered as the product layers them. For example, a topic overrides its broker.
+//! Inputs with the same role are alternatives: three files are three servers, so a safe file never
+//! supplies what another one lacks. Inputs with different roles are layered as the product layers
+//! them. For example, a topic overrides its broker.
 
 use std::ffi::OsStr;
 
@@ -136,8 +138,9 @@ fn servers<'a>(files: &[Part<'a>], containers: &[Part<'a>]) -> Vec<Stack<'a>> {
 
 /// The ways in which `parts`, which are either overrides or outputs, may apply to `server`.
 ///
-/// A part in the folder of some servers belongs to one of those. Overrides that can belong to no other server apply together. The
-/// remaining parts are alternatives. Unless there is one for every server that they may belong to, `server` may have none of them.
+/// A part in the folder of some servers belongs to one of those. Overrides that can belong to no
+/// other server apply together. The remaining parts are alternatives. Unless there is one for every
+/// server that they may belong to, `server` may have none of them.
 fn layers<'a>(
     (product, said): (&Product, &Said),
     server: &Stack<'a>,
@@ -169,15 +172,16 @@ fn layers<'a>(
     alternatives.iter().flat_map(|it| orders(said, &[&together[..], it].concat(), &[])).collect()
 }
 
-/// Whether the folder of `part` has the product's usual file, or a file with the same name as that of `server`.
+/// Whether the folder of `part` has the product's usual file, or a file with the same name as that
+/// of `server`.
 fn is_beside_a_main_file(product: &Product, server: &Stack<'_>, part: &Part<'_>) -> bool {
     let names = server.iter().filter_map(|it| it.input.file.file_name());
     !server.is_empty()
         && names.chain([OsStr::new(product.file.0)]).any(|name| part.folder().join(name).is_file())
 }
 
-/// The orders of `parts` that may give different values, since nothing shows which override came last. Later parts have already
-/// overridden the `settled` settings.
+/// The orders of `parts` that may give different values, since nothing shows which override came
+/// last. Later parts have already overridden the `settled` settings.
 fn orders<'a>(said: &Said, parts: &[Part<'a>], settled: &[&str]) -> Vec<Stack<'a>> {
     let open = |part: &Part<'_>| {
         let own = said.settings.iter().filter(|it| part.has(it.input, &it.scope));
@@ -235,7 +239,8 @@ fn given(product: &Product, said: &Said, stack: &Stack<'_>) -> Vec<Given> {
     all
 }
 
-/// Marks Patroni's synchronous mode as unconfirmed if the files turn it on, but the outputs show no synchronous standby.
+/// Marks Patroni's synchronous mode as unconfirmed if the files turn it on, but the outputs show no
+/// synchronous standby.
 fn question_synchronous_mode(said: &Said, all: &mut [Given]) {
     let is_on = |it: &Given| it.name == "synchronous-mode" && it.value != "false";
     let has_standby = said.inputs.iter().filter_map(|it| it.names_a_standby).max();

@@ -1,8 +1,10 @@
-//! Shares one time limit among several searches, so that a long search cannot keep a short one from finishing.
+//! Shares one time limit among several searches, so that a long search cannot keep a short one from
+//! finishing.
 
 use std::time::Duration;
 
-/// The time limit of each first turn. A loss is found quickly, and then no safe scope needs its long search.
+/// The time limit of each first turn. A loss is found quickly, and then no safe scope needs its
+/// long search.
 const FIRST_SLICE: Duration = Duration::from_millis(500);
 
 /// The state of a search after its turn.
@@ -18,7 +20,8 @@ pub(super) fn share(time: Duration, count: usize) -> Duration {
     time / u32::try_from(count).unwrap_or(u32::MAX).max(1)
 }
 
-/// Runs `count` searches in rounds. In a round, all unfinished searches get the same slice of time, which doubles for the next round.
+/// Runs `count` searches in rounds. In a round, all unfinished searches get the same slice of time,
+/// which doubles for the next round.
 pub(super) fn take_turns(
     count: usize,
     time_left: impl Fn() -> Duration,

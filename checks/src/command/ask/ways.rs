@@ -1,4 +1,5 @@
-//! `check ask ways` regenerates the table of known counterexamples, which `check ask` tries on the user's configuration.
+//! `check ask ways` regenerates the table of known counterexamples, which `check ask` tries on the
+//! user's configuration.
 
 use std::io::Write;
 

@@ -46,7 +46,8 @@ impl Candidate<'_> {
     }
 }
 
-/// The weakest of the scopes that are asked about. The first of a scope's `properties` is about keeping writes.
+/// The weakest of the scopes that are asked about. The first of a scope's `properties` is about
+/// keeping writes.
 pub(super) fn weakest<'a>(
     model: &Model<'_>,
     (product, asked): (&Product, &'a Asked),

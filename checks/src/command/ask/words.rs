@@ -1,5 +1,6 @@
-//! Adapts the wording of an answer of `check ask` to its reader. Replicas are named by their roles instead of their numbers, and a
-//! database product's own terms replace Holdfast's terms, for example "primary" for "leader".
+//! Adapts the wording of an answer of `check ask` to its reader. Replicas are named by their roles
+//! instead of their numbers, and a database product's own terms replace Holdfast's terms, for
+//! example "primary" for "leader".
 
 use holdfast_cluster::{Address, Moment, Story, Violation};
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -34,7 +35,8 @@ pub(super) struct Words {
     phrases: &'static [(&'static str, &'static str)],
 }
 
-/// The cause of a violation. A read that only contradicts an earlier read misses no acknowledged write.
+/// The cause of a violation. A read that only contradicts an earlier read misses no acknowledged
+/// write.
 pub(super) fn cause(violation: &Violation) -> Option<&str> {
     let is_undone = violation.what.matches(" read ").count() > 1;
     let why = violation.why.as_deref()?;
@@ -84,7 +86,8 @@ impl Words {
         }
     }
 
-    /// A `sentence` that begins with the subject and its verb, as one about the design and its condition.
+    /// A `sentence` that begins with the subject and its verb, as one about the design and its
+    /// condition.
     pub(super) fn of_design(&self, sentence: String) -> String {
         let rest =
             sentence.strip_prefix(&self.subject).and_then(|it| it.trim_start().split_once("s "));

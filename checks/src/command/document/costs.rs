@@ -1,4 +1,5 @@
-//! Generates the table of what a write and a read cost in the model while nothing fails: message delays, messages and disk syncs.
+//! Generates the table of what a write and a read cost in the model while nothing fails: message
+//! delays, messages and disk syncs.
 
 use crate::describe::configuration;
 use crate::report::{Outcome, cell, markdown_table};

@@ -1,4 +1,5 @@
-//! The generators of the manual's generated sections. The marker that opens a section names its generator and the arguments.
+//! The generators of the manual's generated sections. The marker that opens a section names its
+//! generator and the arguments.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -53,7 +54,8 @@ pub(super) enum Generator {
     Table(fn(&[&Outcome<'_>]) -> String, Vec<&'static str>),
     /// The counterexample to a property of a scenario: as a diagram, or as a list of steps.
     Counterexample(fn(&Judged, &Trace) -> String, &'static str, usize),
-    /// Text that needs no search, such as a part of a specification, or recorded results of benchmarks and mutation testing.
+    /// Text that needs no search, such as a part of a specification, or recorded results of
+    /// benchmarks and mutation testing.
     Known(String),
 }
 

@@ -1,5 +1,5 @@
-//! Puts the tables of `check atlas` into the manual. They are generated from recorded results, because exploring all their
-//! configurations takes minutes.
+//! Puts the tables of `check atlas` into the manual. They are generated from recorded results,
+//! because exploring all their configurations takes minutes.
 
 use std::path::{Path, PathBuf};
 

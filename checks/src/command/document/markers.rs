@@ -1,4 +1,5 @@
-//! Parses a page of the manual into hand-written text and generated sections. A generated section is enclosed by two markers.
+//! Parses a page of the manual into hand-written text and generated sections. A generated section
+//! is enclosed by two markers.
 
 use std::mem::take;
 use std::path::PathBuf;
@@ -84,7 +85,8 @@ impl Page {
         self.sections.iter()
     }
 
-    /// The text of the page, with the body of each section replaced by the corresponding element of `written`.
+    /// The text of the page, with the body of each section replaced by the corresponding element of
+    /// `written`.
     pub(super) fn with(&self, written: &[String]) -> String {
         let parts = self.sections().zip(written).flat_map(|(section, new)| [&section.before, new]);
         parts.chain([&self.rest]).map(String::as_str).collect()

@@ -1,5 +1,5 @@
-//! The recorded results of `check bench`. Benchmark results depend on the machine, so `check document` does not measure again. It only
-//! checks that the manual matches the record.
+//! The recorded results of `check bench`. Benchmark results depend on the machine, so
+//! `check document` does not measure again. It only checks that the manual matches the record.
 
 use std::path::{Path, PathBuf};
 

@@ -1,6 +1,8 @@
-//! `check document`: checks that the generated sections of the manual match the current results, or rewrites them.
+//! `check document`: checks that the generated sections of the manual match the current results, or
+//! rewrites them.
 //!
-//! Numbers of states, traces and tables are generated between markers in the pages, so that no measured value is typed by hand.
+//! Numbers of states, traces and tables are generated between markers in the pages, so that no
+//! measured value is typed by hand.
 
 mod costs;
 mod generate;
@@ -41,8 +43,8 @@ pub struct Document {
     /// Rewrites the sections that are out of date.
     #[arg(long)]
     write: bool,
-    /// Selects the scenarios to explore. The results of the other scenarios are read from checks/recorded/thorough.json, which
-    /// `--write --tier all` rewrites.
+    /// Selects the scenarios to explore. The results of the other scenarios are read from
+    /// checks/recorded/thorough.json, which `--write --tier all` rewrites.
     #[arg(long, value_enum, default_value_t)]
     tier: Tiers,
     /// The folder with README.md and spec-docs [default: the nearest with a Cargo.lock].
@@ -69,7 +71,8 @@ impl Document {
         }
         interrupt::listen();
         let mut outcomes = explore(fresh, &self.limits, false);
-        // A thorough scenario may run out of time or memory. The page then reports it as not decided.
+        // A thorough scenario may run out of time or memory. The page then reports it as not
+        // decided.
         let is_told = |outcome: &&Outcome<'_>| match outcome.judgement.status() {
             Status::Fine => true,
             Status::Truncated => outcome.entry.tier == Tier::Thorough,

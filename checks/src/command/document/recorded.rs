@@ -1,5 +1,5 @@
-//! The recorded results of the large scenarios (called *thorough*). Those scenarios take too long to explore each time that the manual
-//! is checked.
+//! The recorded results of the large scenarios (called *thorough*). Those scenarios take too long
+//! to explore each time that the manual is checked.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -22,7 +22,8 @@ pub struct Records(BTreeMap<String, Record>);
 /// The recorded result of one scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Record {
-    /// The scenario's definition when it was recorded. The record is stale if the definition has changed.
+    /// The scenario's definition when it was recorded. The record is stale if the definition has
+    /// changed.
     put_as: String,
     states: usize,
     depth: Option<usize>,
@@ -46,8 +47,8 @@ impl Records {
         files::write_json(&root.join(FILE), self)
     }
 
-    /// Records an outcome. Returns whether the record changes. A truncated search never replaces a complete or larger
-    /// one.
+    /// Records an outcome. Returns whether the record changes. A truncated search never replaces a
+    /// complete or larger one.
     pub(super) fn update(&mut self, outcome: &Outcome<'_>) -> bool {
         let Outcome { entry, judgement } = outcome;
         let path = |judged: &Judged| {
@@ -73,10 +74,12 @@ impl Records {
         !is_known
     }
 
-    /// The recorded outcome of a scenario. Its paths are replayed, so that traces have today's wording.
+    /// The recorded outcome of a scenario. Its paths are replayed, so that traces have today's
+    /// wording.
     ///
     /// # Errors
-    /// If there is no record, the scenario has changed since, or a recorded path no longer reproduces its result.
+    /// If there is no record, the scenario has changed since, or a recorded path no longer
+    /// reproduces its result.
     pub fn outcome<'a>(&self, entry: &'a Entry) -> Result<Outcome<'a>, Failure> {
         let stale = |why: &str| {
             let fix = format!("{} --tier all", super::REWRITE);

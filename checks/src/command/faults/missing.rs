@@ -1,8 +1,8 @@
-//! Suggests a scenario for a mutant that no scenario detects. It looks for a scenario in which a property is violated with the mutant,
-//! but holds without it.
+//! Suggests a scenario for a mutant that no scenario detects. It looks for a scenario in which a
+//! property is violated with the mutant, but holds without it.
 //!
-//! Small variations of the existing scenarios are explored first. Random walks come second, because they reach deeper states but can miss
-//! a violation.
+//! Small variations of the existing scenarios are explored first. Random walks come second, because
+//! they reach deeper states but can miss a violation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -25,14 +25,16 @@ const STEPS: u16 = 100;
 /// The configurations of the scenarios, with the properties that hold in them without a mutant.
 pub(super) struct Questions {
     folder: PathBuf,
-    /// For each family with its flags, the properties that random walks do not violate. They are computed on first use.
+    /// For each family with its flags, the properties that random walks do not violate. They are
+    /// computed on first use.
     known: BTreeMap<Vec<String>, Option<Vec<&'static str>>>,
     nearby: Vec<Nearby>,
     /// The violations in variations of the scenarios that also occur without a mutant.
     violated: Vec<Place>,
 }
 
-/// Identifies a property in a variation of a scenario. It is passed to and from the mutant's process.
+/// Identifies a property in a variation of a scenario. It is passed to and from the mutant's
+/// process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Place {
     configuration: usize,
@@ -54,7 +56,8 @@ impl Place {
     }
 }
 
-/// Prints the first violation in a variation that is not `known`, as a [`Place`] and as a scenario called `name`.
+/// Prints the first violation in a variation that is not `known`, as a [`Place`] and as a scenario
+/// called `name`.
 pub(super) fn seek(name: &str, known: &[Place], out: &mut dyn Write) -> Result<(), Failure> {
     for (configuration, nearby) in Nearby::each(&families())?.iter().enumerate() {
         let here = known.iter().filter(|place| place.configuration == configuration);
@@ -86,7 +89,8 @@ impl Questions {
         Ok(Self { folder: folder.to_owned(), known, nearby, violated: Vec::new() })
     }
 
-    /// Looks for a scenario whose claims hold without the mutant and fail with it. Returns its Rust source.
+    /// Looks for a scenario whose claims hold without the mutant and fail with it. Returns its Rust
+    /// source.
     ///
     /// # Errors
     /// If the mutant's program cannot be started, or a scenario's configuration is invalid.
@@ -161,7 +165,8 @@ fn kept_without_a_fault(words: &[String]) -> Result<Vec<&'static str>, String> {
     Ok(names.into_iter().filter(|name| !walks.found.contains_key(name)).collect())
 }
 
-/// Changes `violated` to `holds` in a scenario that a mutant has printed, so that its claims fit the correct protocol.
+/// Changes `violated` to `holds` in a scenario that a mutant has printed, so that its claims fit
+/// the correct protocol.
 fn without_the_fault(saved: &str) -> String {
     let mut is_violated = false;
     let mut text = String::new();

@@ -1,4 +1,5 @@
-//! The command `faults`: mutation testing for a protocol in a user's own package. It reports which bugs the package's scenarios detect.
+//! The command `faults`: mutation testing for a protocol in a user's own package. It reports which
+//! bugs the package's scenarios detect.
 
 use std::collections::BTreeSet;
 use std::env;
@@ -57,10 +58,12 @@ pub struct Faults {
     /// The time after which a search that hangs is ended. Such a search has detected nothing.
     #[arg(long, value_name = "TIME", default_value = "2m")]
     time: String,
-    /// For a program with a fault: explores the scenarios that its input names, and prints the results.
+    /// For a program with a fault: explores the scenarios that its input names, and prints the
+    /// results.
     #[arg(long, hide = true)]
     work: bool,
-    /// For a program with a fault: looks for what it violates near the scenarios, and prints a scenario of this name.
+    /// For a program with a fault: looks for what it violates near the scenarios, and prints a
+    /// scenario of this name.
     #[arg(long, value_name = "NAME", hide = true)]
     seek: Option<String>,
     /// What is violated without the fault, too.

@@ -1,8 +1,8 @@
-//! Builds small variations of the existing scenarios: with one more kind of fault, one more write or one more replica, or with two
-//! successive leaders.
+//! Builds small variations of the existing scenarios: with one more kind of fault, one more write
+//! or one more replica, or with two successive leaders.
 //!
-//! A bug often shows only with one fault that the relevant scenario lacks, such as a duplicated message. Most bugs in elections show only
-//! with two leaders whose logs differ.
+//! A bug often shows only with one fault that the relevant scenario lacks, such as a duplicated
+//! message. Most bugs in elections show only with two leaders whose logs differ.
 
 use std::collections::BTreeMap;
 
@@ -36,7 +36,8 @@ type Variation = (&'static str, Environment, &'static [Client]);
 
 type Count = fn(&mut FaultBudget) -> &mut u8;
 
-/// The kinds of faults that break invariants. Lost messages and dead replicas look like late messages.
+/// The kinds of faults that break invariants. Lost messages and dead replicas look like late
+/// messages.
 const KINDS: [Count; 10] = [
     |faults| &mut faults.repeats,
     |faults| &mut faults.suspicions,
@@ -177,13 +178,15 @@ impl Nearby {
             Some(trace) if broken.property != ANSWERED => {
                 saved.smallest(&world.case, (broken.property, trace), &resources, is_told)
             }
-            // Do not shrink: a correct protocol needs the retransmissions that this trace does not use.
+            // Do not shrink: a correct protocol needs the retransmissions that this trace does not
+            // use.
             Some(_) | None => Some(saved.whole(world, is_told)),
         }
     }
 }
 
-/// The variations of `entries`, those with the fewest requests first. `faults` has the kinds that may be added.
+/// The variations of `entries`, those with the fewest requests first. `faults` has the kinds that
+/// may be added.
 fn near(entries: &[&Entry], mut faults: FaultBudget) -> Vec<Variation> {
     let mut worlds: Vec<Variation> = Vec::new();
     for entry in entries {
@@ -220,8 +223,8 @@ fn ways(entries: &[&Entry], worlds: Vec<Variation>) -> Vec<Way> {
     worlds.into_iter().flat_map(of_generated).collect()
 }
 
-/// Liveness variations of `entries`, with one lost message and unlimited retransmissions and retries. Each also has a version in which
-/// clients may ask any replica.
+/// Liveness variations of `entries`, with one lost message and unlimited retransmissions and
+/// retries. Each also has a version in which clients may ask any replica.
 fn losses(entries: &[&Entry]) -> Vec<Way> {
     let faults = FaultBudget { losses: 1, ..FaultBudget::NONE };
     let environment = Environment { faults, ..Environment::CALM }.repeating().retrying();
@@ -245,8 +248,9 @@ fn finite(environment: Environment) -> Environment {
     Environment { faults, network, stability: Stability::NONE, ..environment }
 }
 
-/// A scenario with two successive leaders that cannot reach each other. The first has two uncommitted updates, and the second has one.
-/// A third replica then has to choose between their logs.
+/// A scenario with two successive leaders that cannot reach each other. The first has two
+/// uncommitted updates, and the second has one. A third replica then has to choose between their
+/// logs.
 fn two_leaders(entries: &[&Entry]) -> Option<Variation> {
     let steps = entries.iter().flat_map(|entry| entry.clients).flat_map(|client| client.script);
     let mut updates = Vec::new();

@@ -1,4 +1,5 @@
-//! Builds a copy of the user's package that contains the mutants. The copy reuses the dependencies that are already compiled.
+//! Builds a copy of the user's package that contains the mutants. The copy reuses the dependencies
+//! that are already compiled.
 
 use std::collections::BTreeMap;
 use std::env;
@@ -75,7 +76,8 @@ impl Package {
         Ok((sources, program))
     }
 
-    /// Builds a separate program for a mutant that cannot be switched at runtime. The inner error says why the mutant is unusable.
+    /// Builds a separate program for a mutant that cannot be switched at runtime. The inner error
+    /// says why the mutant is unusable.
     pub(super) fn with(&self, fault: &Fault) -> Result<Result<Mutant, Fate>, String> {
         self.write(&BTreeMap::new())?;
         let unusable = match fault.put_into(&self.copy())? {
@@ -119,7 +121,8 @@ impl Package {
     }
 }
 
-/// Adapts a manifest to a copy of its package. Also returns the new name of the program, which must not overwrite the original.
+/// Adapts a manifest to a copy of its package. Also returns the new name of the program, which must
+/// not overwrite the original.
 fn moved(manifest: &str, folder: &Path) -> Result<(String, String), String> {
     let mut manifest: Table = manifest.parse().map_err(|error| format!("Cargo.toml: {error}"))?;
     for (name, value) in &mut manifest {

@@ -1,5 +1,5 @@
-//! Builds small variations of a scenario's clients. In one variation, each request may go to any replica. In the other, each update is
-//! followed by a second update.
+//! Builds small variations of a scenario's clients. In one variation, each request may go to any
+//! replica. In the other, each update is followed by a second update.
 
 use holdfast_cluster::{Ask, At, Client, Step};
 
@@ -22,7 +22,8 @@ pub(super) fn twice(clients: &[Client]) -> &'static [Client] {
     })
 }
 
-/// Applies `edit` to each step. The leak is bounded, because each scenario has only a few variations.
+/// Applies `edit` to each step. The leak is bounded, because each scenario has only a few
+/// variations.
 fn edited(clients: &[Client], edit: fn(Step) -> Vec<Step>) -> &'static [Client] {
     let edited = clients.iter().map(|client| {
         let script: Vec<_> = client.script.iter().copied().flat_map(edit).collect();

@@ -1,4 +1,5 @@
-//! Explores the quick scenarios with a mutant. The searches run in other processes, because a mutant may crash the process.
+//! Explores the quick scenarios with a mutant. The searches run in other processes, because a
+//! mutant may crash the process.
 
 use std::io::Write;
 use std::path::Path;
@@ -102,7 +103,8 @@ impl<'a> Searches<'a> {
         Ok(searches)
     }
 
-    /// The result of `mutant`, and whether every search finished. The first scenario that detects the mutant is named.
+    /// The result of `mutant`, and whether every search finished. The first scenario that detects
+    /// the mutant is named.
     pub(super) fn fate(&self, mutant: &Mutant) -> Result<(Fate, bool), String> {
         let mut unfinished = None;
         let workers = Vec::from_iter((0..cores()).map(|_| Mutex::new(self.worker(mutant))));

@@ -1,5 +1,5 @@
-//! `check judge`: checks recorded histories. If a history of Holdfast nodes violates a guarantee, `--save` turns the violation into a
-//! scenario.
+//! `check judge`: checks recorded histories. If a history of Holdfast nodes violates a guarantee,
+//! `--save` turns the violation into a scenario.
 
 mod requests;
 mod run;
@@ -30,8 +30,8 @@ use search::Broken;
 pub struct Judge {
     #[command(flatten)]
     histories: holdfast_judge::command::Judge,
-    /// Prints only the Rust source of the smallest scenario that breaks the same guarantee, under this name. The history has to come
-    /// from a Holdfast cluster whose nodes wrote traces
+    /// Prints only the Rust source of the smallest scenario that breaks the same guarantee, under
+    /// this name. The history has to come from a Holdfast cluster whose nodes wrote traces
     #[arg(long, value_name = "NAME", requires = "cluster", requires = "traces")]
     save: Option<String>,
     /// The cluster file of the nodes that produced the history
@@ -108,7 +108,8 @@ fn save(
     Ok(Status::Differs)
 }
 
-/// The violated guarantee with its evidence, or the reason why there is no scenario for the history.
+/// The violated guarantee with its evidence, or the reason why there is no scenario for the
+/// history.
 fn broken<'a>(
     history: &History,
     judgement: &'a Judgement,

@@ -10,8 +10,8 @@ use holdfast_judge::value::Value;
 /// The names of keys in scenarios.
 const KEYS: [&str; 3] = ["x", "y", "z"];
 
-/// The clients that show the violation, each with its operations in order, without the first `skipped` operations. They
-/// may ask any replica. Keys and values get short names.
+/// The clients that show the violation, each with its operations in order, without the first
+/// `skipped` operations. They may ask any replica. Keys and values get short names.
 pub(super) fn clients(
     history: &History,
     evidence: &Evidence,

@@ -1,4 +1,5 @@
-//! Reconstructs the configuration and the faults of a real run, from its cluster file and the traces of its nodes.
+//! Reconstructs the configuration and the faults of a real run, from its cluster file and the
+//! traces of its nodes.
 
 use std::path::PathBuf;
 
@@ -24,8 +25,8 @@ pub(super) struct Faults {
 }
 
 impl Faults {
-    /// Converts the faults into limits, capped at the given numbers. Nodes always repeat messages, and requests of clients that wait for an
-    /// answer.
+    /// Converts the faults into limits, capped at the given numbers. Nodes always repeat messages,
+    /// and requests of clients that wait for an answer.
     pub(super) fn limits(&self, [crashes, suspicions, others]: [u64; 3]) -> Settings {
         let faults = [
             ("crashes", self.restarts.min(crashes)),

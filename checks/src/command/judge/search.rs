@@ -14,10 +14,12 @@ use crate::explore::{Sought, Supervisor, Trace};
 use crate::schedule::Resources;
 use crate::walks::{Gait, walk};
 
-/// The limits on crashes, suspicions and other faults for the small scenarios that are explored first.
+/// The limits on crashes, suspicions and other faults for the small scenarios that are explored
+/// first.
 const FEW: [[u64; 3]; 4] = [[0, 0, 0], [0, 1, 0], [1, 1, 0], [1, 1, 1]];
 
-/// The limits for the last scenario, which gets random walks. More faults would hide the ones that matter.
+/// The limits for the last scenario, which gets random walks. More faults would hide the ones that
+/// matter.
 const MANY: [u64; 3] = [3, 3, 3];
 
 /// The maximum number of steps in a walk.
@@ -33,7 +35,8 @@ pub(super) struct Broken<'a> {
     pub(super) policies: (&'static str, Settings),
     pub(super) faults: Faults,
     pub(super) guarantee: Guarantee,
-    /// The clients whose requests show the violation: first with the last requests only, then with all.
+    /// The clients whose requests show the violation: first with the last requests only, then with
+    /// all.
     pub(super) clients: [Vec<Client>; 2],
 }
 

@@ -16,7 +16,8 @@ use crate::verdict::Status;
 /// A counterexample with at most this many facts is always printed whole.
 const FEW_FACTS: usize = 24;
 
-/// Prints the state before the step, the step, and its changes. With `all`, irrelevant facts are printed too.
+/// Prints the state before the step, the step, and its changes. With `all`, irrelevant facts are
+/// printed too.
 pub(super) fn print_counterexample(
     found: &Counterexample,
     all: bool,

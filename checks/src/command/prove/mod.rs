@@ -1,4 +1,5 @@
-//! `check prove`: proves the theorems, which hold for any number of replicas, and prints their statements.
+//! `check prove`: proves the theorems, which hold for any number of replicas, and prints their
+//! statements.
 
 mod counterexample;
 mod trial;
@@ -25,19 +26,24 @@ use counterexample::{draw_it, print_counterexample};
 /// Options of `check prove`.
 #[derive(Args, Debug)]
 pub struct Prove {
-    /// The theorem to prove. Its statements and the safeguards that it needs are printed too [default: prove all theorems].
+    /// The theorem to prove. Its statements and the safeguards that it needs are printed too
+    /// [default: prove all theorems].
     theorem: Option<String>,
-    /// Removes a safeguard or an assumption from the theorem, and shows a step that breaks the proof without it.
+    /// Removes a safeguard or an assumption from the theorem, and shows a step that breaks the
+    /// proof without it.
     #[arg(long, value_name = "SAFEGUARD", requires = "theorem")]
     without: Option<String>,
-    /// Before the proof, evaluates the theorem's statements in the reachable states of small clusters. A false statement is refuted
-    /// with a trace. If a statement is true there but cannot be proved, the invariant is too weak and needs a further statement.
+    /// Before the proof, evaluates the theorem's statements in the reachable states of small
+    /// clusters. A false statement is refuted with a trace. If a statement is true there but cannot
+    /// be proved, the invariant is too weak and needs a further statement.
     #[arg(long = "try", requires = "theorem", conflicts_with = "without")]
     tries: bool,
-    /// Writes the proof obligations of each theorem to an SMT-LIB 2 file in this folder, so that another solver can confirm them.
+    /// Writes the proof obligations of each theorem to an SMT-LIB 2 file in this folder, so that
+    /// another solver can confirm them.
     #[arg(long, value_name = "DIR", conflicts_with = "theorem")]
     smtlib: Option<PathBuf>,
-    /// Prints the theorem's formulas, and every fact of a counterexample instead of only the relevant facts.
+    /// Prints the theorem's formulas, and every fact of a counterexample instead of only the
+    /// relevant facts.
     #[arg(long)]
     all: bool,
     #[command(flatten)]
@@ -105,7 +111,8 @@ impl Prove {
         self.reachable(&families, theorem, safeguard, out)
     }
 
-    /// Prints the counterexample of a scenario without `safeguard`, which shows that the real code needs the safeguard too.
+    /// Prints the counterexample of a scenario without `safeguard`, which shows that the real code
+    /// needs the safeguard too.
     fn reachable(
         &self,
         families: &[Family],
@@ -114,7 +121,8 @@ impl Prove {
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let mut entries = family_of(families, theorem).into_iter().flat_map(Family::entries);
-        // An assumption about the environment cannot be switched off in the protocol, so its scenario is found by name.
+        // An assumption about the environment cannot be switched off in the protocol, so its
+        // scenario is found by name.
         let lacks_it = |entry: &&Entry| {
             entry.without == [safeguard] || entry.name.strip_prefix("without-") == Some(safeguard)
         };
@@ -226,7 +234,8 @@ fn explain(
     Ok(status_of(&tried.proof))
 }
 
-/// Prints the terms of a theorem with their definitions, and then its statements under their headings.
+/// Prints the terms of a theorem with their definitions, and then its statements under their
+/// headings.
 fn write_statements(theorem: &Theorem, out: &mut dyn Write) -> Result<(), Failure> {
     let item = |text: &str| wrap_whole(text, width().saturating_sub(4)).join("\n    ");
     let terms = theorem.terms();

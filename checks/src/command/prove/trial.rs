@@ -1,4 +1,5 @@
-//! `check prove NAME --try`: evaluates a theorem's statements in the reachable states of small clusters, before it tries to prove them.
+//! `check prove NAME --try`: evaluates a theorem's statements in the reachable states of small
+//! clusters, before it tries to prove them.
 
 use std::collections::BTreeSet;
 use std::io::Write;

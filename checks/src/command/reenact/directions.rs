@@ -1,4 +1,5 @@
-//! Writes the input for `node reenact`: the scenario's configuration in the format of a cluster file, and the steps of the trace.
+//! Writes the input for `node reenact`: the scenario's configuration in the format of a cluster
+//! file, and the steps of the trace.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +13,8 @@ use crate::catalog::{Entry, Family, is_own};
 use crate::command::ask::judge;
 use crate::family::Setting;
 
-/// The default deadline of a leaderless coordinator, in milliseconds. Its timer has no effect on younger requests.
+/// The default deadline of a leaderless coordinator, in milliseconds. Its timer has no effect on
+/// younger requests.
 const DEADLINE: i64 = 1_000;
 
 /// The note about `versions=single-writer`, which nodes refuse: see [`is_numbered_by_clocks`].
@@ -196,8 +198,9 @@ fn own_policies(entry: &Entry) -> Table {
     named.collect()
 }
 
-/// Replaces settings that nodes refuse although they have no effect here: the delivery order of single updates where whole
-/// states are sent, and the default conflict rule of registers where clients write none.
+/// Replaces settings that nodes refuse although they have no effect here: the delivery order of
+/// single updates where whole states are sent, and the default conflict rule of registers where
+/// clients write none.
 fn leave_out_idle(entry: &Entry, policies: &mut Table) {
     if policies.get("propagation").and_then(Value::as_str) == Some("states") {
         policies.remove("delivery");
@@ -218,7 +221,8 @@ fn typed(flag: &str, value: &str) -> Value {
     number(value).unwrap_or_else(|| Value::String(value.to_owned()))
 }
 
-/// Durations that fit the trace: timers of hours fire soon, and unsynced data is not synced before a power failure.
+/// Durations that fit the trace: timers of hours fire soon, and unsynced data is not synced before
+/// a power failure.
 fn timers(acts: &[Act]) -> Table {
     let fires = |name: &str| {
         acts.iter().any(|act| matches!(act, Act::Timer { timer, .. } if timer == name))

@@ -1,5 +1,5 @@
-//! `check reenact`: reproduces the shortest counterexample on real processes, which are either Holdfast nodes or the servers of a
-//! database.
+//! `check reenact`: reproduces the shortest counterexample on real processes, which are either
+//! Holdfast nodes or the servers of a database.
 
 mod directions;
 mod redis;
@@ -29,16 +29,17 @@ use directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks};
 /// The arguments of `check reenact`.
 #[derive(Args, Debug)]
 pub struct Reenact {
-    /// The scenario, or a database whose servers are installed on this machine, such as postgresql. `databases` tries every installed
-    /// database, and prints a table of what the servers did.
+    /// The scenario, or a database whose servers are installed on this machine, such as postgresql.
+    /// `databases` tries every installed database, and prints a table of what the servers did.
     scenario: String,
-    /// The property [default: the one that answers the scenario's question]. For a database, give its settings here instead, as quoted
-    /// lines of its configuration file.
+    /// The property [default: the one that answers the scenario's question]. For a database, give
+    /// its settings here instead, as quoted lines of its configuration file.
     property: Vec<String>,
     /// Waits for you to type the clients' commands, with redis-cli in another terminal.
     #[arg(long)]
     by_hand: bool,
-    /// For a database: runs this many failovers instead of a counterexample, and checks that no acknowledged write is lost.
+    /// For a database: runs this many failovers instead of a counterexample, and checks that no
+    /// acknowledged write is lost.
     #[arg(long, value_name = "N")]
     rounds: Option<usize>,
     /// Writes the counterexample to this file, for `node reenact FILE`, and starts no node.

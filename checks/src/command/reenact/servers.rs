@@ -1,4 +1,5 @@
-//! Deprecated wrappers around the package `holdfast-servers`, which keep the paths of earlier releases working.
+//! Deprecated wrappers around the package `holdfast-servers`, which keep the paths of earlier
+//! releases working.
 
 /// The names of all databases whose servers can be started.
 #[doc(hidden)]

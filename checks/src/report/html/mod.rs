@@ -1,4 +1,5 @@
-//! The HTML report: a list of scenarios, and a page for each trace. The pages load nothing from the network.
+//! The HTML report: a list of scenarios, and a page for each trace. The pages load nothing from the
+//! network.
 
 mod overview;
 pub(crate) mod trace;
@@ -25,8 +26,8 @@ pub fn page(entry: &Entry, statement: &Statement, found: Finding, trace: Option<
     Exhibit::of(entry, vec![judged]).page(Source::File)
 }
 
-/// A page about a scenario, with the trace of every violation. A difference from a claim comes first, or else the answer to
-/// its question.
+/// A page about a scenario, with the trace of every violation. A difference from a claim comes
+/// first, or else the answer to its question.
 fn scenario(Outcome { entry, judgement }: &Outcome<'_>) -> String {
     let answer = entry.claims[known_for(entry)].0.name;
     let mut findings: Vec<_> = judgement.told().cloned().collect();

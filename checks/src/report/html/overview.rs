@@ -37,7 +37,8 @@ pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
     site_of(&Results::of(outcomes), &(), folder)
 }
 
-/// Like [`site`], but for all results of a run. The index begins with the headline, and with the results that belong to no scenario.
+/// Like [`site`], but for all results of a run. The index begins with the headline, and with the
+/// results that belong to no scenario.
 pub(crate) fn site_of(
     results: &Results<'_>,
     locator: &dyn Locate,
@@ -87,7 +88,8 @@ fn explored<'a>(Outcome { entry, judgement }: &Outcome<'a>) -> Option<Row<'a>> {
     })
 }
 
-/// The file name for a scenario. The names of generated scenarios contain characters that are special in paths and links.
+/// The file name for a scenario. The names of generated scenarios contain characters that are
+/// special in paths and links.
 fn page_of(name: &str) -> String {
     name.replace([':', '/'], "-")
 }

@@ -1,7 +1,7 @@
 "use strict";
-// The list: rows that the search finds, with the chosen protocol and result. It finds what `check list` does: scenarios
-// with such a name; else those that the term means; else those whose texts have all words; else those that decide what
-// a source of this name shows.
+// The list: rows that the search finds, with the chosen protocol and result. It finds what
+// `check list` does: scenarios with such a name; else those that the term means; else those whose
+// texts have all words; else those that decide what a source of this name shows.
 const rows = [...document.querySelectorAll("tbody tr[data-family]")];
 if (rows.length > 0) {
   const [search, family, result] = ["search", "family", "result"].map((id) => document.getElementById(id));

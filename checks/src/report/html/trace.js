@@ -1,6 +1,7 @@
 "use strict";
 // The page of a trace, served by `explore` or as one file. All text goes through textContent.
-// The address is that of Stateright's page: #/steps/0/3/1 is a path, and ?offset=2 the number of steps before its end.
+// The address is that of Stateright's page: #/steps/0/3/1 is a path, and ?offset=2 the number of
+// steps before its end.
 const world = JSON.parse(document.getElementById("data").textContent);
 const LANE = 30;
 const byId = (id) => document.getElementById(id);
@@ -216,7 +217,8 @@ function table(frame, before) {
 
 function propertyRow({ name, kind, rule }, index, frame) {
   const isTrue = frame.truths[index];
-  // A safety property stays violated for the rest of a path, even if it is true of a later state or step.
+  // A safety property stays violated for the rest of a path, even if it is true of a later state or
+  // step.
   const brokenAt = shown.film.frames.slice(0, shown.at + 1).findIndex((it) => it.violations.some((of) => of.property === index));
   const isBroken = brokenAt >= 0;
   if (kind === "foundation" && !isBroken) return [];

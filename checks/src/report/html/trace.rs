@@ -1,5 +1,5 @@
-//! The HTML page of a trace. The command `explore` serves this page. `explain --html` and the HTML report write it to a file, with the
-//! traces embedded.
+//! The HTML page of a trace. The command `explore` serves this page. `explain --html` and the HTML
+//! report write it to a file, with the traces embedded.
 
 use std::collections::BTreeMap;
 

@@ -9,7 +9,8 @@ use stateright::actor::{
     Actor, ActorModel, ActorModelState, Envelope, Id, LossyNetwork, Network, Out, model_timeout,
 };
 
-/// The parameters of a model. It is also each of its actors, whose reactions are a hash of the seed and the input.
+/// The parameters of a model. It is also each of its actors, whose reactions are a hash of the seed
+/// and the input.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Drawn {
     seed: u64,
@@ -51,7 +52,8 @@ impl Drawn {
         for command in 0..self.draw(3, (&cause, "commands")) {
             let draw = |end, what| self.draw(end, (&cause, command, what));
             let value = draw(2, "value");
-            // Stateright's hash confuses equal timers or choices of neighbouring actors, so each actor has its own.
+            // Stateright's hash confuses equal timers or choices of neighbouring actors, so each
+            // actor has its own.
             let name = 2 * usize::from(me) as u8 + value;
             match draw(9, "kind") {
                 // The last id is that of no actor.
@@ -124,7 +126,8 @@ impl Actor for Drawn {
 
 type Condition = fn(&DrawnModel, &ActorModelState<Drawn, u8>) -> bool;
 
-/// The first always holds, so that no search ends early. The second depends on every bit of a state.
+/// The first always holds, so that no search ends early. The second depends on every bit of a
+/// state.
 pub(crate) const PROPERTIES: [(Expectation, &str, Condition); 4] = [
     (Expectation::Always, "true", |_, _| true),
     (Expectation::Always, "everything", |model, state| model.cfg.draw(150, (1, state)) > 0),

@@ -1,5 +1,5 @@
-//! Leaderless replicas with the nodes' driver, simulated disks and a simulated network. No timer fires, so no request
-//! is repeated and no replica repaired.
+//! Leaderless replicas with the nodes' driver, simulated disks and a simulated network. No timer
+//! fires, so no request is repeated and no replica repaired.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -1,5 +1,5 @@
-//! Frequency of stale reads with quorums that do not overlap. The nodes' driver runs on simulated networks, so the
-//! counts are the same on every machine.
+//! Frequency of stale reads with quorums that do not overlap. The nodes' driver runs on simulated
+//! networks, so the counts are the same on every machine.
 
 mod homes;
 
@@ -40,7 +40,8 @@ const WRITER: ClientId = ClientId(0);
 
 const READER: ClientId = ClientId(1);
 
-/// The number of keys after which simulated replicas are replaced: simulated disks slow down when they fill.
+/// The number of keys after which simulated replicas are replaced: simulated disks slow down when
+/// they fill.
 const KEYS: u32 = 500;
 
 /// The content of the file.
@@ -96,7 +97,8 @@ impl Staleness {
     }
 }
 
-/// The number of latest updates that a read misses, if each request reaches exactly as many replicas as it needs.
+/// The number of latest updates that a read misses, if each request reaches exactly as many
+/// replicas as it needs.
 fn missed_by_quorums(policy: Leaderless, homes: &mut Homes, key: &Key) -> Result<usize, DiskError> {
     for number in 1..=LAST {
         let (coordinator, reached) = homes.any(policy.write_quorum);

@@ -1,4 +1,5 @@
-//! Finds the cluster that the command-line client `kv` talks to, either from a cluster file or from addresses on the command line.
+//! Finds the cluster that the command-line client `kv` talks to, either from a cluster file or from
+//! addresses on the command line.
 
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::path::PathBuf;
@@ -13,7 +14,8 @@ pub(crate) struct Whom {
     /// The cluster file, from which the cluster's name and the replicas' client addresses are read.
     #[arg(long, value_name = "FILE", env = "HOLDFAST_CLUSTER", global = true)]
     cluster: Option<PathBuf>,
-    /// The replicas' client addresses in the order of their ids. Use this with --name if you have no cluster file.
+    /// The replicas' client addresses in the order of their ids. Use this with --name if you have
+    /// no cluster file.
     #[arg(
         long,
         value_name = "HOST:PORT,...",

@@ -17,8 +17,9 @@ use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Terms,
 
 /// Reads and writes the keys of a cluster.
 ///
-/// Exit codes: 0 means success. 1 means that the command failed and changed nothing. 2 means that the command line or a file is
-/// invalid. 3 means that the outcome is unknown: the update may or may not take effect.
+/// Exit codes: 0 means success. 1 means that the command failed and changed nothing. 2 means that
+/// the command line or a file is invalid. 3 means that the outcome is unknown: the update may or
+/// may not take effect.
 #[derive(Parser, Debug)]
 #[command(name = "kv", version, max_term_width = 100)]
 pub struct CommandLine {
@@ -43,7 +44,8 @@ enum Command {
     Get {
         /// The key.
         key: String,
-        /// Prints all siblings (concurrent values), one per line, followed by a token that `put` and `delete` accept as --context.
+        /// Prints all siblings (concurrent values), one per line, followed by a token that `put`
+        /// and `delete` accept as --context.
         #[arg(long)]
         siblings: bool,
     },
@@ -54,7 +56,8 @@ enum Command {
         /// The new value.
         #[arg(allow_negative_numbers = true)]
         value: String,
-        /// Replaces the siblings that `get --siblings` printed with this token. Siblings written since then are kept.
+        /// Replaces the siblings that `get --siblings` printed with this token. Siblings written
+        /// since then are kept.
         #[arg(long, value_name = "TOKEN")]
         context: Option<String>,
     },
@@ -74,7 +77,8 @@ enum Command {
         #[arg(default_value_t = 1, allow_negative_numbers = true)]
         amount: i64,
     },
-    /// Compare-and-set: writes a new value if the key has the expected value. Otherwise exits with 1.
+    /// Compare-and-set: writes a new value if the key has the expected value. Otherwise exits
+    /// with 1.
     Cas {
         /// The key.
         key: String,
@@ -109,11 +113,13 @@ enum Command {
         /// The key of the set.
         key: String,
     },
-    /// Opens a shared text in an editor. Other clients can edit the text at the same time, through any node.
+    /// Opens a shared text in an editor. Other clients can edit the text at the same time, through
+    /// any node.
     Edit(edit::Edit),
     /// Replaces a member that has lost its disk with a new replica (single-leader only).
     Replace(replace::Replace),
-    /// Adds a new replica to the voting members (single-leader only). From then on, it counts towards majorities.
+    /// Adds a new replica to the voting members (single-leader only). From then on, it counts
+    /// towards majorities.
     Join(replace::Join),
     /// Removes a replica from the voting members permanently (single-leader only).
     Leave(replace::Leave),
@@ -279,7 +285,8 @@ fn perform(
 ) -> Result<(), Problem> {
     let mut out = std::io::stdout().lock();
     let heard = client.perform_on(terms, operation, patience)?;
-    // Only a text comes with a context. Its elements are joined, while a set is printed one member per line.
+    // Only a text comes with a context. Its elements are joined, while a set is printed one member
+    // per line.
     let after_each: &[u8] = if heard.context.is_empty() { b"\n" } else { b"" };
     match heard.outcome {
         Outcome::Done | Outcome::Swapped(true) => {}

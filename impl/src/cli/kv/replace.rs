@@ -14,7 +14,8 @@ use crate::native::{Client, Operator, Procedure};
 pub(crate) struct Replace {
     /// The id of the lost replica. It must never run again.
     lost: u8,
-    /// The id of its replacement. That replica must be listed in the cluster file, and running with a new data folder.
+    /// The id of its replacement. That replica must be listed in the cluster file, and running with
+    /// a new data folder.
     new: u8,
 }
 
@@ -44,7 +45,8 @@ impl Replace {
     }
 }
 
-/// A client that notes whether an addition had to wait. A leader does not say whether the replica was a member already.
+/// A client that notes whether an addition had to wait. A leader does not say whether the replica
+/// was a member already.
 struct Watched<'a> {
     client: &'a mut dyn Operator,
     has_waited: bool,
@@ -96,7 +98,8 @@ impl Join {
 pub(crate) struct Leave {
     /// The id of the member to remove. Its node does not have to be running.
     member: u8,
-    /// Removes the member even if no majority of the remaining members answers. Writes then stall until such a majority is back.
+    /// Removes the member even if no majority of the remaining members answers. Writes then stall
+    /// until such a majority is back.
     #[arg(long)]
     force: bool,
 }

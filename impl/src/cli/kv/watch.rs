@@ -23,8 +23,8 @@ pub(crate) struct Watch {
 }
 
 impl Watch {
-    /// Prints a line for each replica in each round. Reads carry no session token; the cluster's read policy decides
-    /// whether a replica answers.
+    /// Prints a line for each replica in each round. Reads carry no session token; the cluster's
+    /// read policy decides whether a replica answers.
     pub(crate) fn execute(&self, client: &mut Client) -> Result<(), Problem> {
         let interval = Duration::from_millis(self.interval);
         let started = Instant::now();

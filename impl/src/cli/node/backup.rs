@@ -1,11 +1,12 @@
 //! `node backup`: copies a data folder while its replica may be running.
 //!
-//! A data folder is valid at every moment, because its replica may crash at any moment. So it is enough for the copy to look like
-//! the folder after a crash. The snapshot is copied first, and then the log segments in order. All segments but the last no longer
-//! change. The last segment is written sequentially, so its copy normally ends at a point where a crash could have ended it.
+//! A data folder is valid at every moment, because its replica may crash at any moment. So it is
+//! enough for the copy to look like the folder after a crash. The snapshot is copied first, and
+//! then the log segments in order. All segments but the last no longer change. The last segment is
+//! written sequentially, so its copy normally ends at a point where a crash could have ended it.
 //!
-//! A copy of a running replica's folder can be invalid, for example if the node replaced a file meanwhile. Each copy is therefore read
-//! back, and the backup starts again if that fails.
+//! A copy of a running replica's folder can be invalid, for example if the node replaced a file
+//! meanwhile. Each copy is therefore read back, and the backup starts again if that fails.
 
 use std::fs::{self, File};
 use std::io;
@@ -24,7 +25,8 @@ use crate::private::{self, rename_folder};
 /// The number of attempts. A snapshot, which removes files, usually takes longer than copying them.
 const ATTEMPTS: usize = 10;
 
-/// Copies the folder `from` to `to`, checks the copy by reading it, labels it as a copy, and prints what it contains.
+/// Copies the folder `from` to `to`, checks the copy by reading it, labels it as a copy, and prints
+/// what it contains.
 pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
     let unfinished = to.with_added_extension("unfinished");
     if let Some(there) = [to, &unfinished].into_iter().find(|path| path.exists()) {
@@ -58,8 +60,8 @@ pub(super) fn backup(from: &Path, to: &Path) -> Result<(), Failure> {
     say(&told)
 }
 
-/// Copies the files that a booting node reads. The file `synced` comes before the log, and so states no later record. Returns when the
-/// log was last written.
+/// Copies the files that a booting node reads. The file `synced` comes before the log, and so
+/// states no later record. Returns when the log was last written.
 fn copy(from: &Path, to: &Path) -> io::Result<SystemTime> {
     let mut names = Vec::new();
     for entry in fs::read_dir(from)? {

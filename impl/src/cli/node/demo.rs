@@ -35,7 +35,8 @@ pub(super) struct Plan<'a> {
     pub(super) load: &'a dyn Fn(&Path) -> Result<Replicas, ConfigError>,
     /// Returns a replica's display name.
     pub(super) title: &'a dyn Fn(u8) -> String,
-    /// The action after which the cluster stops. Without one, the cluster runs until it is interrupted.
+    /// The action after which the cluster stops. Without one, the cluster runs until it is
+    /// interrupted.
     pub(super) play: Option<&'a Play<'a>>,
     /// Suggests commands, given the replicas and the folder.
     pub(super) advice: &'a dyn Fn(&[Member], &Path) -> String,
@@ -122,7 +123,8 @@ fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
         children.0.push(Replica { child, again: None });
     }
     for (id, member) in members.iter().enumerate() {
-        // With TLS, `/healthz` cannot be requested in plain text. A node opens its Redis port last, so wait for that port instead.
+        // With TLS, `/healthz` cannot be requested in plain text. A node opens its Redis port last,
+        // so wait for that port instead.
         let asked = if replicas.are_encrypted { member.resp } else { member.admin };
         await_health(id, asked, replicas.are_encrypted, &stop)?;
     }
@@ -139,7 +141,8 @@ fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
     children.stop()
 }
 
-/// The replicas' processes. They stop when their standard input is closed, so also if this process is killed.
+/// The replicas' processes. They stop when their standard input is closed, so also if this process
+/// is killed.
 struct Children(Vec<Replica>);
 
 struct Replica {
@@ -264,8 +267,8 @@ fn listen(address: SocketAddr) -> Result<TcpListener, Failure> {
     })
 }
 
-/// The text of a cluster file. Redis clients connect at `port` and the following ones, or at free ports if it is 0;
-/// the other ports are free ones.
+/// The text of a cluster file. Redis clients connect at `port` and the following ones, or at free
+/// ports if it is 0; the other ports are free ones.
 fn cluster_file(plan: &Plan<'_>, port: u16) -> Result<String, Failure> {
     let Plan { replicas, protocol, .. } = plan;
     let mut text = format!("name = \"demo\"\nkey = \"cluster.key\"\n{protocol}");
@@ -287,8 +290,8 @@ fn cluster_file(plan: &Plan<'_>, port: u16) -> Result<String, Failure> {
     Ok(text)
 }
 
-/// Free ports below the range for outgoing connections: so they are still free when a replica binds them, also after
-/// a restart. Demos that start at the same time begin at different ports.
+/// Free ports below the range for outgoing connections: so they are still free when a replica binds
+/// them, also after a restart. Demos that start at the same time begin at different ports.
 pub(super) fn free_ports() -> impl Iterator<Item = u16> {
     let first = 22_000 + 100 * (std::process::id() % 100) as u16;
     (first..32_000).chain(22_000..first).filter(|port| {

@@ -1,8 +1,9 @@
 //! Lets TTLs keep running while their keys are in a backup.
 //!
-//! Cluster time stands still in a backup, so a restored key that has long expired would be valid again. A node therefore records how far
-//! the cluster time is behind the time of day, and `node restore` converts all deadlines to times of day. It reads no clock for that, so
-//! every machine restores the same state.
+//! Cluster time stands still in a backup, so a restored key that has long expired would be valid
+//! again. A node therefore records how far the cluster time is behind the time of day, and
+//! `node restore` converts all deadlines to times of day. It reads no clock for that, so every
+//! machine restores the same state.
 
 use std::fs::{self, File};
 use std::path::Path;
@@ -21,7 +22,8 @@ pub(super) fn latest(durable: &Durable) -> StateMachine {
     store
 }
 
-/// Gives a `backup` a lag if its node has recorded none, by assuming that the log was last `written` at its last timestamp.
+/// Gives a `backup` a lag if its node has recorded none, by assuming that the log was last
+/// `written` at its last timestamp.
 pub(super) fn estimate(
     backup: &Directory,
     durable: &Durable,
@@ -34,7 +36,8 @@ pub(super) fn estimate(
         .map_or(Ok(()), |lag| record(backup, lag))
 }
 
-/// Converts the deadlines of a state that was read from `backup`. Returns false if that had to assume a lag of 0.
+/// Converts the deadlines of a state that was read from `backup`. Returns false if that had to
+/// assume a lag of 0.
 pub(super) fn make_up(backup: &Directory, durable: &mut Durable) -> bool {
     let mut store = latest(durable);
     if store.timestamp().is_none() || !store.has_deadlines() {
@@ -47,8 +50,8 @@ pub(super) fn make_up(backup: &Directory, durable: &mut Durable) -> bool {
     lag.is_some()
 }
 
-/// Runs `read`, and then restores the modification times of the files in `backup`. Opening a store touches its log, and a later
-/// [`estimate`] would then revive keys that have expired.
+/// Runs `read`, and then restores the modification times of the files in `backup`. Opening a store
+/// touches its log, and a later [`estimate`] would then revive keys that have expired.
 pub(super) fn keeping_times<T>(backup: &Path, read: impl FnOnce() -> T) -> T {
     let files = fs::read_dir(backup).into_iter().flatten().flatten();
     let times: Vec<_> =

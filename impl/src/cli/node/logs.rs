@@ -1,5 +1,5 @@
-//! Forwards the log messages of the replicas that `node demo` starts, each prefixed with the replica that wrote it. Messages are held
-//! back until the demo has printed its instructions.
+//! Forwards the log messages of the replicas that `node demo` starts, each prefixed with the
+//! replica that wrote it. Messages are held back until the demo has printed its instructions.
 
 use std::io::{BufRead, BufReader, Read};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -40,8 +40,8 @@ impl Logs {
     }
 }
 
-/// Prints the remaining lines, which explain the failure if a replica did not start. The replicas are already stopping, so the
-/// threads that read their logs will end.
+/// Prints the remaining lines, which explain the failure if a replica did not start. The replicas
+/// are already stopping, so the threads that read their logs will end.
 impl Drop for Logs {
     fn drop(&mut self) {
         for thread in locked(&self.followed).drain(..) {

@@ -39,10 +39,12 @@ struct Serve {
     /// The replica's data folder.
     #[arg(long, value_name = "DIR")]
     data: PathBuf,
-    /// Creates the data folder. Use this only for the first start of a replica, never after it has lost its folder.
+    /// Creates the data folder. Use this only for the first start of a replica, never after it has
+    /// lost its folder.
     #[arg(long)]
     new: bool,
-    /// Records every step of the state machine in this folder, for `node replay`. Each boot writes a new file.
+    /// Records every step of the state machine in this folder, for `node replay`. Each boot writes
+    /// a new file.
     #[arg(long, value_name = "DIR")]
     traces: Option<PathBuf>,
     /// With --traces, also records a digest of the whole state every N steps.
@@ -54,7 +56,8 @@ struct Serve {
     /// Stops when standard input is closed, so that the node ends together with its parent process.
     #[arg(long)]
     stop_with_input: bool,
-    /// Delays each timer until a line of standard input has its name, or `all`. Used by `check reenact`.
+    /// Delays each timer until a line of standard input has its name, or `all`. Used by
+    /// `check reenact`.
     #[arg(long, requires = "stop_with_input")]
     hold_timers: bool,
 }
@@ -68,9 +71,11 @@ enum Command {
     },
     /// Generates a secret key, in a new file that only its owner can read.
     Keygen {
-        /// The key file to create. With --pairs, an existing folder that receives one key file for each replica.
+        /// The key file to create. With --pairs, an existing folder that receives one key file for
+        /// each replica.
         path: PathBuf,
-        /// Generates a secret for each pair among this many replicas, instead of one secret for the whole cluster.
+        /// Generates a secret for each pair among this many replicas, instead of one secret for the
+        /// whole cluster.
         #[arg(long, value_name = "REPLICAS", value_parser = clap::value_parser!(u8).range(2..=15))]
         pairs: Option<u8>,
     },
@@ -86,8 +91,8 @@ enum Command {
         /// The folder for the copy. It must not exist yet.
         to: PathBuf,
     },
-    /// Creates a data folder for a replica that has lost its disk, or for a new cluster that starts from a backup. Afterwards, start
-    /// the node without --new.
+    /// Creates a data folder for a replica that has lost its disk, or for a new cluster that starts
+    /// from a backup. Afterwards, start the node without --new.
     Restore {
         /// The cluster file.
         #[arg(long, value_name = "FILE")]
@@ -95,16 +100,17 @@ enum Command {
         /// The id of the replica that will use the new folder.
         #[arg(long, value_name = "N")]
         replica: u8,
-        /// Takes the data from this folder, which no running node may be using. For single-leader and multi-leader/certification, it
-        /// is a backup of a cluster with another name. For multi-leader/convergent, it is the folder of another replica of the same
-        /// cluster.
+        /// Takes the data from this folder, which no running node may be using. For single-leader
+        /// and multi-leader/certification, it is a backup of a cluster with another name. For
+        /// multi-leader/convergent, it is the folder of another replica of the same cluster.
         #[arg(long, value_name = "DIR")]
         from: Option<PathBuf>,
         /// The data folder to create. It must not exist yet.
         dir: PathBuf,
     },
-    /// Replays a trace through the state machine, and checks that each step has the recorded effects. Given the traces of several
-    /// replicas, also checks that every message was sent before it arrived.
+    /// Replays a trace through the state machine, and checks that each step has the recorded
+    /// effects. Given the traces of several replicas, also checks that every message was sent
+    /// before it arrived.
     Replay {
         /// The cluster file.
         #[arg(long, value_name = "FILE")]
@@ -135,11 +141,13 @@ enum Command {
         /// The replication protocol.
         #[arg(long, value_name = "NAME", default_value = "single-leader", value_parser = clap::builder::PossibleValuesParser::new(Family::NAMES))]
         protocol: String,
-        /// The Redis port of replica 0. The other replicas use the ports that follow it. With 0, any free ports are used.
+        /// The Redis port of replica 0. The other replicas use the ports that follow it. With 0,
+        /// any free ports are used.
         #[arg(long, value_name = "N", default_value_t = 6380, value_parser = clap::value_parser!(u16).range(..=65_000))]
         port: u16,
-        /// Keeps all files in this folder, so that a later demo continues with the same data and ports. Without this option, the
-        /// demo uses the folder holdfast-demo and removes it at the end.
+        /// Keeps all files in this folder, so that a later demo continues with the same data and
+        /// ports. Without this option, the demo uses the folder holdfast-demo and removes it at the
+        /// end.
         #[arg(long, value_name = "DIR")]
         dir: Option<PathBuf>,
     },
@@ -173,7 +181,8 @@ impl CommandLine {
         self.run_under(&[])
     }
 
-    /// Runs the command as the subcommand `way` of a larger program. Commands such as `demo` need `way` to start further nodes.
+    /// Runs the command as the subcommand `way` of a larger program. Commands such as `demo` need
+    /// `way` to start further nodes.
     ///
     /// # Errors
     /// If the command fails.

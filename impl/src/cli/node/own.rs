@@ -16,8 +16,8 @@ use crate::node::Node;
 /// The subcommand that runs a node.
 const WAY: super::Way = &["node"];
 
-/// Runs a scenario's clients at the nodes with these addresses for Redis clients, and writes their calls to a file, if there
-/// is one.
+/// Runs a scenario's clients at the nodes with these addresses for Redis clients, and writes their
+/// calls to a file, if there is one.
 pub type Clients<P> = Box<dyn Fn(&P, &[SocketAddr], Option<&Path>) -> Result<(), String>>;
 
 /// A user-defined protocol whose program can run nodes.
@@ -73,13 +73,16 @@ enum Command {
 
 #[derive(Args, Debug)]
 struct Demo {
-    /// The Redis port of replica 0. The other replicas use the ports that follow it. With 0, any free ports are used.
+    /// The Redis port of replica 0. The other replicas use the ports that follow it. With 0, any
+    /// free ports are used.
     #[arg(long, value_name = "N", default_value_t = 6380, value_parser = clap::value_parser!(u16).range(..=65_000))]
     port: u16,
-    /// Keeps all files in this folder. Without this option, the demo uses the folder holdfast-demo and removes it at the end.
+    /// Keeps all files in this folder. Without this option, the demo uses the folder holdfast-demo
+    /// and removes it at the end.
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
-    /// Runs the clients of this scenario against the cluster, checks the responses that they get, and stops.
+    /// Runs the clients of this scenario against the cluster, checks the responses that they get,
+    /// and stops.
     #[arg(long, value_name = "SCENARIO")]
     clients: Option<String>,
     /// Writes the history of those clients to this file, which `judge` can read.
@@ -113,8 +116,9 @@ enum Tool {
         /// The data folder.
         dir: PathBuf,
     },
-    /// Replays a trace through the state machine, and checks that each step has the recorded effects. Given the traces of several
-    /// replicas, also checks that every message was sent before it arrived.
+    /// Replays a trace through the state machine, and checks that each step has the recorded
+    /// effects. Given the traces of several replicas, also checks that every message was sent
+    /// before it arrived.
     Replay {
         /// The cluster file.
         #[arg(long, value_name = "FILE")]

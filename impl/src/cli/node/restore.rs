@@ -1,7 +1,9 @@
-//! `node restore`: creates a data folder for a replica that cannot simply start as a new, empty replica (`--new`).
+//! `node restore`: creates a data folder for a replica that cannot simply start as a new, empty
+//! replica (`--new`).
 //!
-//! `node restore` has two uses. A replica that has lost its disk can return under its old id, if its protocol allows that. And the
-//! replicas of a new cluster can start with the data from a backup of another cluster.
+//! `node restore` has two uses. A replica that has lost its disk can return under its old id, if
+//! its protocol allows that. And the replicas of a new cluster can start with the data from a
+//! backup of another cluster.
 
 use std::path::Path;
 
@@ -83,7 +85,8 @@ pub(super) fn restore(
     }
 }
 
-/// Creates an empty data folder whose replica starts in recovery, and so takes part only after it has caught up from its peers.
+/// Creates an empty data folder whose replica starts in recovery, and so takes part only after it
+/// has caught up from its peers.
 fn create_recovering_folder<P: Hosted>(
     policy: &P,
     (lost, protocol): (DiskIdentity, &str),
@@ -104,8 +107,9 @@ const UNTIMED: &str = "this copy does not record when it was taken, so its TTLs 
 const FORGOTTEN: &str = "a replica that has lost its disk has lost its vote, and could vote twice in one epoch. Replace it by \
      a new replica with a new id, using `kv replace`: see spec-docs/runbook.md#a-disk-is-lost";
 
-/// The log of a replica of another cluster, with which each of `replicas` replicas of a new cluster begins. The clusters
-/// must not exchange messages: in the old one, the replica may have voted since.
+/// The log of a replica of another cluster, with which each of `replicas` replicas of a new cluster
+/// begins. The clusters must not exchange messages: in the old one, the replica may have voted
+/// since.
 fn beginning(
     (new, protocol): (DiskIdentity, &str),
     replicas: usize,
@@ -157,7 +161,8 @@ fn is_blank(durable: &Durable) -> bool {
         && snapshot.registers().next().is_none()
 }
 
-/// Checks that every read quorum has another replica with the acknowledged updates, once anti-entropy has run.
+/// Checks that every read quorum has another replica with the acknowledged updates, once
+/// anti-entropy has run.
 fn check_others_suffice(policy: &Leaderless) -> Result<(), Failure> {
     let Leaderless { replicas, copies, write_quorum: w, read_quorum: r, .. } = *policy;
     let wanted = [
@@ -231,7 +236,8 @@ fn make<J: Journal>(
             unfinished.display()
         )));
     }
-    // As in the folder of a new replica, so that clients of other machines need a password here, too.
+    // As in the folder of a new replica, so that clients of other machines need a password here,
+    // too.
     label(&directory, protocol, true).map_err(failed)?;
     private::new_file().open(unfinished.join(RESTORED)).map_err(Failure::of)?;
     fill(directory, lost, durable, started).map_err(failed)?;

@@ -58,8 +58,8 @@ pub(super) fn run(
     }
 }
 
-/// Re-executes this process with the same arguments, because client ids and all other volatile state belong to one boot. Returns only if
-/// that fails.
+/// Re-executes this process with the same arguments, because client ids and all other volatile
+/// state belong to one boot. Returns only if that fails.
 #[cfg(unix)]
 fn start_again() -> std::io::Error {
     use std::os::unix::process::CommandExt;
@@ -95,8 +95,8 @@ fn log_to_stderr(as_json: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A flag that SIGTERM and SIGINT set. A second signal ends the process at once. With `with_input`, the end of standard
-/// input sets it as well, and `names` receives the lines before that.
+/// A flag that SIGTERM and SIGINT set. A second signal ends the process at once. With `with_input`,
+/// the end of standard input sets it as well, and `names` receives the lines before that.
 fn stop_on_signal(
     with_input: bool,
     names: Option<Sender<String>>,

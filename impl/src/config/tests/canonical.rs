@@ -15,8 +15,8 @@ fn configuration(text: &str) -> u64 {
     parse(text).expect("it is right").configuration()
 }
 
-/// Replicas of different releases compare these digests. If one changes, rolling upgrades fail: `canonical.rs` says
-/// how to avoid that.
+/// Replicas of different releases compare these digests. If one changes, rolling upgrades fail:
+/// `canonical.rs` says how to avoid that.
 #[test]
 fn digests_of_configurations_never_change() {
     let usual = |protocol| file(protocol, "", 3);

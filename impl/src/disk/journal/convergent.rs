@@ -1,4 +1,5 @@
-//! Defines the records with which the convergent (CRDT) protocol writes changes of its durable state to disk.
+//! Defines the records with which the convergent (CRDT) protocol writes changes of its durable
+//! state to disk.
 
 use holdfast_models::encoding::last_field;
 use holdfast_models::multi_leader::convergent::{Answered, Cell, CellDifference, Durable, Event};
@@ -8,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use super::Journal;
 use super::entries::{Entries, entries, with};
 
-/// The difference between two durable states. It lists the changed and removed keys of each map, with only the changed part of each
-/// value.
+/// The difference between two durable states. It lists the changed and removed keys of each map,
+/// with only the changed part of each value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CellsChange {
     taken: u64,

@@ -1,4 +1,5 @@
-//! Defines the records with which the home-region protocol writes changes of its durable state to disk.
+//! Defines the records with which the home-region protocol writes changes of its durable state to
+//! disk.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Defines the records with which the leaderless protocol writes changes of its durable state to disk.
+//! Defines the records with which the leaderless protocol writes changes of its durable state to
+//! disk.
 
 use holdfast_models::encoding::last_field;
 use holdfast_models::leaderless::{Durable, Hint, Homes, Register};

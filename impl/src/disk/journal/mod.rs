@@ -18,8 +18,8 @@ pub use leaderless::RegistersChange;
 pub use locking::LockChange;
 pub use single_leader::{DurableChange, RememberedChange};
 
-/// A durable state that is persisted as differences. Applying the difference between two states to the first gives
-/// exactly the second.
+/// A durable state that is persisted as differences. Applying the difference between two states to
+/// the first gives exactly the second.
 pub trait Journal:
     Clone + Debug + PartialEq + Send + Serialize + DeserializeOwned + 'static
 {

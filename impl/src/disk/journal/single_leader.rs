@@ -1,4 +1,5 @@
-//! Defines the records with which the single-leader protocol writes changes of its durable state to disk.
+//! Defines the records with which the single-leader protocol writes changes of its durable state to
+//! disk.
 
 use holdfast_models::single_leader::{Durable, Registry, Remembered};
 use holdfast_models::vocabulary::{
@@ -20,7 +21,8 @@ pub enum RememberedChange {
     Other(Remembered),
     /// A change of a recovering replica, with the nonce that identifies its restart.
     InDoubt(DurableChange, u64),
-    /// A replica whose log was compacted. Its snapshot is the result of the dropped entries, which the disk has already.
+    /// A replica whose log was compacted. Its snapshot is the result of the dropped entries, which
+    /// the disk has already.
     Compacted(DurableChange),
 }
 
@@ -91,8 +93,9 @@ impl Journal for Remembered {
     }
 }
 
-/// Whether `after` is `before` without its first entries, perhaps with more at the end. A copy of another replica's log
-/// shares no memory with this one, and its snapshot may differ from the result of the entries here.
+/// Whether `after` is `before` without its first entries, perhaps with more at the end. A copy of
+/// another replica's log shares no memory with this one, and its snapshot may differ from the
+/// result of the entries here.
 fn is_compacted(before: &Log, after: &Log) -> bool {
     let (first, last) = (after.base().position.next(), before.last_position());
     let share_memory = |position| {
@@ -115,8 +118,8 @@ fn written(entry: &LogEntry) -> Option<&[u8]> {
 }
 
 fn durable_change(before: &Durable, after: &Durable) -> DurableChange {
-    // Snapshots at the same log position may differ if one was installed from another replica. So they are compared;
-    // shared parts cost nothing.
+    // Snapshots at the same log position may differ if one was installed from another replica. So
+    // they are compared; shared parts cost nothing.
     let snapshot = before.snapshot.difference(&after.snapshot);
     let is_snapshot_same = snapshot.applied == before.snapshot.applied
         && snapshot.members == before.snapshot.members

@@ -1,6 +1,7 @@
-//! Keeps acknowledged writes in a separate file while a replica discards its state and recovers from its peers. The replica repeats
-//! those writes after the recovery. A second file holds earlier values of the replica's counters (the baseline), from which the node
-//! computes how much each saved increment added.
+//! Keeps acknowledged writes in a separate file while a replica discards its state and recovers
+//! from its peers. The replica repeats those writes after the recovery. A second file holds earlier
+//! values of the replica's counters (the baseline), from which the node computes how much each
+//! saved increment added.
 
 use std::fmt::Display;
 
@@ -26,7 +27,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.write_file(SAVED, &writes)
     }
 
-    /// Adds a line for each of these writes to a file for the operator. The node never reads or removes it otherwise.
+    /// Adds a line for each of these writes to a file for the operator. The node never reads or
+    /// removes it otherwise.
     pub(crate) fn set_aside(&self, writes: &[impl Display]) -> Result<(), DiskError> {
         if writes.is_empty() {
             return Ok(());
@@ -49,8 +51,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.remove_file(SAVED)
     }
 
-    /// The baseline, unless its file is missing or damaged. A damaged one matters only if the disk is also an old copy, so it does not
-    /// stop the node.
+    /// The baseline, unless its file is missing or damaged. A damaged one matters only if the disk
+    /// is also an old copy, so it does not stop the node.
     pub(crate) fn baseline<B: DeserializeOwned>(&self) -> Option<B> {
         let warn = |error: &DiskError| tracing::warn!(%error, "the file `baseline` is ignored");
         self.read_file(BASELINE).inspect_err(warn).ok().flatten()

@@ -1,4 +1,5 @@
-//! Tracks how much disk space a replica's durable state takes, and writes snapshots to keep that space small.
+//! Tracks how much disk space a replica's durable state takes, and writes snapshots to keep that
+//! space small.
 
 use std::thread::JoinHandle;
 
@@ -10,21 +11,23 @@ use super::super::{Disk, DiskError, Journal};
 use super::{Next, Store, Writing};
 
 impl<D: Disk, J: Journal> Store<D, J> {
-    /// Sets a limit on the store's [size](Self::size). Snapshots become more frequent near that limit.
+    /// Sets a limit on the store's [size](Self::size). Snapshots become more frequent near that
+    /// limit.
     #[must_use]
     pub fn limited(self, size: u64) -> Self {
         Self { size_limit: size, ..self }
     }
 
-    /// The bytes of the latest snapshot, and of the log since then. The next snapshot is hardly longer.
+    /// The bytes of the latest snapshot, and of the log since then. The next snapshot is hardly
+    /// longer.
     #[must_use]
     pub fn size(&self) -> u64 {
         let waiting = self.next.as_ref().map_or(0, |next| next.records.len() as u64);
         self.snapshot_length + self.replaced + self.length + waiting
     }
 
-    /// Begins a new segment and a snapshot if this segment has become long, unless a sync is under way. Checks whether
-    /// the last snapshot was written.
+    /// Begins a new segment and a snapshot if this segment has become long, unless a sync is under
+    /// way. Checks whether the last snapshot was written.
     ///
     /// # Errors
     /// If writing fails. The node has to stop.
@@ -48,8 +51,9 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.hear()
     }
 
-    /// Like [`Self::write`], for a state whose difference would be too long for a record. The state is written as the snapshot before the
-    /// next segment, and a record without changes waits for that snapshot.
+    /// Like [`Self::write`], for a state whose difference would be too long for a record. The state
+    /// is written as the snapshot before the next segment, and a record without changes waits for
+    /// that snapshot.
     pub(crate) fn replace(&mut self, durable: &J) -> Result<(), DiskError> {
         self.end_sync()?;
         self.begun_at = self.sequence;
@@ -67,7 +71,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.next.as_ref().is_some_and(|next| next.durable.is_none())
     }
 
-    /// Switches to the next segment, whose head is `length` bytes long, and begins the snapshot before it.
+    /// Switches to the next segment, whose head is `length` bytes long, and begins the snapshot
+    /// before it.
     pub(super) fn go_on_in_next(&mut self, length: u64) -> Result<(), DiskError> {
         let Some(Next { durable, mut records }) = self.next.take() else { return Ok(()) };
         self.segment += 1;
@@ -88,7 +93,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         Ok(())
     }
 
-    /// A function that writes `durable` as the snapshot before `segment`, and removes the earlier files.
+    /// A function that writes `durable` as the snapshot before `segment`, and removes the earlier
+    /// files.
     fn snapshot_before(&self, segment: u64, durable: J) -> WriteSnapshot {
         let (disk, place) = (self.disk.clone(), (Head::new(self.identity, segment), self.begun_at));
         Box::new(move || {

@@ -1,4 +1,5 @@
-//! Counts how many times a replica has started (booted) on its disk, and collects evidence that the disk has lost synced data.
+//! Counts how many times a replica has started (booted) on its disk, and collects evidence that the
+//! disk has lost synced data.
 
 use holdfast_models::multi_leader::convergent::Fork;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
@@ -16,7 +17,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.starts.count
     }
 
-    /// Raises the boot number to `at_least`. An older copy of a disk needs this, because it has missed some boots.
+    /// Raises the boot number to `at_least`. An older copy of a disk needs this, because it has
+    /// missed some boots.
     ///
     /// # Errors
     /// If it cannot be written.
@@ -28,18 +30,21 @@ impl<D: Disk, J: Journal> Store<D, J> {
         Ok(())
     }
 
-    /// Writes the file `boot` on this thread. The log thread may be writing it too, so this waits for any sync in progress.
+    /// Writes the file `boot` on this thread. The log thread may be writing it too, so this waits
+    /// for any sync in progress.
     fn write_starts(&mut self) -> Result<(), DiskError> {
         self.end_sync()?;
         count_start(&self.disk, self.identity, &self.starts)
     }
 
-    /// The number of synced records as it is reported to peers. It decreases only if the disk loses synced data.
+    /// The number of synced records as it is reported to peers. It decreases only if the disk loses
+    /// synced data.
     pub(crate) const fn reported_synced(&self) -> u64 {
         self.starts.skipped + self.safe
     }
 
-    /// The boots that peers may know. The current boot is included once it is [entered](Self::enter).
+    /// The boots that peers may know. The current boot is included once it is
+    /// [entered](Self::enter).
     pub(crate) const fn lineage(&self) -> &Lineage {
         &self.starts.lineage
     }
@@ -49,15 +54,16 @@ impl<D: Disk, J: Journal> Store<D, J> {
         Start { count: self.starts.count, salt, synced: self.reported_synced() }
     }
 
-    /// Adds this boot to the lineage. This has to happen before the number of synced records is reported to any peer.
+    /// Adds this boot to the lineage. This has to happen before the number of synced records is
+    /// reported to any peer.
     pub(crate) fn enter(&mut self, salt: u64) -> Result<(), DiskError> {
         self.starts.lineage = self.starts.lineage.with(self.start(salt));
         self.write_starts()
     }
 
-    /// Begins a new lineage with this boot, for a disk that was just restored or has entered recovery. From now on, the reported
-    /// numbers of synced records are above `earlier`. Otherwise a peer that knows only the previous disk would take this one for an
-    /// older copy.
+    /// Begins a new lineage with this boot, for a disk that was just restored or has entered
+    /// recovery. From now on, the reported numbers of synced records are above `earlier`. Otherwise
+    /// a peer that knows only the previous disk would take this one for an older copy.
     pub(crate) fn enter_anew(&mut self, salt: u64, earlier: u64) -> Result<(), DiskError> {
         self.starts.skipped = self.starts.skipped.max(earlier);
         self.starts.lineage = Lineage::anew(self.start(salt));
@@ -93,14 +99,15 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.write_starts()
     }
 
-    /// The point at which the disk diverged from the history that a peer knows, if it did. Earlier releases record the divergence without
-    /// its position.
+    /// The point at which the disk diverged from the history that a peer knows, if it did. Earlier
+    /// releases record the divergence without its position.
     pub(crate) fn fork(&self) -> Option<Fork> {
         let unknown = Fork::new(0, u64::MAX, false);
         self.starts.is_outlived.then(|| self.starts.fork.unwrap_or(unknown))
     }
 
-    /// Notes the number of `updates` that the replica made before this boot. It is written when the boot is [entered](Self::enter).
+    /// Notes the number of `updates` that the replica made before this boot. It is written when the
+    /// boot is [entered](Self::enter).
     pub(crate) fn begin_run(&mut self, updates: u64) {
         self.starts.runs.begin(self.starts.count, updates);
     }
@@ -118,23 +125,27 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.starts.runs.connected().unwrap_or_default().difference(self.connected)
     }
 
-    /// The peers that applied flushes of a database when they were last heard, in this boot or an earlier one.
+    /// The peers that applied flushes of a database when they were last heard, in this boot or an
+    /// earlier one.
     pub(crate) const fn upgraded(&self) -> ReplicaSet {
         self.starts.upgraded
     }
 
-    /// Notes which peers have been heard to be `upgraded`, and which to be `older`. It is written by the next [connect](Self::connect).
+    /// Notes which peers have been heard to be `upgraded`, and which to be `older`. It is written
+    /// by the next [connect](Self::connect).
     pub(crate) fn note_releases(&mut self, upgraded: ReplicaSet, older: ReplicaSet) {
         let upgraded = self.starts.upgraded.union(upgraded).difference(older);
         self.has_new_starts |= std::mem::replace(&mut self.starts.upgraded, upgraded) != upgraded;
     }
 
-    /// Notes that the replica cannot recover what its disk has lost. It is written when the boot is entered.
+    /// Notes that the replica cannot recover what its disk has lost. It is written when the boot is
+    /// entered.
     pub(crate) const fn diverge(&mut self) {
         self.starts.has_diverged = true;
     }
 
-    /// Notes that the replicas were found to be equal. It is written by the next [connect](Self::connect).
+    /// Notes that the replicas were found to be equal. It is written by the next
+    /// [connect](Self::connect).
     pub(crate) const fn reconcile(&mut self) {
         (self.starts.has_diverged, self.has_new_starts) = (false, true);
     }

@@ -109,7 +109,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.end_sync()
     }
 
-    /// States in the log how much of it is synced, if no later record does. Called when the node is idle.
+    /// States in the log how much of it is synced, if no later record does. Called when the node is
+    /// idle.
     ///
     /// # Errors
     /// If it cannot be written. The node has to stop.

@@ -188,7 +188,8 @@ fn survives_failures<J: Journal>(run: &States<J>) {
     assert!(refused * 10 < recovered, "refused {refused} of {recovered}");
 }
 
-/// After a failed sync, lost data can still be read from the cache, and a restarted replica relies on it.
+/// After a failed sync, lost data can still be read from the cache, and a restarted replica relies
+/// on it.
 #[test]
 fn the_state_recovered_after_a_failed_sync_survives_the_next_crash() {
     let run = recorded();

@@ -9,8 +9,8 @@ use crate::disk::{Disk, FaultyDisk, Injected, Operation};
 /// Operations with their files.
 type Recorded = Vec<(Operation, String)>;
 
-/// Records the disk operations of a run with frequent compactions and snapshots. Returns the operations that write each state, and all
-/// remaining operations.
+/// Records the disk operations of a run with frequent compactions and snapshots. Returns the
+/// operations that write each state, and all remaining operations.
 fn recorded() -> (Vec<Recorded>, Recorded) {
     let disk = FaultyDisk::default();
     let mut store = open(&disk).expect("the disk is empty");
@@ -25,8 +25,8 @@ fn recorded() -> (Vec<Recorded>, Recorded) {
     (writing, others)
 }
 
-/// Epoch, vote, log, store and applied position change together: a crash finds all of them as before, or none. A record
-/// may begin in the reserved part of the log and end behind it.
+/// Epoch, vote, log, store and applied position change together: a crash finds all of them as
+/// before, or none. A record may begin in the reserved part of the log and end behind it.
 #[test]
 fn a_state_is_written_as_one_record() {
     let (writing, _) = recorded();
@@ -71,7 +71,8 @@ fn the_log_is_removed_after_the_snapshot_is_durable_as_the_models_explore_it() {
     assert!(replaced.chunks(2).all(|parts| parts == SAVING_ORDER), "{replaced:?}");
 }
 
-/// The number of synced records has a file of its own, which a power failure may keep while the log loses its end.
+/// The number of synced records has a file of its own, which a power failure may keep while the log
+/// loses its end.
 #[test]
 fn the_number_of_synced_records_is_written_after_the_log_is_synced() {
     let disk = FaultyDisk::default();
@@ -130,7 +131,8 @@ fn failed_at<'a>(operation: u64, mut states: impl Iterator<Item = &'a Remembered
     disk
 }
 
-/// The log begins at the latest snapshot. An older one, without the records in between, would be a gap.
+/// The log begins at the latest snapshot. An older one, without the records in between, would be a
+/// gap.
 #[test]
 fn an_unreadable_snapshot_is_not_replaced_by_an_older_one() {
     let states = states();
@@ -144,7 +146,8 @@ fn an_unreadable_snapshot_is_not_replaced_by_an_older_one() {
     assert!(error.to_string().contains(&latest), "{error}");
 }
 
-/// The models drop a log that does not continue the snapshot. Here the log has the number of each record.
+/// The models drop a log that does not continue the snapshot. Here the log has the number of each
+/// record.
 #[test]
 fn a_log_that_does_not_continue_the_snapshot_is_refused() {
     let states = states();

@@ -1,5 +1,5 @@
-//! Generates realistic durable states for the disk tests, by running a small cluster of the real state machines. The runs include
-//! elections, truncation, compaction and snapshots.
+//! Generates realistic durable states for the disk tests, by running a small cluster of the real
+//! state machines. The runs include elections, truncation, compaction and snapshots.
 
 use std::collections::VecDeque;
 

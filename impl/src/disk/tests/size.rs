@@ -20,8 +20,8 @@ fn with(mut durable: Durable, key: u64, value: Option<usize>) -> Durable {
     durable
 }
 
-/// The store's size decides whether more writes are accepted. So it has to shrink right after deletions, and must not grow when one
-/// key is overwritten many times.
+/// The store's size decides whether more writes are accepted. So it has to shrink right after
+/// deletions, and must not grow when one key is overwritten many times.
 #[test]
 fn the_size_follows_what_is_stored() {
     let disk = FaultyDisk::default();

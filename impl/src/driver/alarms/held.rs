@@ -1,7 +1,8 @@
-//! Holds timers back while real nodes reproduce a counterexample of `check reenact`. A timer fires only after the node has been
-//! sent that timer's name.
+//! Holds timers back while real nodes reproduce a counterexample of `check reenact`. A timer fires
+//! only after the node has been sent that timer's name.
 //!
-//! A held timer can fire late, as on a slow machine, but never early. So every run with held timers is also possible without them.
+//! A held timer can fire late, as on a slow machine, but never early. So every run with held timers
+//! is also possible without them.
 
 use std::fmt::Debug;
 use std::sync::mpsc::{Receiver, TryRecvError};

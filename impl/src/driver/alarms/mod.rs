@@ -23,8 +23,8 @@ use held::Held;
 /// The minimum number of times that a request to a peer is sent before its deadline.
 const QUESTIONS: u32 = 4;
 
-/// The delay per byte before requests to a peer are resent. Short messages bypass the wire's window, so this keeps their repetitions to
-/// 50 kB a second.
+/// The delay per byte before requests to a peer are resent. Short messages bypass the wire's
+/// window, so this keeps their repetitions to 50 kB a second.
 const ASKING: Duration = Duration::from_micros(20);
 
 pub(super) struct Alarms<P: Timed> {

@@ -1,9 +1,10 @@
 //! Copies a store to a replica that has a similar one, by comparing the digests of key ranges.
 //!
-//! Each piece lists some ranges with their digests. The receiver computes the digests of the same ranges in a clone of its own
-//! store, and names those that differ. The next piece carries [patches](super::delta) for them, or their whole contents before wire
-//! version 6. The finished copy shares all unchanged values with the receiver's store, so merging the two takes time only for the
-//! differences.
+//! Each piece lists some ranges with their digests. The receiver computes the digests of the same
+//! ranges in a clone of its own store, and names those that differ. The next piece carries
+//! [patches](super::delta) for them, or their whole contents before wire version 6. The finished
+//! copy shares all unchanged values with the receiver's store, so merging the two takes time only
+//! for the differences.
 
 use holdfast_models::vocabulary::{Key, Map};
 use serde::Serialize;
@@ -17,10 +18,12 @@ use super::stream::{Added, Source, Target};
 use crate::driver::views::Divisible;
 use crate::hosted::Contents;
 
-/// The minimum length of a range's keys and values, in bytes. It costs about 30 bytes to list a range.
+/// The minimum length of a range's keys and values, in bytes. It costs about 30 bytes to list a
+/// range.
 const RANGE: usize = 16 << 10;
 
-/// The minimum ratio of a range's length to the length of its last key, so that long keys do not inflate the list.
+/// The minimum ratio of a range's length to the length of its last key, so that long keys do not
+/// inflate the list.
 const KEY_RATIO: usize = 256;
 
 /// Both ends of a range. A missing end is open.
@@ -123,7 +126,8 @@ impl Matching {
         Self { store, cursor, base, limit, wanted, patched }
     }
 
-    /// Replaces the wanted ranges. A collision of hashes fails the transfer, and the next one has another base.
+    /// Replaces the wanted ranges. A collision of hashes fails the transfer, and the next one has
+    /// another base.
     fn fill(&mut self, mut payload: &[u8]) -> Result<(), Malformed> {
         let table = table(&mut self.store).ok_or(Malformed)?;
         let wanted = std::mem::take(&mut self.wanted);
@@ -184,7 +188,8 @@ impl<P: Divisible> Target<P> for Matching {
 
 /// A map from keys to values of any type.
 trait Table {
-    /// The last key of the next range unless that reaches to the end, and its encoded keys and values.
+    /// The last key of the next range unless that reaches to the end, and its encoded keys and
+    /// values.
     fn range_after(&self, after: Option<&Key>) -> (Option<Key>, Vec<u8>);
 
     /// The encoded keys and values of a range.

@@ -1,8 +1,10 @@
-//! Copies bytes to a receiver that has similar ones, by the rsync algorithm (Tridgell and Mackerras, 1996).
+//! Copies bytes to a receiver that has similar ones, by the rsync algorithm (Tridgell and
+//! Mackerras, 1996).
 //!
-//! The receiver sends a *signature* with a hash of each block of its bytes. The sender finds these blocks in its own bytes with a
-//! rolling hash, and answers with a *patch* that carries only the bytes between them. The hashes are short and may collide, so the
-//! receiver checks the result against the sender's digest.
+//! The receiver sends a *signature* with a hash of each block of its bytes. The sender finds these
+//! blocks in its own bytes with a rolling hash, and answers with a *patch* that carries only the
+//! bytes between them. The hashes are short and may collide, so the receiver checks the result
+//! against the sender's digest.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +12,8 @@ use ring::digest::SHA256;
 
 use super::envelope::{Signature, append, items};
 
-/// The minimum length of a block. Each change costs about one block in the patch, and each block six bytes in the signature.
+/// The minimum length of a block. Each change costs about one block in the patch, and each block
+/// six bytes in the signature.
 pub(super) const BLOCK: usize = 128;
 
 /// The maximum number of blocks, so that a signature fits into a datagram.
@@ -19,7 +22,8 @@ const MOST_BLOCKS: usize = 128;
 /// A hash is a polynomial modulo this prime, whose coefficients are the bytes of a block.
 const PRIME: u64 = (1 << 61) - 1;
 
-/// A step of a patch: new bytes, and then the first index and the number of the receiver's blocks that follow them.
+/// A step of a patch: new bytes, and then the first index and the number of the receiver's blocks
+/// that follow them.
 type Edit<'a> = (&'a [u8], usize, usize);
 
 impl Signature {
@@ -44,7 +48,8 @@ impl Signature {
         patch
     }
 
-    /// The first offset in `bytes` at which a block of the receiver begins, and the index of that block.
+    /// The first offset in `bytes` at which a block of the receiver begins, and the index of that
+    /// block.
     fn find_block(
         &self,
         bytes: &[u8],
@@ -64,7 +69,8 @@ impl Signature {
     }
 }
 
-/// Applies a patch to the receiver's bytes. Returns the result if it has the `expected` digest, and at most `limit` bytes.
+/// Applies a patch to the receiver's bytes. Returns the result if it has the `expected` digest, and
+/// at most `limit` bytes.
 pub(super) fn apply(own: &[u8], patch: &[u8], expected: [u8; 16], limit: usize) -> Option<Vec<u8>> {
     let (block, mut new) = (block_length(own), Vec::new());
     for (literal, first, count) in items::<Edit<'_>>(patch).ok()? {
@@ -90,7 +96,8 @@ fn hash(block: &[u8], base: u64) -> u64 {
     block.iter().fold(0, |hash, byte| mul_add(hash, base, (*byte).into()))
 }
 
-/// `a * b + c` modulo the prime. Since 2⁶¹ leaves the remainder 1, adding the groups of 61 bits avoids a slow division.
+/// `a * b + c` modulo the prime. Since 2⁶¹ leaves the remainder 1, adding the groups of 61 bits
+/// avoids a slow division.
 const fn mul_add(a: u64, b: u64, c: u64) -> u64 {
     let sum = a as u128 * b as u128 + c as u128;
     ((sum as u64 & PRIME) + ((sum >> 61) as u64 & PRIME) + (sum >> 122) as u64) % PRIME

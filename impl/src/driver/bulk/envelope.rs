@@ -1,6 +1,7 @@
 //! The envelope, which says what the bytes from a peer are, and its encoding in each wire version.
 //!
-//! Everything but a plain message begins with a mark, which is the number of a variant that no protocol's `Message` has.
+//! Everything but a plain message begins with a mark, which is the number of a variant that no
+//! protocol's `Message` has.
 
 use holdfast_models::vocabulary::Key;
 use serde::de::DeserializeOwned;
@@ -50,7 +51,8 @@ pub(super) enum Format {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Cargo {
     Snapshot(Holds),
-    /// The next ranges of a comparison. The payload is what the receiver needs of the previous ones.
+    /// The next ranges of a comparison. The payload is what the receiver needs of the previous
+    /// ones.
     Ranges(Vec<KeyRange>),
     /// The message of a comparison without its store.
     Rest,
@@ -67,8 +69,9 @@ pub(crate) enum Need {
 }
 
 impl Format {
-    /// Whether a sender without an answer polls, and repeats its piece on request. Otherwise the repeated piece serves as the poll.
-    /// Only one side reacts to duplicates, because each would otherwise cause the next.
+    /// Whether a sender without an answer polls, and repeats its piece on request. Otherwise the
+    /// repeated piece serves as the poll. Only one side reacts to duplicates, because each would
+    /// otherwise cause the next.
     pub(super) const fn has_polls(self) -> bool {
         matches!(self, Self::Comparison)
     }
@@ -116,14 +119,15 @@ pub(crate) struct KeyRange {
 /// The hashes of the consecutive blocks, of `block` bytes each, that a receiver already has.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Signature {
-    /// The point at which the polynomials are evaluated. It is random, so that a collision does not recur.
+    /// The point at which the polynomials are evaluated. It is random, so that a collision does not
+    /// recur.
     pub(super) base: u64,
     pub(super) block: usize,
     pub(super) hashes: Vec<[u8; 6]>,
 }
 
-/// The messages of an offer. `Offered` and `Patched` have the digest of a whole message, and are followed by the message without its
-/// page.
+/// The messages of an offer. `Offered` and `Patched` have the digest of a whole message, and are
+/// followed by the message without its page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Offer {
     Offered([u8; 16]),
@@ -132,7 +136,8 @@ pub(crate) enum Offer {
     Patched { digest: [u8; 16], patch: Vec<u8> },
 }
 
-/// The messages between the sender and the receiver of a snapshot. The note for a piece is followed by that piece's bytes.
+/// The messages between the sender and the receiver of a snapshot. The note for a piece is followed
+/// by that piece's bytes.
 #[derive(Serialize, Deserialize)]
 enum Note {
     Piece { place: Place, holds: Holds },

@@ -1,5 +1,5 @@
-//! Background jobs, for work that takes longer the larger the store is. A job runs outside the event loop, on cheap clones of the
-//! store's persistent (copy-on-write) maps.
+//! Background jobs, for work that takes longer the larger the store is. A job runs outside the
+//! event loop, on cheap clones of the store's persistent (copy-on-write) maps.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, TryRecvError, channel};
@@ -17,7 +17,8 @@ pub(super) struct Workers {
 pub(super) struct Job<T>(Receiver<T>);
 
 impl Workers {
-    /// Runs `work` on a thread of its own. A simulation, whose disk has no threads either, runs it at once.
+    /// Runs `work` on a thread of its own. A simulation, whose disk has no threads either, runs it
+    /// at once.
     pub(super) fn start<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -44,7 +45,8 @@ impl<T> Job<T> {
         Self(receiver)
     }
 
-    /// The result, once the job has ended. There is none if it has failed, which counts as a lost message.
+    /// The result, once the job has ended. There is none if it has failed, which counts as a lost
+    /// message.
     pub(super) fn poll(&self) -> Poll<Option<T>> {
         match self.0.try_recv() {
             Ok(result) => Poll::Ready(Some(result)),

@@ -1,5 +1,5 @@
-//! Bulk transfer: carries messages that hold much data. The receiving state machine gets each message as it was sent, so to the
-//! protocol a transfer is just a slow message.
+//! Bulk transfer: carries messages that hold much data. The receiving state machine gets each
+//! message as it was sent, so to the protocol a transfer is just a slow message.
 //!
 //! | The message holds | It travels | From wire version |
 //! |---|---|--:|
@@ -8,8 +8,9 @@
 //! | a page of a store | as an [`offer`] of its digest | 5 |
 //! | anything else, or its receiver is older | [`whole`] | 0 |
 //!
-//! From version 6 on, a range or page that differs travels as a [`delta`]. Protocols repeat their messages until they are
-//! acknowledged, so a peer is sent one stream and one whole message at a time, and further ones are dropped meanwhile.
+//! From version 6 on, a range or page that differs travels as a [`delta`]. Protocols repeat their
+//! messages until they are acknowledged, so a peer is sent one stream and one whole message at a
+//! time, and further ones are dropped meanwhile.
 
 mod comparison;
 mod delta;
@@ -48,12 +49,13 @@ use stream::{Incoming, Outgoing, Source, Target};
 use turns::Turns;
 use whole::Whole;
 
-/// The length of a piece in bytes, unless that is more than half the longest message. A round trip carries one, so it
-/// has to fill the wire's window.
+/// The length of a piece in bytes, unless that is more than half the longest message. A round trip
+/// carries one, so it has to fill the wire's window.
 const PIECE: usize = 1 << 20;
 
-/// The number of heartbeats for which a message counts as needed after the protocol has last sent it. A finished transfer is not
-/// repeated for as long, because the protocol's acknowledgement may be in flight.
+/// The number of heartbeats for which a message counts as needed after the protocol has last sent
+/// it. A finished transfer is not repeated for as long, because the protocol's acknowledgement may
+/// be in flight.
 const GRACE: u32 = 10;
 
 pub(super) struct Bulk<P: Divisible> {
@@ -69,7 +71,8 @@ pub(super) struct Bulk<P: Divisible> {
 /// What is being sent to one peer.
 #[derive(Default)]
 struct Sending {
-    /// Streams and whole messages queue separately, so that long updates can leave between the pieces of a stream.
+    /// Streams and whole messages queue separately, so that long updates can leave between the
+    /// pieces of a stream.
     stream_turns: Turns,
     whole_turns: Turns,
     stream: Option<Outgoing>,
@@ -147,8 +150,9 @@ impl<P: Divisible> Bulk<P> {
         self.workers.wake = Arc::new(wake);
     }
 
-    /// Begins to send a bulky message from a store of `size` bytes, unless it has to wait for its turn. Returns whether it leaves
-    /// whole. Otherwise the peer's state machine hears nothing for a while.
+    /// Begins to send a bulky message from a store of `size` bytes, unless it has to wait for its
+    /// turn. Returns whether it leaves whole. Otherwise the peer's state machine hears nothing for
+    /// a while.
     pub(super) fn send(
         &mut self,
         peer: ReplicaId,
@@ -204,7 +208,8 @@ impl<P: Divisible> Bulk<P> {
         sending.entry(peer).or_default().offers.offer::<P>(message, &rest, link)
     }
 
-    /// Handles whatever a peer has sent, and returns the message if there is one. `own` gives this replica's store.
+    /// Handles whatever a peer has sent, and returns the message if there is one. `own` gives this
+    /// replica's store.
     pub(super) fn receive(
         &mut self,
         protocol: &P,
@@ -275,7 +280,8 @@ impl<P: Divisible> Bulk<P> {
         arrivals
     }
 
-    /// Sends what is due. No piece is answered while the disk `is_installing` a snapshot, so that the leader begins no other.
+    /// Sends what is due. No piece is answered while the disk `is_installing` a snapshot, so that
+    /// the leader begins no other.
     pub(super) fn flush(&mut self, is_installing: bool, peers: &mut Peers, now: Moment) {
         let Self { settings, workers, random, sending, incoming, .. } = self;
         for (&peer, sending) in sending {
@@ -297,7 +303,8 @@ impl<P: Divisible> Bulk<P> {
         }
     }
 
-    /// Whether a peer is receiving or applying a bulky message. After a snapshot, it will need the log entries that follow.
+    /// Whether a peer is receiving or applying a bulky message. After a snapshot, it will need the
+    /// log entries that follow.
     pub(super) fn is_awaited(&self, peers: &Peers, now: Moment) -> bool {
         self.sending.iter().any(|(peer, Sending { stream, ended_at, whole, .. })| {
             let mut active_at = stream.iter().map(|it| &it.offered_at).chain(ended_at.values());
@@ -311,7 +318,8 @@ impl<P: Divisible> Bulk<P> {
         self.sending.values().map(|it| it.whole.length() as u64).fold(self.streamed, u64::max)
     }
 
-    /// Whether a replica with the store `own` would install a message as a snapshot that is too long for a log record.
+    /// Whether a replica with the store `own` would install a message as a snapshot that is too
+    /// long for a log record.
     pub(super) fn is_long_snapshot(
         &self,
         arrival: &mut Arrival<P::Message>,

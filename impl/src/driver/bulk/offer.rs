@@ -1,5 +1,6 @@
-//! Transfers a message with a batch of the sender's keys and values (a *page*), as in the recovery of a leaderless replica. The
-//! receiver often has nearly the same page, so each step is taken only if the previous one has not given it the message.
+//! Transfers a message with a batch of the sender's keys and values (a *page*), as in the recovery
+//! of a leaderless replica. The receiver often has nearly the same page, so each step is taken only
+//! if the previous one has not given it the message.
 //!
 //! ```text
 //!                              sender  --Offered-->  the digest, and the message without its page
@@ -7,8 +8,9 @@
 //! receiver  --Wanted-->        sender  --message-->
 //! ```
 //!
-//! Nothing is retransmitted, because the protocol repeats its messages. While clients write, each repetition has another digest. So
-//! the sender always answers with its latest message, and the receiver keeps no state.
+//! Nothing is retransmitted, because the protocol repeats its messages. While clients write, each
+//! repetition has another digest. So the sender always answers with its latest message, and the
+//! receiver keeps no state.
 
 use super::delta::{self, BLOCK, digest};
 use super::envelope::{Envelope, Malformed, Offer, Signature, decode, encode};
@@ -31,7 +33,8 @@ struct Offered {
 }
 
 impl Offers {
-    /// Offers a message if it does not fit a datagram and the peer knows offers. Returns whether it was offered.
+    /// Offers a message if it does not fit a datagram and the peer knows offers. Returns whether it
+    /// was offered.
     pub(super) fn offer<P: Divisible>(
         &mut self,
         message: &P::Message,
@@ -47,7 +50,8 @@ impl Offers {
         true
     }
 
-    /// Handles any step of an offer, and returns the encoded message once it is known. `fill` adds this replica's page to a message.
+    /// Handles any step of an offer, and returns the encoded message once it is known. `fill` adds
+    /// this replica's page to a message.
     pub(super) fn receive<P: Divisible>(
         &mut self,
         offer: Offer,
@@ -61,7 +65,8 @@ impl Offers {
             Offer::Patched { digest, patch } => {
                 return Ok(rebuild(own()?, digest, Some(&patch), link));
             }
-            // The receiver answers each repetition of the offer, but one copy of the page in flight is enough.
+            // The receiver answers each repetition of the offer, but one copy of the page in flight
+            // is enough.
             Offer::Wanted | Offer::PatchWanted(_) if link.is_busy() => {}
             Offer::Wanted => self.send_whole(link),
             Offer::PatchWanted(signature) => self.send_patch(&signature, link),

@@ -1,9 +1,9 @@
-//! Splits a snapshot into pieces, and reassembles it. The pieces carry first the registers (keys with their values) in key order,
-//! then the log entries, and then the rest of the message.
+//! Splits a snapshot into pieces, and reassembles it. The pieces carry first the registers (keys
+//! with their values) in key order, then the log entries, and then the rest of the message.
 //!
-//! Neither the sender nor the receiver ever holds the whole encoded snapshot. The sender encodes each piece directly from its
-//! persistent (copy-on-write) map. The receiver applies the pieces to a clone of its own map, so it needs extra memory only for the
-//! registers that differ.
+//! Neither the sender nor the receiver ever holds the whole encoded snapshot. The sender encodes
+//! each piece directly from its persistent (copy-on-write) map. The receiver applies the pieces to
+//! a clone of its own map, so it needs extra memory only for the registers that differ.
 
 use holdfast_models::vocabulary::{Content, Key, LogEntry, Map, Sequence, StateMachine};
 use serde::Serialize;
@@ -111,7 +111,8 @@ impl Joining {
         Self { registers, last: None, entries: Sequence::default() }
     }
 
-    /// Removes the receiver's registers between the last one of the sender and its `next`, if it has another.
+    /// Removes the receiver's registers between the last one of the sender and its `next`, if it
+    /// has another.
     fn remove_before(&mut self, next: Option<&Key>) {
         let own = self.registers.after(self.last.as_ref()).map(|(key, _)| key);
         let gone: Vec<_> =

@@ -1,11 +1,13 @@
-//! Transfers one message as a series of pieces, each of which is acknowledged before the next is computed (stop-and-wait).
+//! Transfers one message as a series of pieces, each of which is acknowledged before the next is
+//! computed (stop-and-wait).
 //!
 //! ```text
 //! sender    --Piece-->   receiver   repeated, or followed by `Poll`, until it is answered
 //! receiver  --Wanted-->  sender     says what the next piece needs; the index 0 means that the transfer is unknown
 //! ```
 //!
-//! This module numbers, repeats and times out pieces. A [`Source`] and a [`Target`] decide what is in them.
+//! This module numbers, repeats and times out pieces. A [`Source`] and a [`Target`] decide what is
+//! in them.
 
 use std::task::Poll;
 use std::time::Duration;
@@ -17,7 +19,8 @@ use crate::driver::views::Divisible;
 use crate::moment::Moment;
 use crate::wire::{Dropped, Way};
 
-/// The longest pause after which a transfer resumes. Meanwhile it holds an earlier version of the store in memory.
+/// The longest pause after which a transfer resumes. Meanwhile it holds an earlier version of the
+/// store in memory.
 const LONGEST_PAUSE: Duration = Duration::from_secs(120);
 
 /// Cuts a message into pieces.
@@ -83,7 +86,8 @@ impl Outgoing {
         Self { kind, offered_at: now, format, place, answered_at: now, piece, job, sent_at: None }
     }
 
-    /// Whether the message is of no use at present. A leader repeats a snapshot with each heartbeat as long as it is needed.
+    /// Whether the message is of no use at present. A leader repeats a snapshot with each heartbeat
+    /// as long as it is needed.
     pub(super) fn is_paused(&self, link: &Link<'_>) -> bool {
         self.format == Format::Snapshot && link.now >= self.offered_at + link.grace()
     }
@@ -198,7 +202,8 @@ impl<P: Divisible> Incoming<P> {
         });
     }
 
-    /// Collects the result of the last piece. Returns the message and its length once it is complete.
+    /// Collects the result of the last piece. Returns the message and its length once it is
+    /// complete.
     pub(super) fn collect(&mut self) -> Result<Option<(P::Message, usize)>, Dropped> {
         let Some(Poll::Ready(step)) = self.job.as_ref().map(Job::poll) else { return Ok(None) };
         let Step(target, added) = step.ok_or(Dropped::TooMuch)??;

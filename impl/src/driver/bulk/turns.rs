@@ -1,5 +1,5 @@
-//! Lets the different kinds of large messages take turns on a link. Otherwise a steady stream of updates could block the messages of
-//! a recovery forever.
+//! Lets the different kinds of large messages take turns on a link. Otherwise a steady stream of
+//! updates could block the messages of a recovery forever.
 
 use crate::config::Timers;
 use crate::moment::Moment;
@@ -9,13 +9,14 @@ use crate::moment::Moment;
 pub(super) struct Turns {
     /// The kind that has had the link last.
     last: Option<usize>,
-    /// The kinds whose messages were dropped since, oldest first, each with the time at which it loses its place.
+    /// The kinds whose messages were dropped since, oldest first, each with the time at which it
+    /// loses its place.
     waiting: Vec<(usize, Moment)>,
 }
 
 impl Turns {
-    /// Whether a message of `kind` may take the link, if that `is_free`. Otherwise its kind keeps a place in the queue until the
-    /// protocol has had time to repeat the message.
+    /// Whether a message of `kind` may take the link, if that `is_free`. Otherwise its kind keeps a
+    /// place in the queue until the protocol has had time to repeat the message.
     pub(super) fn take(
         &mut self,
         kind: usize,

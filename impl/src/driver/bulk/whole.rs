@@ -1,8 +1,10 @@
-//! Limits the rate of large messages that are sent in full, rather than as differences. These are long updates of convergent (CRDT)
-//! replicas, copies of a small data set, and copies of any data set for a replica that runs an earlier release.
+//! Limits the rate of large messages that are sent in full, rather than as differences. These are
+//! long updates of convergent (CRDT) replicas, copies of a small data set, and copies of any data
+//! set for a replica that runs an earlier release.
 //!
-//! Encoding a large message takes a long time, so a background job does it. Protocols resend these messages with every heartbeat until
-//! they are acknowledged, and this module drops most of those repetitions.
+//! Encoding a large message takes a long time, so a background job does it. Protocols resend these
+//! messages with every heartbeat until they are acknowledged, and this module drops most of those
+//! repetitions.
 
 use std::collections::VecDeque;
 use std::task::Poll;
@@ -18,18 +20,19 @@ use crate::driver::views::Divisible;
 use crate::moment::Moment;
 use crate::wire::Way;
 
-/// The maximum length of a message with several log entries or updates: a longer one would keep its receiver busy too long.
+/// The maximum length of a message with several log entries or updates: a longer one would keep its
+/// receiver busy too long.
 const LONGEST_AT_ONCE: usize = 512 << 10;
 
-/// The longest message that is encoded within a heartbeat. After such a message, the next one may follow as soon as the receiver
-/// responds.
+/// The longest message that is encoded within a heartbeat. After such a message, the next one may
+/// follow as soon as the receiver responds.
 const SHORT: usize = 16 << 20;
 
 /// The pause per byte beyond [`SHORT`], during which the receiver writes the message to its disk.
 const REST: Duration = Duration::from_nanos(100);
 
-/// Pause for each byte if the message could not leave or the receiver was not heard since. Encoding takes some
-/// nanoseconds a byte, so this costs little processor time.
+/// Pause for each byte if the message could not leave or the receiver was not heard since. Encoding
+/// takes some nanoseconds a byte, so this costs little processor time.
 const REST_AFTER_NOTHING: Duration = Duration::from_nanos(800);
 
 /// Least time that a receiver gets to apply a bulky message and the entries that follow it.
@@ -39,7 +42,8 @@ const TAKEN_IN: Duration = Duration::from_secs(1);
 #[derive(Default)]
 pub(super) struct Whole {
     kind: usize,
-    /// When the protocol last repeated the message. The protocol stops once the receiver has the data from another replica.
+    /// When the protocol last repeated the message. The protocol stops once the receiver has the
+    /// data from another replica.
     offered_at: Moment,
     encoding: Option<Job<VecDeque<Vec<u8>>>>,
     /// The encoded parts that wait for room on the link.
@@ -94,7 +98,8 @@ impl Whole {
         }
         while let Some(part) = self.unsent.pop_front_if(|_| !link.peers.wire.has_backlog(link.peer))
         {
-            // The wire keeps the order of the parts. So the message is under way as long as its last part is.
+            // The wire keeps the order of the parts. So the message is under way as long as its
+            // last part is.
             link.send(
                 self.kind,
                 part,
@@ -122,8 +127,9 @@ impl Whole {
 }
 
 impl Last {
-    /// The earliest time to encode another message. For `answer_time` after this message has arrived, the protocol may still repeat it.
-    /// Waiting that long pays off if the transfer took longer.
+    /// The earliest time to encode another message. For `answer_time` after this message has
+    /// arrived, the protocol may still repeat it. Waiting that long pays off if the transfer took
+    /// longer.
     fn next_at(&self, heard_at: Option<Moment>, answer_time: Duration) -> Moment {
         if self.may_have_arrived(heard_at) {
             self.seen_at + self.rest().max(answer_time.min(self.seen_at - self.encoded_at))

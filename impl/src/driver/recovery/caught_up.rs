@@ -1,5 +1,6 @@
-//! Decides when a restarted replica can serve reads again. After a restart, the replica does not know the commit index. Until it
-//! does, a read could miss acknowledged updates that are in its log but not applied yet.
+//! Decides when a restarted replica can serve reads again. After a restart, the replica does not
+//! know the commit index. Until it does, a read could miss acknowledged updates that are in its log
+//! but not applied yet.
 
 use holdfast_models::vocabulary::{LogPosition, Outcome, Refusal, Reply, Token};
 
@@ -8,7 +9,8 @@ use crate::hosted::Observation;
 /// Whether a restarted replica has applied its log again.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct CaughtUp {
-    /// The log position that has to be applied before reads are answered, or `None` once it has been applied.
+    /// The log position that has to be applied before reads are answered, or `None` once it has
+    /// been applied.
     awaited: Option<LogPosition>,
 }
 
@@ -24,8 +26,8 @@ impl CaughtUp {
         self.awaited.is_none()
     }
 
-    /// Checks how far the replica has applied its log. The leader may have truncated entries that were not acknowledged: these are not
-    /// waited for.
+    /// Checks how far the replica has applied its log. The leader may have truncated entries that
+    /// were not acknowledged: these are not waited for.
     pub(super) fn look_at(&mut self, now: &Observation) {
         self.awaited = self.awaited.filter(|awaited| {
             now.facts

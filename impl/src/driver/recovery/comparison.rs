@@ -1,8 +1,10 @@
-//! Finds out whether a convergent replica that may have reused ids holds the same data as its peers.
+//! Finds out whether a convergent replica that may have reused ids holds the same data as its
+//! peers.
 //!
-//! The states that peers send during a recovery cannot show that, because a peer may accept further writes before it merges the
-//! recovered state. So the node asks for their states again afterwards. While one differs, it asks again whenever its own data has
-//! changed, since a client may have overwritten the keys that differ.
+//! The states that peers send during a recovery cannot show that, because a peer may accept further
+//! writes before it merges the recovered state. So the node asks for their states again afterwards.
+//! While one differs, it asks again whenever its own data has changed, since a client may have
+//! overwritten the keys that differ.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -42,12 +44,14 @@ impl Comparison {
         self.open.entry(peer).and_modify(|answer| *answer = Answer::New(Box::new(state.clone())));
     }
 
-    /// Forgets the answer of a peer that has restarted, because it may have been restored from another replica.
+    /// Forgets the answer of a peer that has restarted, because it may have been restored from
+    /// another replica.
     pub(super) fn forget(&mut self, peer: ReplicaId) {
         self.open.entry(peer).and_modify(|answer| *answer = Answer::Missing);
     }
 
-    /// Compares the new answers with the state of the last `record`. Returns whether all peers have been found to agree.
+    /// Compares the new answers with the state of the last `record`. Returns whether all peers have
+    /// been found to agree.
     pub(super) fn compare(
         &mut self,
         agrees: impl Fn(ReplicaId, &Told) -> bool,

@@ -1,6 +1,7 @@
-//! Does the work that is due once after each start of a node. It advances the restart counter (the boot number) past values that were
-//! already used, and repeats any writes that were saved before a recovery. If the replica is recovering from a lost or restored disk,
-//! this work waits until the recovery has ended.
+//! Does the work that is due once after each start of a node. It advances the restart counter (the
+//! boot number) past values that were already used, and repeats any writes that were saved before a
+//! recovery. If the replica is recovering from a lost or restored disk, this work waits until the
+//! recovery has ended.
 
 mod caught_up;
 mod comparison;
@@ -16,7 +17,8 @@ use crate::wire::Wire;
 use caught_up::CaughtUp;
 use comparison::Comparison;
 
-/// The view of a replica that recovery needs. [`Hosted`](crate::hosted::Hosted) documents the items.
+/// The view of a replica that recovery needs. [`Hosted`](crate::hosted::Hosted) documents the
+/// items.
 pub(super) trait Recovering {
     const NAMES_UPDATES: bool;
 
@@ -41,13 +43,15 @@ enum Stage {
     Begun {
         was_recovering: bool,
     },
-    /// The saved writes have been repeated. Their file is removed once the record with this number is synced.
+    /// The saved writes have been repeated. Their file is removed once the record with this number
+    /// is synced.
     Syncing(u64),
     Done,
 }
 
 impl Recovery {
-    /// `peers` are those whose states can show that a replica which `has_diverged` equals them, if there are any.
+    /// `peers` are those whose states can show that a replica which `has_diverged` equals them, if
+    /// there are any.
     pub(super) fn new(
         me: ReplicaId,
         replica: &impl Recovering,
@@ -65,8 +69,9 @@ impl Recovery {
         Self { me, stage: Stage::Begun { was_recovering }, caught_up, comparison }
     }
 
-    /// Does what is due, and returns the saved writes that the replica lacks. The caller repeats them before it writes its next
-    /// record. So one record holds both the end of the recovery and all these writes, and no crash can repeat an addition twice.
+    /// Does what is due, and returns the saved writes that the replica lacks. The caller repeats
+    /// them before it writes its next record. So one record holds both the end of the recovery and
+    /// all these writes, and no crash can repeat an addition twice.
     pub(super) fn resume<R: Recovering>(
         &mut self,
         replica: &R,
@@ -102,8 +107,9 @@ impl Recovery {
         Ok(Vec::new())
     }
 
-    /// Raises the boot number above those in the client table. Request numbers begin with the boot number, and replicas ignore numbers
-    /// below those in the table. A lost disk may have counted further than this one, for example because its machine's clock was wrong.
+    /// Raises the boot number above those in the client table. Request numbers begin with the boot
+    /// number, and replicas ignore numbers below those in the table. A lost disk may have counted
+    /// further than this one, for example because its machine's clock was wrong.
     fn skip_used_starts(
         &self,
         replica: &impl Recovering,
@@ -113,7 +119,8 @@ impl Recovery {
         if used > store.boot() { store.count_from(used + 1) } else { Ok(()) }
     }
 
-    /// Withdraws the alarm about differing replicas once all peers have shown the same data. Returns the peers to ask for their states.
+    /// Withdraws the alarm about differing replicas once all peers have shown the same data.
+    /// Returns the peers to ask for their states.
     pub(super) fn compare(
         &mut self,
         replica: &impl Recovering,
@@ -143,8 +150,8 @@ impl Recovery {
         self.comparison.iter_mut().for_each(|it| it.note_state(peer, state));
     }
 
-    /// Whether clients have to wait, although the replica would serve them. No write of theirs may precede a saved one, not even if
-    /// the node restarts and repeats those again.
+    /// Whether clients have to wait, although the replica would serve them. No write of theirs may
+    /// precede a saved one, not even if the node restarts and repeats those again.
     pub(super) fn is_resuming(&self, replica: &impl Recovering) -> bool {
         match self.stage {
             Stage::Begun { was_recovering } => was_recovering && !replica.is_in_doubt(),
@@ -171,7 +178,8 @@ impl Recovery {
     }
 }
 
-/// Fails if a peer has seen data from this replica that is missing from its disk. The node then restarts, and recovers.
+/// Fails if a peer has seen data from this replica that is missing from its disk. The node then
+/// restarts, and recovers.
 pub(super) fn check_disk(
     wire: &Wire,
     store: &mut Store<impl Disk, impl Journal>,

@@ -1,11 +1,11 @@
 //! Keeps a leader's heartbeats going while its messages wait for the disk.
 //!
-//! A sync may take longer than the election timeout, and followers would then depose a healthy leader. So the node resends its last
-//! heartbeats. This is safe because the network may duplicate any message anyway. The heartbeats were sent before, so they claim
-//! nothing that is not on disk.
+//! A sync may take longer than the election timeout, and followers would then depose a healthy
+//! leader. So the node resends its last heartbeats. This is safe because the network may duplicate
+//! any message anyway. The heartbeats were sent before, so they claim nothing that is not on disk.
 //!
-//! If a sync takes too long, the node stops repeating heartbeats and sends no other messages either, so that a leader whose disk hangs
-//! is deposed.
+//! If a sync takes too long, the node stops repeating heartbeats and sends no other messages
+//! either, so that a leader whose disk hangs is deposed.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -39,7 +39,8 @@ pub(super) struct Heartbeats<M>(BTreeMap<ReplicaId, Last<M>>);
 
 struct Last<M> {
     heartbeat: M,
-    /// When a message that contains this heartbeat was last released, and when the heartbeat or a repetition was last sent.
+    /// When a message that contains this heartbeat was last released, and when the heartbeat or a
+    /// repetition was last sent.
     released_at: Moment,
     told_at: Moment,
 }

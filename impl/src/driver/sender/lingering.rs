@@ -1,4 +1,5 @@
-//! Briefly delays messages that no client is waiting for, so that several of them can be sent together.
+//! Briefly delays messages that no client is waiting for, so that several of them can be sent
+//! together.
 
 use std::time::Duration;
 
@@ -21,8 +22,8 @@ impl<P: Batched> Default for Lingering<P> {
 }
 
 impl<P: Batched> Lingering<P> {
-    /// Adds messages that may leave. If a client waits for one of them, all are due at once: messages to one replica
-    /// keep their order.
+    /// Adds messages that may leave. If a client waits for one of them, all are due at once:
+    /// messages to one replica keep their order.
     pub(super) fn add(
         &mut self,
         protocol: &P,

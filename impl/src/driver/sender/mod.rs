@@ -1,5 +1,6 @@
-//! Sends the messages that no longer wait for the disk. It batches them, leaves out log entries that are in flight, passes long
-//! messages to [`Bulk`], and sends heartbeats in place of whatever it holds back.
+//! Sends the messages that no longer wait for the disk. It batches them, leaves out log entries
+//! that are in flight, passes long messages to [`Bulk`], and sends heartbeats in place of whatever
+//! it holds back.
 
 mod heartbeats;
 mod lingering;
@@ -110,8 +111,9 @@ impl<P: Routed + Divisible> Sender<P> {
         self.resends.forget(to);
     }
 
-    /// Sends those log entries of a message that are not in flight, as far as the link has room for them. The protocol offers the
-    /// others again with its next heartbeat. Entries behind a gap are held back too, since the receiver would reject them.
+    /// Sends those log entries of a message that are not in flight, as far as the link has room for
+    /// them. The protocol offers the others again with its next heartbeat. Entries behind a gap are
+    /// held back too, since the receiver would reject them.
     fn send_entries(
         &mut self,
         to: ReplicaId,
@@ -145,8 +147,8 @@ impl<P: Routed + Divisible> Sender<P> {
         }
     }
 
-    /// Sends any other message. A congested link drops a long one: protocols repeat their messages, and the repetitions would
-    /// queue up behind it.
+    /// Sends any other message. A congested link drops a long one: protocols repeat their messages,
+    /// and the repetitions would queue up behind it.
     fn send(&mut self, to: ReplicaId, message: &P::Message, peers: &mut Peers, now: Moment) {
         let bytes = encode(message);
         let is_long = bytes.len() > peers.wire.room();

@@ -1,5 +1,6 @@
-//! Avoids resending log entries that are still in flight. A leader's state machine repeats all unacknowledged entries with each
-//! heartbeat, and this module leaves out the entries that it has sent only a moment ago.
+//! Avoids resending log entries that are still in flight. A leader's state machine repeats all
+//! unacknowledged entries with each heartbeat, and this module leaves out the entries that it has
+//! sent only a moment ago.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;
@@ -44,8 +45,8 @@ struct Part {
     until: Moment,
     /// Whether the wire retransmits the message.
     is_safe: bool,
-    /// The message's ticket while it is queued in the wire. The message counts as sent only when it leaves that queue, or copies would
-    /// pile up behind it on a slow link.
+    /// The message's ticket while it is queued in the wire. The message counts as sent only when it
+    /// leaves that queue, or copies would pile up behind it on a slow link.
     ticket: Option<Ticket>,
 }
 
@@ -64,8 +65,8 @@ impl SentRange {
 }
 
 impl Repeats {
-    /// How many entries of a message for `to`, from the first on, are already in flight. `in_transit` identifies the long messages in
-    /// flight.
+    /// How many entries of a message for `to`, from the first on, are already in flight.
+    /// `in_transit` identifies the long messages in flight.
     pub(super) fn on_their_way(
         &mut self,
         to: ReplicaId,
@@ -94,14 +95,15 @@ impl Repeats {
         }
     }
 
-    /// Whether the wire still holds entries for `to`, and these entries would leave a gap after them.
+    /// Whether the wire still holds entries for `to`, and these entries would leave a gap after
+    /// them.
     pub(super) fn leaves_gap(&self, to: ReplicaId, carried: &Carried) -> bool {
         let last = self.parts(to, carried.epoch).next_back();
         last.is_some_and(|part| part.ticket.is_some() && part.last.next() < carried.first)
     }
 
-    /// Whether the wire still holds a part for `to` that ends before these entries. The receiver would reject a heartbeat
-    /// from their position.
+    /// Whether the wire still holds a part for `to` that ends before these entries. The receiver
+    /// would reject a heartbeat from their position.
     pub(super) fn holds_earlier(&self, to: ReplicaId, carried: &Carried) -> bool {
         let held = self.parts(to, carried.epoch).find(|part| part.ticket.is_some());
         held.is_some_and(|part| part.last < carried.first)
@@ -111,8 +113,8 @@ impl Repeats {
         self.0.get(&to).filter(|told| told.epoch == epoch).into_iter().flat_map(|told| &told.parts)
     }
 
-    /// Notes that these entries were sent to `to`, and need not be repeated within `patience`. `in_transit` identifies the long messages
-    /// in flight, the last of which has these entries.
+    /// Notes that these entries were sent to `to`, and need not be repeated within `patience`.
+    /// `in_transit` identifies the long messages in flight, the last of which has these entries.
     pub(super) fn sent(
         &mut self,
         to: ReplicaId,
@@ -145,8 +147,8 @@ impl Repeats {
         }
     }
 
-    /// Notes that `by` rejected entries: earlier ones are missing there, and are repeated sooner. What was sent within
-    /// two round trips may be the repetition.
+    /// Notes that `by` rejected entries: earlier ones are missing there, and are repeated sooner.
+    /// What was sent within two round trips may be the repetition.
     pub(super) fn refused(&mut self, by: ReplicaId, round_trip: Duration, now: Moment) {
         let after = REFUSED_AFTER.max(round_trip * 2);
         let parts = self.0.get_mut(&by).into_iter().flat_map(|told| &mut told.parts);

@@ -1,7 +1,7 @@
 //! Limits the bytes that a replica spends on resending clients' requests to a peer.
 //!
-//! A state machine resends every unanswered request at each heartbeat. Under load few are lost and many are merely slow, so the copies
-//! would crowd out new requests.
+//! A state machine resends every unanswered request at each heartbeat. Under load few are lost and
+//! many are merely slow, so the copies would crowd out new requests.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -16,7 +16,8 @@ const CHARGE: Duration = Duration::from_micros(10);
 /// The most that one copy is charged.
 const MOST_CHARGED: Duration = Duration::from_secs(1);
 
-/// Requests up to this length have a budget of their own, so that the copies of long ones cannot delay a lost lock.
+/// Requests up to this length have a budget of their own, so that the copies of long ones cannot
+/// delay a lost lock.
 const SHORT: usize = 512;
 
 #[derive(Default)]
@@ -31,8 +32,8 @@ struct Sent {
 }
 
 impl Resends {
-    /// Whether to send a request of `length` bytes now. The longer a copy has waited, the further it may overdraw the budget, because
-    /// the more likely it is needed.
+    /// Whether to send a request of `length` bytes now. The longer a copy has waited, the further
+    /// it may overdraw the budget, because the more likely it is needed.
     pub(super) fn admit(
         &mut self,
         to: ReplicaId,

@@ -1,4 +1,5 @@
-//! Writes the replica's durable state, and decides when the disk is synced and when the log is compacted.
+//! Writes the replica's durable state, and decides when the disk is synced and when the log is
+//! compacted.
 
 mod pacing;
 
@@ -14,17 +15,20 @@ use crate::hosted::Pace;
 use crate::moment::Moment;
 use pacing::Pacing;
 
-/// The log is compacted in steps of its limit divided by this number, because clients wait during each step.
+/// The log is compacted in steps of its limit divided by this number, because clients wait during
+/// each step.
 const COMPACTED_AT_ONCE: u64 = 32;
 
 pub(super) struct Storage<P: Persisted, D> {
     pub(super) store: Store<D, P::Durable>,
-    /// Whether the replica has installed a snapshot that is too long for a record, and is not written yet.
+    /// Whether the replica has installed a snapshot that is too long for a record, and is not
+    /// written yet.
     pub(super) has_long_snapshot: bool,
     pacing: Pacing,
     /// The last record that was reported to the state machine as synced.
     synced: u64,
-    /// Record numbers, each with the message to deliver to the state machine once that record is synced.
+    /// Record numbers, each with the message to deliver to the state machine once that record is
+    /// synced.
     unsynced: VecDeque<(u64, P::Message)>,
     /// When the next sync is due.
     sync_at: Option<Moment>,
@@ -47,7 +51,8 @@ impl<P: Persisted, D: Disk> Storage<P, D> {
         }
     }
 
-    /// Writes a state, and schedules its sync by the strictest and the laziest policy of the steps that have persisted it.
+    /// Writes a state, and schedules its sync by the strictest and the laziest policy of the steps
+    /// that have persisted it.
     pub(super) fn write(
         &mut self,
         protocol: &P,
@@ -72,7 +77,8 @@ impl<P: Persisted, D: Disk> Storage<P, D> {
         Ok(())
     }
 
-    /// Syncs what is due, unless a sync is under way: the next one takes all records that come meanwhile.
+    /// Syncs what is due, unless a sync is under way: the next one takes all records that come
+    /// meanwhile.
     pub(super) fn begin_sync(&mut self, now: Moment) -> Result<(), DiskError> {
         self.store.maintain()?;
         if self.deadline().is_some_and(|due| due <= now) {
@@ -84,8 +90,8 @@ impl<P: Persisted, D: Disk> Storage<P, D> {
         self.store.hear()
     }
 
-    /// If a sync has completed since the last call, returns the number of records that are still unsynced, and the notification
-    /// that the state machine waits for.
+    /// If a sync has completed since the last call, returns the number of records that are still
+    /// unsynced, and the notification that the state machine waits for.
     pub(super) fn take_synced(&mut self) -> Option<(u64, Option<P::Message>)> {
         let synced = Some(self.store.progress().synced).filter(|it| *it != self.synced)?;
         (self.synced, self.syncing_since) = (synced, None);
@@ -126,13 +132,14 @@ impl<P: Persisted, D: Disk> Storage<P, D> {
         self.store.size() >= limits.store
     }
 
-    /// How the next step treats the log, of which up to `needed` bytes are kept for followers that are catching up.
+    /// How the next step treats the log, of which up to `needed` bytes are kept for followers that
+    /// are catching up.
     pub(super) fn pace(&mut self, has_mark: bool, needed: u64, limits: &Limits) -> Pace {
         let written = self.store.written();
         let pace = self.pacing.pace(written, has_mark);
         if self.is_full(limits) {
-            // Deletions are short, and free nothing until the log is compacted beyond them. No follower is waited for: it
-            // may never catch up.
+            // Deletions are short, and free nothing until the log is compacted beyond them. No
+            // follower is waited for: it may never catch up.
             return if has_mark { Pace::Compact } else { Pace::Mark };
         }
         if self.pacing.kept(written) < needed { Pace::Patient } else { pace }

@@ -1,12 +1,15 @@
-//! Triggers log compaction by size. The state machines count only entries, but a few large entries take as much memory as many
-//! small ones, and a compaction is written to disk all at once. So the node also counts bytes.
+//! Triggers log compaction by size. The state machines count only entries, but a few large entries
+//! take as much memory as many small ones, and a compaction is written to disk all at once. So the
+//! node also counts bytes.
 
 use crate::hosted::Pace;
 
-/// Decides by size when to compact the log. Compaction has two phases: the state machine first chooses the position up to which it
-/// will compact (the compaction point, `mark` in the code), and later compacts the log to that position.
+/// Decides by size when to compact the log. Compaction has two phases: the state machine first
+/// chooses the position up to which it will compact (the compaction point, `mark` in the code), and
+/// later compacts the log to that position.
 pub(super) struct Pacing {
-    /// The bytes of log that are written before a compaction point is chosen, and again before the log is compacted to that point.
+    /// The bytes of log that are written before a compaction point is chosen, and again before the
+    /// log is compacted to that point.
     limit: u64,
     /// Bytes written when the present log began.
     base: u64,
@@ -24,8 +27,9 @@ impl Pacing {
         written - self.base
     }
 
-    /// Whether the next step should choose a compaction point or compact the log. `written` is the total of bytes written since the
-    /// boot, and `has_mark` is whether the state machine has chosen a compaction point.
+    /// Whether the next step should choose a compaction point or compact the log. `written` is the
+    /// total of bytes written since the boot, and `has_mark` is whether the state machine has
+    /// chosen a compaction point.
     pub(super) fn pace(&mut self, written: u64, has_mark: bool) -> Pace {
         match (self.mark, has_mark) {
             (None, true) => self.mark = Some(written),

@@ -1,4 +1,5 @@
-//! Tests of which messages a leader sends before its disk has synced an entry, and which have to wait.
+//! Tests of which messages a leader sends before its disk has synced an entry, and which have to
+//! wait.
 
 use std::sync::mpsc::Receiver;
 
@@ -17,7 +18,8 @@ fn leader(policy: SingleLeader) -> (Leader, FaultyDisk) {
     (driver, disk)
 }
 
-/// Submits a client's write. Returns the number of datagrams that leave with it, and its future outcome.
+/// Submits a client's write. Returns the number of datagrams that leave with it, and its future
+/// outcome.
 fn write_to(leader: &mut Leader, client: u64) -> (usize, Receiver<Outcome>) {
     let (tell, told) = channel();
     let answer = move |reply: Reply| tell.send(reply.outcome).expect("the test waits");

@@ -72,7 +72,8 @@ fn heard(follower: &UdpSocket) -> Vec<Message> {
     delivered.iter().map(read).collect()
 }
 
-/// Writes to a leader whose sync blocks for as long as its follower receives messages. Returns those messages.
+/// Writes to a leader whose sync blocks for as long as its follower receives messages. Returns
+/// those messages.
 fn heard_during_a_sync() -> Vec<Message> {
     let bind = || UdpSocket::bind("127.0.0.1:0").expect("some port is free");
     let followers = [bind(), bind()];

@@ -1,7 +1,8 @@
 //! Assigns transactions to [lanes](Lane), and does what the lanes ask for.
 //!
-//! A transaction joins the lane that has earlier transactions of its connection. If there is none, it joins the oldest lane with one of
-//! its keys. So if two lanes come to share a key, the newer lane drains and ends.
+//! A transaction joins the lane that has earlier transactions of its connection. If there is none,
+//! it joins the oldest lane with one of its keys. So if two lanes come to share a key, the newer
+//! lane drains and ends.
 
 mod slow;
 
@@ -23,8 +24,8 @@ enum Tie {
 }
 
 pub(super) struct Lanes {
-    /// The id under which this node claims turns. It is `None` if keys cannot expire, because a failed node would then hold its claim for
-    /// ever.
+    /// The id under which this node claims turns. It is `None` if keys cannot expire, because a
+    /// failed node would then hold its claim for ever.
     claimant: Option<ReplicaId>,
     lanes: BTreeMap<LaneId, Lane>,
     /// The lanes that have not begun. They wait for the rest of their connection's pipeline.
@@ -45,7 +46,8 @@ impl Lanes {
         Self { claimant, lanes, new, last, ties, tied, threads, wanted, ended }
     }
 
-    /// Queues a job. Its connection has to know of all its jobs that have [ended](Self::take_ended), or this one could overtake them.
+    /// Queues a job. Its connection has to know of all its jobs that have
+    /// [ended](Self::take_ended), or this one could overtake them.
     pub(super) fn submit(&mut self, job: Job) {
         let mut ties = Vec::new();
         if job.transaction.manner() < Manner::Alone {

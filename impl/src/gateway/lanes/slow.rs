@@ -1,5 +1,6 @@
-//! Worker threads for scripts that run too long for the thread that serves all clients. The workers have a low priority, so that a
-//! script in an endless loop delays neither other clients nor the replica.
+//! Worker threads for scripts that run too long for the thread that serves all clients. The workers
+//! have a low priority, so that a script in an endless loop delays neither other clients nor the
+//! replica.
 
 use std::sync::Arc;
 

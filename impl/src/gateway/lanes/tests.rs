@@ -72,7 +72,8 @@ impl Gateway {
         }
     }
 
-    /// Runs all lanes while another client keeps writing `contended`. Returns the number of their updates, and how each job has ended.
+    /// Runs all lanes while another client keeps writing `contended`. Returns the number of their
+    /// updates, and how each job has ended.
     fn finish(&mut self) -> (usize, Vec<String>) {
         let mut updates = 0;
         while let Some(Wanted { owner, operation, .. }) = self.lanes.take_wanted(self.now) {

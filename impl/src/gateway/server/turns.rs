@@ -1,4 +1,5 @@
-//! Serves the connections in turn, with a bounded amount of work for each, and closes those that have ended.
+//! Serves the connections in turn, with a bounded amount of work for each, and closes those that
+//! have ended.
 
 use std::io::{Read, Write};
 use std::sync::atomic::Ordering;
@@ -67,8 +68,9 @@ impl<S: Read + Write> Server<S> {
         self.deliver(now);
     }
 
-    /// Ends a connection that this node has failed to serve, because Sentinel clients look for another node only after that. The first
-    /// time, it ends all others too, or each idle connection of a pool would fail in turn.
+    /// Ends a connection that this node has failed to serve, because Sentinel clients look for
+    /// another node only after that. The first time, it ends all others too, or each idle
+    /// connection of a pool would fail in turn.
     fn dismiss(&mut self, id: u64) {
         let response = failed(Failure::Busy);
         if std::mem::replace(&mut self.has_dismissed_all, true) {
@@ -81,7 +83,8 @@ impl<S: Read + Write> Server<S> {
         }
     }
 
-    /// Closes connections once their running commands are answered. Their other commands get `response`.
+    /// Closes connections once their running commands are answered. Their other commands get
+    /// `response`.
     fn end_connections(&mut self, ids: Vec<u64>, response: &Response) {
         for id in ids {
             if let Some(connection) = self.connections.get_mut(&id) {
@@ -112,7 +115,8 @@ impl<S: Read + Write> Server<S> {
         }
     }
 
-    /// Answers connections that wait for followers, if enough have caught up or the deadline has passed.
+    /// Answers connections that wait for followers, if enough have caught up or the deadline has
+    /// passed.
     pub(super) fn look_at_followers(&mut self, now: Instant) {
         for id in std::mem::take(&mut self.waiting) {
             let Some(connection) = self.connections.get_mut(&id) else { continue };
@@ -140,8 +144,8 @@ impl<S: Read + Write> Server<S> {
         }
     }
 
-    /// Reads the file of users again if it has changed. Changed permissions hold at once, and connections of removed users
-    /// are closed, as in Redis.
+    /// Reads the file of users again if it has changed. Changed permissions hold at once, and
+    /// connections of removed users are closed, as in Redis.
     fn look_at_users(&mut self) {
         let Some(path) = &self.work.config.users_file else { return };
         let changed = std::fs::metadata(path).and_then(|found| found.modified()).ok();
@@ -165,8 +169,8 @@ impl<S: Read + Write> Server<S> {
         }
     }
 
-    /// Stops the gateway if its node stops. Started commands may finish within the drain time. Returns whether all is
-    /// done.
+    /// Stops the gateway if its node stops. Started commands may finish within the drain time.
+    /// Returns whether all is done.
     pub(super) fn stop_if_asked(&mut self, now: Instant) -> bool {
         // The driver still answers native clients, which have no connections.
         let has_driver_ended = self.is_stopping.load(Ordering::Acquire);

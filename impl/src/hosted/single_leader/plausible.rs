@@ -1,4 +1,5 @@
-//! Rejects impossible single-leader messages. Authentication shows who sent a message, but that sender may still be faulty.
+//! Rejects impossible single-leader messages. Authentication shows who sent a message, but that
+//! sender may still be faulty.
 
 use holdfast_models::single_leader::Message;
 use holdfast_models::vocabulary::{Command, LogEntry, LogPosition, Operation, ReplicaSet};

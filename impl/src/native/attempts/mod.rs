@@ -1,4 +1,5 @@
-//! The retry policy of one request: which replica it goes to, when it is repeated, and how it ends without an answer.
+//! The retry policy of one request: which replica it goes to, when it is repeated, and how it ends
+//! without an answer.
 
 use std::time::{Duration, Instant};
 
@@ -19,8 +20,8 @@ const MOST_DOUBLINGS: u32 = 4;
 /// The first pause when no replica can be asked. It doubles each time.
 const FIRST_PAUSE: Duration = Duration::from_millis(10);
 
-/// The number of consecutive redirections that are followed at once: two replicas may each take the other for the
-/// leader.
+/// The number of consecutive redirections that are followed at once: two replicas may each take the
+/// other for the leader.
 const MOST_REDIRECTIONS: u8 = 3;
 
 /// How a request reaches a replica.
@@ -117,7 +118,8 @@ impl Attempts {
     pub fn on_asked(&mut self, way: Way, now: Instant) {
         let doublings = self.asked.min(MOST_DOUBLINGS);
         self.asked += 1;
-        // A new leader may be elected late, so the last waits before the deadline get shorter again.
+        // A new leader may be elected late, so the last waits before the deadline get shorter
+        // again.
         let half_of_rest = self.deadline.saturating_duration_since(now) / 2;
         self.due = now + (FIRST_PATIENCE * (1 << doublings)).min(half_of_rest.max(LAST_PATIENCE));
         match way {
@@ -145,11 +147,13 @@ impl Attempts {
         }
     }
 
-    /// Whether every other copy gets the same answer, because the log or the coordinator remembers it.
+    /// Whether every other copy gets the same answer, because the log or the coordinator remembers
+    /// it.
     const fn is_final(&self, refusal: Refusal) -> bool {
         match self.coordination {
             Coordination::Leader => refusal.is_final(),
-            // A node that is full or recovering refuses a retry without checking whether an earlier copy took effect.
+            // A node that is full or recovering refuses a retry without checking whether an earlier
+            // copy took effect.
             Coordination::Anyone | Coordination::Keeper => {
                 !matches!(refusal, Refusal::Full | Refusal::Behind)
             }
@@ -165,8 +169,8 @@ impl Attempts {
         }
     }
 
-    /// Handles the refusal of one copy. Another copy may still be accepted, so an update that was sent over the
-    /// network stays indeterminate.
+    /// Handles the refusal of one copy. Another copy may still be accepted, so an update that was
+    /// sent over the network stays indeterminate.
     fn on_refusal(&mut self, from: ReplicaId, refusal: Refusal, now: Instant) -> Next {
         if from != self.whom {
             // Ignored: another replica has been asked since, or this one never was.
@@ -218,7 +222,8 @@ impl Attempts {
         Next::Wait
     }
 
-    /// Handles a full local queue. The queue soon has room again, so the request is retried until the deadline.
+    /// Handles a full local queue. The queue soon has room again, so the request is retried until
+    /// the deadline.
     pub fn on_full(&mut self, now: Instant) {
         self.pause(now);
     }

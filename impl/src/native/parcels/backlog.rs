@@ -1,7 +1,8 @@
 //! The long requests and answers that wait for the link to one peer.
 //!
-//! A client has one request at a time, and repeats it until it is answered. So the backlog keeps only each client's latest message,
-//! and drops one that has waited for long: if it is still wanted, it will be sent again.
+//! A client has one request at a time, and repeats it until it is answered. So the backlog keeps
+//! only each client's latest message, and drops one that has waited for long: if it is still
+//! wanted, it will be sent again.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -16,7 +17,8 @@ use crate::wire::Ticket;
 /// The longest time that a message waits.
 const PATIENCE: Duration = Duration::from_secs(1);
 
-/// How much later a message takes its turn for each of its bytes, so that short ones overtake long ones for a while.
+/// How much later a message takes its turn for each of its bytes, so that short ones overtake long
+/// ones for a while.
 const DELAY: Duration = Duration::from_micros(1);
 
 #[derive(Default)]
@@ -34,7 +36,8 @@ struct Waiting {
 }
 
 impl Backlog {
-    /// Queues a message of `length` bytes, unless one about the same request waits or is `in_transit`.
+    /// Queues a message of `length` bytes, unless one about the same request waits or is
+    /// `in_transit`.
     pub(super) fn add(
         &mut self,
         body: &Body,

@@ -1,12 +1,14 @@
-//! Splits long client messages into pieces, each of which is acknowledged separately. This avoids IP fragmentation, since many
-//! networks drop IP fragments.
+//! Splits long client messages into pieces, each of which is acknowledged separately. This avoids
+//! IP fragmentation, since many networks drop IP fragments.
 //!
-//! A peer that runs an earlier release may not understand messages that are split into pieces. Until a peer has sent or acknowledged a
-//! piece, a long message to it is therefore first sent as one datagram, if it fits.
+//! A peer that runs an earlier release may not understand messages that are split into pieces.
+//! Until a peer has sent or acknowledged a piece, a long message to it is therefore first sent as
+//! one datagram, if it fits.
 //!
-//! Pieces of different messages must never be joined, even if their sender has restarted at the same address. So a sender numbers
-//! its messages starting from its clock in nanoseconds, and each message ends with its CRC-32C. Earlier releases number from 1, send
-//! no checksum, and ignore a checksum that they receive.
+//! Pieces of different messages must never be joined, even if their sender has restarted at the
+//! same address. So a sender numbers its messages starting from its clock in nanoseconds, and each
+//! message ends with its CRC-32C. Earlier releases number from 1, send no checksum, and ignore a
+//! checksum that they receive.
 
 mod backlog;
 
@@ -35,13 +37,16 @@ const READY: usize = 32 << 10;
 /// The longest message: a request with two values, or a long result.
 const LONGEST: usize = 2 * MAX_VALUE + MAX_OUTCOME;
 
-/// The number of clients with state for pieces. It bounds the memory that they can take. Replicas always have room.
+/// The number of clients with state for pieces. It bounds the memory that they can take. Replicas
+/// always have room.
 const MOST_CLIENTS: usize = 256;
 
-/// How long the state of a silent peer is kept in any case: transfers repeat their pieces more often.
+/// How long the state of a silent peer is kept in any case: transfers repeat their pieces more
+/// often.
 const REMEMBERED: Duration = Duration::from_secs(2);
 
-/// The minimum gap between the message numbers of two boots of a sender: a tenth of a millisecond on its clock.
+/// The minimum gap between the message numbers of two boots of a sender: a tenth of a millisecond
+/// on its clock.
 const ANOTHER_START: u64 = 100_000;
 
 /// A peer: its address, and its replica id if it has proved one.
@@ -95,8 +100,8 @@ impl Parcels {
         Some(peer)
     }
 
-    /// If there are too many clients, drops the state of the one that has been silent the longest. Returns whether there is room for
-    /// another client.
+    /// If there are too many clients, drops the state of the one that has been silent the longest.
+    /// Returns whether there is room for another client.
     fn make_room(&mut self, now: Instant) -> bool {
         let clients = self.peers.iter().filter(|((_, replica), _)| replica.is_none());
         let (count, oldest) =
@@ -110,7 +115,8 @@ impl Parcels {
         is_silent
     }
 
-    /// Sends `body` to a peer. `seal` is called only if it may travel whole. `transmit` seals and sends the resulting datagrams.
+    /// Sends `body` to a peer. `seal` is called only if it may travel whole. `transmit` seals and
+    /// sends the resulting datagrams.
     pub(crate) fn send(
         &mut self,
         whom: Whom,
@@ -158,7 +164,8 @@ impl Parcels {
                 peer.understands = true;
                 if std::mem::replace(&mut peer.arrived, transfer).abs_diff(transfer) > ANOTHER_START
                 {
-                    // The sender's clock may have been set back, and lower numbers would count as late.
+                    // The sender's clock may have been set back, and lower numbers would count as
+                    // late.
                     peer.arriving = arriving(whom);
                 }
                 // Ignored if there are too many transfers: the piece is sent again.
@@ -173,7 +180,8 @@ impl Parcels {
                 let is_news = !std::mem::replace(&mut peer.understands, true);
                 peer.leaving.received(transfer, &pieces, moment);
                 if is_news && pieces.is_empty() {
-                    // An empty acknowledgement shows the peer that this side also understands pieces.
+                    // An empty acknowledgement shows the peer that this side also understands
+                    // pieces.
                     peer.arriving.confirm_nothing();
                     self.active.insert(whom);
                 }
@@ -234,7 +242,8 @@ impl Peer {
     }
 }
 
-/// A client has one request outstanding, but a node forwards those of all its clients, so it needs many messages in flight.
+/// A client has one request outstanding, but a node forwards those of all its clients, so it needs
+/// many messages in flight.
 fn leaving((_, replica): Whom) -> Leaving {
     let mut leaving = Leaving::new(PIECE).numbered_after(nanoseconds());
     if replica.is_some() {

@@ -67,7 +67,8 @@ fn a_peer_that_understands_pieces_gets_no_long_datagram() {
     assert_eq!(told, [long]);
 }
 
-/// Sends an empty acknowledgement from a new peer. Returns whether there was room to track that peer.
+/// Sends an empty acknowledgement from a new peer. Returns whether there was room to track that
+/// peer.
 fn answered(parcels: &mut Parcels, whom: Whom, now: Instant) -> bool {
     parcels.take_in(whom, Body::UNDERSTOOD, now);
     parcels.peers.contains_key(&whom)

@@ -18,7 +18,8 @@ pub(crate) fn printed(number: f64, digits: usize) -> String {
     }
 }
 
-/// The number in a text. Infinity has to be spelt out: `1e999` is out of range, and NaN is no number.
+/// The number in a text. Infinity has to be spelt out: `1e999` is out of range, and NaN is no
+/// number.
 pub(crate) fn float(text: &[u8]) -> Option<f64> {
     let number: f64 = std::str::from_utf8(text).ok()?.parse().ok()?;
     let is_spelt_out = number.is_infinite() && !text.iter().any(u8::is_ascii_digit);

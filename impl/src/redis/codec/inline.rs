@@ -1,7 +1,7 @@
 //! Parses inline commands, which consist of words on one line, as a user types them.
 
-/// Splits an inline command at unquoted spaces, as Redis does: with escapes within double quotes, and only `\'` within single ones.
-/// Returns `None` if the quotes are unbalanced.
+/// Splits an inline command at unquoted spaces, as Redis does: with escapes within double quotes,
+/// and only `\'` within single ones. Returns `None` if the quotes are unbalanced.
 pub(super) fn split(line: &[u8]) -> Option<Vec<Vec<u8>>> {
     let mut arguments = Vec::new();
     let mut rest = line;

@@ -1,10 +1,12 @@
 //! The Redis serialization protocol (RESP), versions 2 and 3.
 //!
-//! RESP is implemented here because it is short, and the existing crates are not maintained. For any input, the decoder yields a
-//! sequence of commands followed by at most one error, regardless of how the input is split into reads. It never allocates memory just
-//! because the input announces a length.
+//! RESP is implemented here because it is short, and the existing crates are not maintained. For
+//! any input, the decoder yields a sequence of commands followed by at most one error, regardless
+//! of how the input is split into reads. It never allocates memory just because the input announces
+//! a length.
 //!
-//! Source: *Redis serialization protocol specification*, redis.io. The error texts are those of Redis, because clients compare them.
+//! Source: *Redis serialization protocol specification*, redis.io. The error texts are those of
+//! Redis, because clients compare them.
 
 mod decode;
 mod encode;

@@ -4,11 +4,12 @@ use std::collections::VecDeque;
 
 use super::encode::{END, Response, Version, begin_array, begin_bulk};
 
-/// The length from which a piece takes no further bytes, and from which a value is a piece of its own.
+/// The length from which a piece takes no further bytes, and from which a value is a piece of its
+/// own.
 const PIECE: usize = 64 << 10;
 
-/// A queue of bytes, in pieces. It takes little more memory than its length: long values are moved into it, and each piece is freed once
-/// it is sent.
+/// A queue of bytes, in pieces. It takes little more memory than its length: long values are moved
+/// into it, and each piece is freed once it is sent.
 #[derive(Default)]
 pub(crate) struct Output {
     pieces: VecDeque<Vec<u8>>,

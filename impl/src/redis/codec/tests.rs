@@ -1,4 +1,5 @@
-//! Tests the decoder with arbitrary input that is split at any point, and tests encoding and decoding together.
+//! Tests the decoder with arbitrary input that is split at any point, and tests encoding and
+//! decoding together.
 
 use proptest::prelude::*;
 

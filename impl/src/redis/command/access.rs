@@ -13,7 +13,8 @@ pub struct Access {
 }
 
 impl Access {
-    /// The permissions of an unauthenticated connection. Without users, any client may do everything.
+    /// The permissions of an unauthenticated connection. Without users, any client may do
+    /// everything.
     #[must_use]
     pub fn new(users: Option<&Users>) -> Self {
         Self { user: None, rights: users.map_or(Some(Rights::Write), Users::unnamed) }

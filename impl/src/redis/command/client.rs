@@ -41,8 +41,9 @@ impl Session {
         }
     }
 
-    /// An error of a node that has lost its peers, in the form that makes this client look for another node. Most libraries do that
-    /// when their connection closes, but node-redis reconnects to the same address unless it gets `READONLY`.
+    /// An error of a node that has lost its peers, in the form that makes this client look for
+    /// another node. Most libraries do that when their connection closes, but node-redis reconnects
+    /// to the same address unless it gets `READONLY`.
     pub(crate) fn redirecting(&self, error: Response) -> Response {
         let is_definite = matches!(error.code(), Some("NOLEADER" | "TIMEOUT"));
         if is_definite && self.library.starts_with(b"node-redis") {

@@ -78,10 +78,12 @@ impl Session {
         (response, Ending::Open)
     }
 
-    /// The request terms of an operation. `known` is the causal context that the command names, if any.
+    /// The request terms of an operation. `known` is the causal context that the command names, if
+    /// any.
     ///
-    /// With `Coordination::Keeper`, a write without a context replaces all siblings that its node shows, as in Redis:
-    /// a new connection has no context, and otherwise its writes would leave siblings for ever.
+    /// With `Coordination::Keeper`, a write without a context replaces all siblings that its node
+    /// shows, as in Redis: a new connection has no context, and otherwise its writes would leave
+    /// siblings for ever.
     #[must_use]
     pub fn terms(
         &self,

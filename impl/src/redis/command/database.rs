@@ -1,4 +1,5 @@
-//! The numbered databases of Redis. A key of database 0 is stored under its name, and any other under a reserved prefix.
+//! The numbered databases of Redis. A key of database 0 is stored under its name, and any other
+//! under a reserved prefix.
 
 use holdfast_models::vocabulary::{Key, Reserved, StateMachine, Value};
 
@@ -43,7 +44,8 @@ impl Database {
     }
 }
 
-/// The error for a database that does not exist, and for keys while one is selected: they must not end up in another database.
+/// The error for a database that does not exist, and for keys while one is selected: they must not
+/// end up in another database.
 pub(super) fn out_of_range(count: u8) -> Response {
     let advice = if count == 1 { ": there is one database, SELECT 0" } else { "" };
     Response::unknown("select", format!("DB index is out of range{advice}"))

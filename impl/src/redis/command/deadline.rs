@@ -1,4 +1,5 @@
-//! Expiry times of keys (*deadlines* in the code): which clusters support them, and the forms in which clients specify them.
+//! Expiry times of keys (*deadlines* in the code): which clusters support them, and the forms in
+//! which clients specify them.
 
 use holdfast_models::vocabulary::{Clocks, Deadline, Timestamp, Until, Value};
 
@@ -104,7 +105,8 @@ impl TimeForm {
     }
 }
 
-/// This node's time of day, and the cluster time that was read from its register. A leader of an earlier release has none.
+/// This node's time of day, and the cluster time that was read from its register. A leader of an
+/// earlier release has none.
 pub(crate) fn clocks(cluster_time: Option<&Value>) -> Clocks {
     let wall = present_time();
     Clocks::new(wall, cluster_time.and_then(Deadline::of).map_or(wall, Deadline::reading))

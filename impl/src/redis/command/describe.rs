@@ -24,12 +24,14 @@ pub(super) fn hello(session: &Session) -> Response {
     Response::Map(pairs.map(|(name, value)| (Response::bulk(name), value)).into())
 }
 
-/// The Redis role of every node: all take updates, and clients send none to a `slave`. `INFO` also names the leader.
+/// The Redis role of every node: all take updates, and clients send none to a `slave`. `INFO` also
+/// names the leader.
 const ROLE: &str = "master";
 
 pub(super) fn role(session: &Session, facts: &Facts<'_>) -> Response {
-    // Rust's crate `redis` skips each address whose role is not `sentinel`, and then checks that the master's role is `master`. Its
-    // two connections look the same, so followers take the first role, and the leader takes the second.
+    // Rust's crate `redis` skips each address whose role is not `sentinel`, and then checks that
+    // the master's role is `master`. Its two connections look the same, so followers take the first
+    // role, and the leader takes the second.
     let is_follower = facts.status.facts().leader().is_some() && !facts.status.leads();
     if is_follower
         && facts.status.observation.role != "candidate"

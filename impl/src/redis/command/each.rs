@@ -1,4 +1,5 @@
-//! Runs operations on several keys concurrently, as one batch (round) of the operations that a Redis command needs.
+//! Runs operations on several keys concurrently, as one batch (round) of the operations that a
+//! Redis command needs.
 
 use holdfast_models::vocabulary::{Operation, Refusal};
 
@@ -9,11 +10,12 @@ use crate::native::{Failure, MAX_VALUE};
 /// The maximum number of concurrent operations of one command.
 const MOST_AT_ONCE: usize = 1_024;
 
-/// The maximum number of concurrent reads of `MGET`, which holds all values until the last arrives. This many of the longest values fit
-/// into a response.
+/// The maximum number of concurrent reads of `MGET`, which holds all values until the last arrives.
+/// This many of the longest values fit into a response.
 const MOST_VALUES_AT_ONCE: usize = MAX_RESPONSE / MAX_VALUE;
 
-/// One operation for each key, all concurrent. Those that conflict with another transaction are retried.
+/// One operation for each key, all concurrent. Those that conflict with another transaction are
+/// retried.
 #[derive(Clone, Debug)]
 pub(super) struct Each {
     pub(super) operations: Vec<Operation>,
@@ -30,8 +32,8 @@ impl Each {
         Self { answers: vec![None; operations.len()], operations, gather, length: 0, tries: 0 }
     }
 
-    /// The next operations without an answer. Their number is limited, so that one command does not fill the node's
-    /// queue.
+    /// The next operations without an answer. Their number is limited, so that one command does not
+    /// fill the node's queue.
     pub(super) fn missing(&self) -> Step {
         let open = self.operations.iter().zip(&self.answers).filter(|(_, answer)| answer.is_none());
         let most = if self.is_mget() { MOST_VALUES_AT_ONCE } else { MOST_AT_ONCE };
@@ -42,8 +44,8 @@ impl Each {
         matches!(self.gather, Gather::Values)
     }
 
-    /// Takes the answers to the last operations. Returns all answers, or nothing if some are missing or have to be
-    /// retried: after a conflict, an operation had no effect.
+    /// Takes the answers to the last operations. Returns all answers, or nothing if some are
+    /// missing or have to be retried: after a conflict, an operation had no effect.
     pub(super) fn take(&mut self, answers: Vec<Answered>) -> Option<Vec<Answered>> {
         let has_overtaken = |answer: &Answered| *answer == Err(Failure::Refused(Refusal::Conflict));
         let may_repeat = self.tries < MOST_OVERTAKEN;

@@ -48,7 +48,8 @@ pub(super) enum Edited {
 }
 
 impl Edit {
-    /// Whether the key gets a new value, which has no deadline. A value that is only changed keeps it.
+    /// Whether the key gets a new value, which has no deadline. A value that is only changed keeps
+    /// it.
     pub(super) const fn replaces(&self) -> bool {
         match self {
             Self::Append(_) => false,

@@ -1,4 +1,5 @@
-//! Builds the Redis error for an operation that has returned no result. The first word of each error is its code.
+//! Builds the Redis error for an operation that has returned no result. The first word of each
+//! error is its code.
 
 use holdfast_models::vocabulary::Refusal;
 

@@ -1,7 +1,8 @@
 //! `FLUSHDB` in a store with several databases.
 //!
-//! It is one update of the store. But a node refuses that update while a member may run release 0.4.0, which would not apply it. The
-//! command then commits a barrier, waits until its own replica has applied it, and deletes the keys of that replica in batches.
+//! It is one update of the store. But a node refuses that update while a member may run release
+//! 0.4.0, which would not apply it. The command then commits a barrier, waits until its own replica
+//! has applied it, and deletes the keys of that replica in batches.
 
 use holdfast_models::vocabulary::{Key, Operation, Refusal, Reserved, StateMachine};
 

@@ -1,4 +1,5 @@
-//! The glob patterns of `SCAN` and `CONFIG GET`: `*`, `?`, sets such as `[^a-f]`, and `\` to escape the next character.
+//! The glob patterns of `SCAN` and `CONFIG GET`: `*`, `?`, sets such as `[^a-f]`, and `\` to escape
+//! the next character.
 
 /// Whether `name` matches `pattern`, as in Redis.
 pub(super) fn matches(pattern: &[u8], name: &[u8]) -> bool {
@@ -29,7 +30,8 @@ fn after_one(pattern: &[u8], byte: u8) -> Option<&[u8]> {
     }
 }
 
-/// The rest of the pattern after a set, if the membership of `byte` in the set equals `wanted`. A set without `]` reaches to the end.
+/// The rest of the pattern after a set, if the membership of `byte` in the set equals `wanted`. A
+/// set without `]` reaches to the end.
 fn after_set(mut set: &[u8], byte: u8, wanted: bool) -> Option<&[u8]> {
     let mut has = false;
     loop {

@@ -38,8 +38,8 @@ const USUAL_COUNT: usize = 10;
 /// The maximum `COUNT`: other requests wait meanwhile.
 const MOST_AT_ONCE: usize = 10_000;
 
-/// The positions of unfinished scans. Keys are scanned in order, so a key that stays is returned in spite of other
-/// changes.
+/// The positions of unfinished scans. Keys are scanned in order, so a key that stays is returned in
+/// spite of other changes.
 #[derive(Debug)]
 pub struct Cursors {
     last: u64,
@@ -50,7 +50,8 @@ pub struct Cursors {
 const MOST_CURSORS: usize = 4_096;
 
 impl Cursors {
-    /// Creates a table whose cursors are numbered after `first`, which has to be unique among nodes and boots.
+    /// Creates a table whose cursors are numbered after `first`, which has to be unique among nodes
+    /// and boots.
     #[must_use]
     pub const fn new(first: u64) -> Self {
         Self { last: first, places: BTreeMap::new() }
@@ -111,7 +112,8 @@ impl Scan {
         Self::parse(&arguments[1..])
     }
 
-    /// The response to `HSCAN` or `ZSCAN`. Like Redis with a small collection, it returns all entries at once.
+    /// The response to `HSCAN` or `ZSCAN`. Like Redis with a small collection, it returns all
+    /// entries at once.
     pub(super) fn of_collection<'a>(
         words: &[Vec<u8>],
         entries: impl Iterator<Item = (&'a [u8], impl AsRef<[u8]>)>,

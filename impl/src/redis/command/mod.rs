@@ -1,8 +1,9 @@
 //! Translates Redis commands into operations of the store.
 //!
-//! How a command is executed (its plan) depends only on the command's arguments. Commands about the connection are answered from a
-//! [`Session`]. A command on keys becomes a [`Task`], which names the operations to run, one batch (*round*) after another, but does no
-//! I/O itself. The commands between `MULTI` and `EXEC` form a [`Transaction`], and so does a script.
+//! How a command is executed (its plan) depends only on the command's arguments. Commands about the
+//! connection are answered from a [`Session`]. A command on keys becomes a [`Task`], which names
+//! the operations to run, one batch (*round*) after another, but does no I/O itself. The commands
+//! between `MULTI` and `EXEC` form a [`Transaction`], and so does a script.
 //!
 //! `spec-docs/clients.md` describes the commands, and how they differ from Redis.
 

@@ -80,7 +80,8 @@ impl Inspection {
 pub(super) enum Planned {
     /// Any other command.
     Plan(Plan),
-    /// A command with an invalid argument. Redis notices that only when it runs the command, so a transaction goes on.
+    /// A command with an invalid argument. Redis notices that only when it runs the command, so a
+    /// transaction goes on.
     Invalid(Response),
     /// `MULTI`: starts a transaction.
     Multi,
@@ -238,13 +239,15 @@ fn negated(amount: &[u8]) -> Result<i64, Response> {
     amount.ok_or_else(|| Response::error("decrement would overflow"))
 }
 
-/// A task that writes a key only if it is absent. It responds with `written` if it wrote, and otherwise with `other`.
+/// A task that writes a key only if it is absent. It responds with `written` if it wrote, and
+/// otherwise with `other`.
 fn create(key: Key, value: Value, written: Response, other: Response) -> Task {
     let operation = Operation::CompareAndSet { key, expected: None, value };
     Task::each(vec![operation], Gather::Swapped(written, other))
 }
 
-/// `CALL request`. Anything that is not valid JSON counts as a string, so that a request without parameters needs no quotes.
+/// `CALL request`. Anything that is not valid JSON counts as a string, so that a request without
+/// parameters needs no quotes.
 fn call(request: &[u8]) -> Operation {
     match serde_json::from_slice::<IgnoredAny>(request) {
         Ok(_) => Operation::Custom(Value::from(request)),
@@ -307,7 +310,8 @@ fn set(arguments: &[Vec<u8>], expiry: Expiry) -> Result<Task, Response> {
     })
 }
 
-/// `FLUSHALL [ASYNC | SYNC]`, or the same for one database. Either way the keys are gone before the response.
+/// `FLUSHALL [ASYNC | SYNC]`, or the same for one database. Either way the keys are gone before the
+/// response.
 fn flush(options: &[Vec<u8>], database: Option<Database>) -> Result<Task, Response> {
     let is_mode =
         |word: &Vec<u8>| word.eq_ignore_ascii_case(b"ASYNC") || word.eq_ignore_ascii_case(b"SYNC");

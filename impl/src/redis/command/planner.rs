@@ -1,4 +1,5 @@
-//! Plans the commands of one connection in order. It knows the selected database, and whether a transaction is open.
+//! Plans the commands of one connection in order. It knows the selected database, and whether a
+//! transaction is open.
 
 use holdfast_models::vocabulary::decimal;
 
@@ -20,7 +21,8 @@ pub(crate) struct Planner {
     transacts: bool,
     scope: Scope,
     queue: Option<Queue>,
-    /// Whether the client has selected a database that does not exist. Commands about keys are refused then.
+    /// Whether the client has selected a database that does not exist. Commands about keys are
+    /// refused then.
     is_elsewhere: bool,
     is_watching: bool,
     /// The node's cache. Without one, there are no scripts.
@@ -64,7 +66,8 @@ impl Planner {
         Self { scope: Scope { longest, ..self.scope }, ..self }
     }
 
-    /// Enables a node's features. Scripts, collections and databases all require a store with transactions.
+    /// Enables a node's features. Scripts, collections and databases all require a store with
+    /// transactions.
     pub(crate) fn at_node(self, scripts: Scripts) -> Self {
         Self {
             scripts: Some(scripts),
@@ -212,7 +215,8 @@ impl Planner {
         }
     }
 
-    /// The cache is used while planning, so the commands of a pipeline find the scripts that earlier ones have loaded.
+    /// The cache is used while planning, so the commands of a pipeline find the scripts that
+    /// earlier ones have loaded.
     fn use_cache(&self, command: &Command, words: Arguments, database: Database) -> Queued {
         let Some(cache) = &self.scripts else { return Queued::Answer(no_scripts()) };
         if let Meaning::Eval(eval) = command.meaning {
@@ -224,7 +228,8 @@ impl Planner {
     }
 }
 
-/// The error for a command that affects how later ones are planned. They are planned before it is known whether `EXEC` succeeds.
+/// The error for a command that affects how later ones are planned. They are planned before it is
+/// known whether `EXEC` succeeds.
 fn not_after_watch(name: &str) -> Response {
     Response::Error(format!("NOTSUPPORTED {name} in a transaction with watched keys"))
 }

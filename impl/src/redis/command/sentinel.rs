@@ -1,4 +1,5 @@
-//! `SENTINEL`: every node answers the questions with which client libraries look for the master of a Redis group.
+//! `SENTINEL`: every node answers the questions with which client libraries look for the master of
+//! a Redis group.
 
 use std::net::SocketAddr;
 
@@ -14,7 +15,8 @@ pub(crate) struct Topology<'a> {
     pub(crate) name: &'a str,
     /// The node that clients should use.
     pub(crate) master: SocketAddr,
-    /// Whether this node is ready. Otherwise it cannot vouch for the master, and clients should ask the next node.
+    /// Whether this node is ready. Otherwise it cannot vouch for the master, and clients should ask
+    /// the next node.
     pub(crate) is_ready: bool,
     /// The other nodes.
     pub(crate) others: Vec<SocketAddr>,

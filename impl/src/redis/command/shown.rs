@@ -1,11 +1,13 @@
-//! Remembers the causal context of each key that a connection has read, in stores that keep concurrent versions (siblings). A later
-//! write uses that context, so it replaces exactly the siblings that the connection has seen.
+//! Remembers the causal context of each key that a connection has read, in stores that keep
+//! concurrent versions (siblings). A later write uses that context, so it replaces exactly the
+//! siblings that the connection has seen.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use holdfast_models::vocabulary::{Context, Key};
 
-/// The maximum number of keys whose context is kept. A write to a key whose context was dropped creates a sibling.
+/// The maximum number of keys whose context is kept. A write to a key whose context was dropped
+/// creates a sibling.
 const MOST_KEYS: usize = 256;
 
 /// The maximum number of gaps in a context.

@@ -1,4 +1,5 @@
-//! The table of all commands. It is used to look up commands, to answer `COMMAND`, and for the manual.
+//! The table of all commands. It is used to look up commands, to answer `COMMAND`, and for the
+//! manual.
 
 use holdfast_models::vocabulary::decimal;
 
@@ -116,7 +117,8 @@ pub(crate) struct Command {
     /// The number of arguments, including the name. As in Redis, `-n` means at least `n`.
     pub(crate) arity: i64,
     pub(crate) kind: Kind,
-    /// The index of the first key, that of the last one (from the end if negative), and the step. All 0 without keys.
+    /// The index of the first key, that of the last one (from the end if negative), and the step.
+    /// All 0 without keys.
     pub(crate) keys: (i64, i64, i64),
     /// The syntax of the arguments, as the manual shows it.
     pub(crate) usage: &'static str,
@@ -130,7 +132,8 @@ impl Command {
         matches!(self.meaning, Meaning::Eval(_))
     }
 
-    /// The indices of the keys among its arguments, which have to be as many as it [takes](Self::takes).
+    /// The indices of the keys among its arguments, which have to be as many as it
+    /// [takes](Self::takes).
     pub(super) fn key_indices(&self, words: &[Vec<u8>]) -> impl Iterator<Item = usize> + use<> {
         let (first, last, step) = self.keys;
         let last = usize::try_from(last).unwrap_or(words.len() - 1);

@@ -1,10 +1,12 @@
 //! Distinguishes collections, which are hashes and sorted sets, from strings.
 //!
-//! The store has only byte strings, and a client's string may have any bytes. So no fixed prefix can identify a collection. Its value
-//! begins with a *tag* instead: a fixed mark, its type, and a digest of its key and of the cluster's *salt*. The salt is drawn with
-//! the first collection, so no older string has a valid tag, and nodes refuse to write a new string that has one.
+//! The store has only byte strings, and a client's string may have any bytes. So no fixed prefix
+//! can identify a collection. Its value begins with a *tag* instead: a fixed mark, its type, and a
+//! digest of its key and of the cluster's *salt*. The salt is drawn with the first collection, so
+//! no older string has a valid tag, and nodes refuse to write a new string that has one.
 //!
-//! The mark only saves work. A value without it is a string, so plain commands need not read the salt.
+//! The mark only saves work. A value without it is a string, so plain commands need not read the
+//! salt.
 
 use holdfast_models::vocabulary::{Key, Value};
 use ring::digest::{Context, SHA256};

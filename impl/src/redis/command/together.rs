@@ -1,7 +1,9 @@
-//! Runs `MGET`, `EXISTS`, `MSET` and `DEL` on several keys as one transaction, in the protocols with a replicated log.
+//! Runs `MGET`, `EXISTS`, `MSET` and `DEL` on several keys as one transaction, in the protocols
+//! with a replicated log.
 //!
-//! The transaction for a multi-key command does not require any key to stay unchanged, so concurrent updates cannot starve it. A
-//! command that exceeds the limits of a transaction is executed key by key.
+//! The transaction for a multi-key command does not require any key to stay unchanged, so
+//! concurrent updates cannot starve it. A command that exceeds the limits of a transaction is
+//! executed key by key.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +23,8 @@ pub(super) struct Together {
     /// The keys whose values the command returns or counts, each once, in ascending order.
     pub(super) reads: Vec<Key>,
     writes: Vec<(Key, Option<Value>)>,
-    /// Whether the writes are submitted. `DEL` reads first: an update whose result is too long would have no answer.
+    /// Whether the writes are submitted. `DEL` reads first: an update whose result is too long
+    /// would have no answer.
     is_writing: bool,
     tries: u16,
 }

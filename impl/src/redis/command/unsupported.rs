@@ -1,5 +1,5 @@
-//! Redis commands whose guarantees this store cannot give. A definite error is better than a weaker guarantee under
-//! the same name.
+//! Redis commands whose guarantees this store cannot give. A definite error is better than a weaker
+//! guarantee under the same name.
 
 /// Names, in lower case, with the reason.
 const UNSUPPORTED: &[(&[&str], &str)] = &[

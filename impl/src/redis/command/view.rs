@@ -131,7 +131,8 @@ impl View {
         }
     }
 
-    /// All writes. A deadline that was given as a time from now stays one, so that it counts from the leader's time.
+    /// All writes. A deadline that was given as a time from now stays one, so that it counts from
+    /// the leader's time.
     pub(super) fn into_written(self) -> Vec<(Key, Option<Value>)> {
         let Self { written, durations, clocks, .. } = self;
         let write = |(key, value): (Key, Option<Value>)| match value.as_ref().and_then(Deadline::of)

@@ -50,8 +50,9 @@ impl Wait {
 
     /// The number of followers known to hold `last` and everything before it.
     ///
-    /// A leader knows, if it has led since the request: then its log has the update, and so do all followers that
-    /// match it up to there. Otherwise only the guarantee of every acknowledgement is known.
+    /// A leader knows, if it has led since the request: then its log has the update, and so do all
+    /// followers that match it up to there. Otherwise only the guarantee of every acknowledgement
+    /// is known.
     #[must_use]
     pub fn held(status: &Status, guaranteed: usize, last: Option<Updated>) -> Held {
         let Some(log) = status

@@ -26,7 +26,8 @@ pub(super) fn text_of(value: &Value) -> String {
     }
 }
 
-/// The `count` arguments of `redis.call`, or what is wrong with them. Together they may take `room` bytes.
+/// The `count` arguments of `redis.call`, or what is wrong with them. Together they may take `room`
+/// bytes.
 pub(super) fn to_arguments(
     words: &Table,
     count: &Value,
@@ -74,7 +75,8 @@ pub(super) fn to_lua(lua: &Lua, response: &Response) -> mlua::Result<Value> {
     }
 }
 
-/// The result of a script, for its client. It may take `room` bytes, and `check` says whether there is time left.
+/// The result of a script, for its client. It may take `room` bytes, and `check` says whether there
+/// is time left.
 pub(super) fn to_response(
     value: Value,
     room: usize,
@@ -83,7 +85,8 @@ pub(super) fn to_response(
     Reply { room: room.min(LONGEST_REPLY), values: 0, check }.of(value, 0)
 }
 
-/// A number without its fraction. Out of range, Redis gives the lowest integer, because x86 processors do.
+/// A number without its fraction. Out of range, Redis gives the lowest integer, because x86
+/// processors do.
 fn truncated(number: f64) -> i64 {
     if number.abs() < i64::MAX as f64 { number as i64 } else { i64::MIN }
 }

@@ -1,5 +1,5 @@
-//! `cjson.decode`. A strict parser of JSON would not do, because the library in Redis accepts any bytes in strings, and numbers such
-//! as `007` and `Infinity`.
+//! `cjson.decode`. A strict parser of JSON would not do, because the library in Redis accepts any
+//! bytes in strings, and numbers such as `007` and `Infinity`.
 
 use mlua::{Lua, Value};
 

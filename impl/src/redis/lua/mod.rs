@@ -1,10 +1,12 @@
-//! The sandbox for Lua scripts. It has no access to the store: `redis.call` invokes a function that the caller provides.
+//! The sandbox for Lua scripts. It has no access to the store: `redis.call` invokes a function that
+//! the caller provides.
 //!
-//! `prelude.lua` removes every function that reaches outside the Lua state. It also wraps the functions that could run for a long
-//! time without the interpreter checking the time limit.
+//! `prelude.lua` removes every function that reaches outside the Lua state. It also wraps the
+//! functions that could run for a long time without the interpreter checking the time limit.
 //!
-//! Building a Lua interpreter state takes much longer than a typical script, so each thread reuses one. Every run gets its own globals
-//! and its own copies of the libraries, so no script can see what another script has left behind.
+//! Building a Lua interpreter state takes much longer than a typical script, so each thread reuses
+//! one. Every run gets its own globals and its own copies of the libraries, so no script can see
+//! what another script has left behind.
 
 mod convert;
 mod json;
@@ -27,7 +29,8 @@ use rustix::time::{ClockId, clock_gettime};
 
 use super::codec::{Arguments, Response};
 
-/// The stack that a thread needs to run scripts. Lua allows 200 nested calls through C, some with buffers of 8 KiB.
+/// The stack that a thread needs to run scripts. Lua allows 200 nested calls through C, some with
+/// buffers of 8 KiB.
 pub(crate) const STACK: usize = 8 << 20;
 
 /// The name of every script in error messages, as in Redis.
@@ -43,7 +46,8 @@ static PRELUDE: LazyLock<Vec<u8>> = LazyLock::new(|| {
     bytecode(include_bytes!("prelude.lua"), "@prelude").expect("the tests compile the prelude")
 });
 
-/// The size of a state's heap above which the state is not reused, because its garbage would count against the next run's limit.
+/// The size of a state's heap above which the state is not reused, because its garbage would count
+/// against the next run's limit.
 const REUSED_UP_TO: usize = 256 << 10;
 
 thread_local! {
@@ -97,7 +101,8 @@ pub(crate) struct Timer {
     limit: Time,
     /// The thread's processor time at the first look at the clock. Most scripts end before that.
     began: Cell<Option<Duration>>,
-    /// The limit cannot be exceeded before this instant. Reading the processor time takes a system call, so it waits until then.
+    /// The limit cannot be exceeded before this instant. Reading the processor time takes a system
+    /// call, so it waits until then.
     safe_until: Cell<Option<Instant>>,
 }
 
@@ -157,7 +162,8 @@ impl Program {
         self.bytecode.len()
     }
 
-    /// Runs the script with `KEYS`, `ARGV` and the seed of `math.random`. An error of the script is a response, too.
+    /// Runs the script with `KEYS`, `ARGV` and the seed of `math.random`. An error of the script is
+    /// a response, too.
     pub(crate) fn run(
         &self,
         (keys, arguments, seed): (&[Vec<u8>], &[Vec<u8>], u64),
@@ -225,7 +231,8 @@ impl Program {
 
 fn bytecode(code: &[u8], name: &str) -> mlua::Result<Vec<u8>> {
     let lua = Lua::new_with(StdLib::NONE, LuaOptions::default())?;
-    // The parser of Lua 5.1.5 does not protect the chunk's name from the garbage collector (CVE-2025-49844).
+    // The parser of Lua 5.1.5 does not protect the chunk's name from the garbage collector
+    // (CVE-2025-49844).
     lua.gc_stop();
     Ok(lua.load(code).set_name(name).set_mode(ChunkMode::Text).into_function()?.dump(false))
 }
@@ -251,7 +258,8 @@ struct Execution {
     stop: Cell<Option<Stop>>,
     /// The line of the script at which it has failed.
     line: Cell<Option<usize>>,
-    /// The state of the generator behind `math.random`. That of the C library would be shared between scripts.
+    /// The state of the generator behind `math.random`. That of the C library would be shared
+    /// between scripts.
     random: Cell<u64>,
 }
 
@@ -266,7 +274,8 @@ impl Execution {
         mlua::Error::runtime("the script was stopped")
     }
 
-    /// The next fraction from POSIX's `lrand48`, which Redis uses too, so that a seed gives the same numbers.
+    /// The next fraction from POSIX's `lrand48`, which Redis uses too, so that a seed gives the
+    /// same numbers.
     fn draw(&self) -> f64 {
         let state = self.random.get().wrapping_mul(0x5_DEEC_E66D).wrapping_add(0xB) % (1 << 48);
         self.random.set(state);
@@ -277,7 +286,8 @@ impl Execution {
         if self.timer.is_over() { Err(self.end(Stop::Time)) } else { Ok(()) }
     }
 
-    /// Executes a function of the prelude that is written in Rust. Returns its result, and the message of an ordinary error.
+    /// Executes a function of the prelude that is written in Rust. Returns its result, and the
+    /// message of an ordinary error.
     fn serve(
         &self,
         lua: &Lua,

@@ -1,9 +1,10 @@
 //! An interruptible trial run of a Lua pattern match, which enforces the script's time limit.
 //!
-//! Lua's own matcher is a C function that cannot be interrupted. It backtracks, so `("a"):rep(40):find(("a-"):rep(20) .. "b")` would
-//! take years. It also recurses without a bound, so a long pattern would overflow the stack. So this module first runs the same
-//! matching steps in Rust, and `prelude.lua` calls Lua's matcher only after that trial run has finished. The pattern language is that
-//! of the Lua 5.1 manual, §5.4.1.
+//! Lua's own matcher is a C function that cannot be interrupted. It backtracks, so
+//! `("a"):rep(40):find(("a-"):rep(20) .. "b")` would take years. It also recurses without a bound,
+//! so a long pattern would overflow the stack. So this module first runs the same matching steps in
+//! Rust, and `prelude.lua` calls Lua's matcher only after that trial run has finished. The pattern
+//! language is that of the Lua 5.1 manual, §5.4.1.
 
 use mlua::{LuaString, Table, Value};
 
@@ -13,7 +14,8 @@ const DEEPEST: usize = 200;
 /// The number of steps between two checks of the clock.
 const CHECKED_EVERY: usize = 1 << 14;
 
-/// Tries the search that the prelude describes in a table. Lua's own function reports wrong arguments and malformed patterns.
+/// Tries the search that the prelude describes in a table. Lua's own function reports wrong
+/// arguments and malformed patterns.
 pub(super) fn try_out(
     search: &Table,
     check: &dyn Fn() -> mlua::Result<()>,
@@ -34,7 +36,8 @@ pub(super) fn try_out(
     let is_anchored = items.starts_with(b"^") && !search.raw_get::<bool>("is_unanchored")?;
     let pattern = if is_plain { &pattern } else { &items[is_anchored.into()..] };
     let mut trial = Trial { subject: &subject, pattern, captures: Vec::new(), steps: 0, check };
-    // A replacement such as `%1%1…` takes steps at each match, even if it adds nothing to the result.
+    // A replacement such as `%1%1…` takes steps at each match, even if it adds nothing to the
+    // result.
     let replacing = search.raw_get::<LuaString>("replacement").map_or(0, |it| it.as_bytes().len());
     let each = search.raw_get::<bool>("all")?.then_some(replacing);
     let ended = if is_plain { trial.plain(from) } else { trial.search(from, is_anchored, each) };
@@ -51,7 +54,8 @@ enum End {
     Stopped(mlua::Error),
 }
 
-/// A capture: where it begins, and its length once it is closed. A position capture, `()`, matches no text.
+/// A capture: where it begins, and its length once it is closed. A position capture, `()`, matches
+/// no text.
 type Capture = (usize, Option<usize>);
 
 struct Trial<'a> {
@@ -82,7 +86,8 @@ impl Trial<'_> {
         Ok(())
     }
 
-    /// Searches for the first match. If `each` is set, finds all matches, and charges that many extra steps for each.
+    /// Searches for the first match. If `each` is set, finds all matches, and charges that many
+    /// extra steps for each.
     fn search(&mut self, mut at: usize, is_anchored: bool, each: Option<usize>) -> Result<(), End> {
         while at <= self.subject.len() {
             self.captures.clear();

@@ -1,8 +1,10 @@
-//! Joins the traces of several replicas, and checks that together they form one run of the cluster model.
+//! Joins the traces of several replicas, and checks that together they form one run of the cluster
+//! model.
 //!
-//! Replaying a trace shows which messages its replica sent and received. This module then looks for an order of all steps in which
-//! every message is sent before it arrives. Nodes may merge messages, and may leave out log entries that are already in flight. So a
-//! received message need not equal a sent message, but it has to be derivable from the sent messages.
+//! Replaying a trace shows which messages its replica sent and received. This module then looks for
+//! an order of all steps in which every message is sent before it arrives. Nodes may merge
+//! messages, and may leave out log entries that are already in flight. So a received message need
+//! not equal a sent message, but it has to be derivable from the sent messages.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
@@ -112,7 +114,8 @@ struct Track<P: Hosted> {
 
 /// The messages from one replica to another.
 struct Link<P: Hosted> {
-    /// The sent messages, each with the trace that last received it. A message arrives at most once in each boot of its receiver.
+    /// The sent messages, each with the trace that last received it. A message arrives at most once
+    /// in each boot of its receiver.
     sent: Vec<(P::Message, Option<usize>)>,
     /// The index of the last message that has arrived.
     last: usize,
@@ -120,8 +123,8 @@ struct Link<P: Hosted> {
     tried: usize,
 }
 
-/// Replays traces, and finds an order of their steps in which every message is sent before it arrives. The traces of one replica have to
-/// be in the order of its boots.
+/// Replays traces, and finds an order of their steps in which every message is sent before it
+/// arrives. The traces of one replica have to be in the order of its boots.
 ///
 /// # Errors
 /// If a trace differs from the state machine, or there is no such order.
@@ -179,7 +182,8 @@ pub fn join<P: Hosted>(
     }
 }
 
-/// A function that finds a matching sent message, and records that the given trace has received it. It returns whether it found one.
+/// A function that finds a matching sent message, and records that the given trace has received it.
+/// It returns whether it found one.
 type Take<P> = fn(&mut Link<P>, &P, &<P as Protocol>::Message, usize) -> bool;
 
 fn faults<P: Hosted>(tracks: &[Track<P>], starts: u64) -> Faults {
@@ -205,7 +209,8 @@ fn unsent<P: Hosted>(track: &Track<P>) -> Disagreement {
     Disagreement::Unsent { trace: track.trace, step, from, message }
 }
 
-/// The steps of one trace with their messages, and the number of replies. `None` if the trace has no boot.
+/// The steps of one trace with their messages, and the number of replies. `None` if the trace has
+/// no boot.
 fn track<P: Hosted>(
     protocol: &P,
     configuration: u64,
@@ -229,7 +234,8 @@ fn track<P: Hosted>(
 }
 
 impl<P: Hosted> Link<P> {
-    /// Finds a sent message that matches `message`, and records that `trace` has received it. Returns whether it found one.
+    /// Finds a sent message that matches `message`, and records that `trace` has received it.
+    /// Returns whether it found one.
     fn take(&mut self, protocol: &P, message: &P::Message, trace: usize) -> bool {
         let oldest = self.last.saturating_sub(OVERTAKEN);
         let first = oldest.max(self.tried);
@@ -254,8 +260,9 @@ impl<P: Hosted> Link<P> {
         derived.is_some()
     }
 
-    /// Like [`Self::take`], for a message that is arbitrarily out of order. For example, a node keeps long messages for a replica that is
-    /// down, and they arrive seconds later. This compares all sent messages, so it is a last resort.
+    /// Like [`Self::take`], for a message that is arbitrarily out of order. For example, a node
+    /// keeps long messages for a replica that is down, and they arrive seconds later. This compares
+    /// all sent messages, so it is a last resort.
     fn take_late(&mut self, protocol: &P, message: &P::Message, trace: usize) -> bool {
         let last = std::mem::take(&mut self.last);
         self.tried = 0;
@@ -264,7 +271,8 @@ impl<P: Hosted> Link<P> {
         is_taken
     }
 
-    /// Whether a node may have derived `message` from the one at `first`, or from that and later ones.
+    /// Whether a node may have derived `message` from the one at `first`, or from that and later
+    /// ones.
     fn follows(&self, protocol: &P, first: usize, message: &P::Message) -> bool {
         // Derived messages keep their kind, except for a heartbeat in place of a snapshot.
         let sent = &self.sent[first].0;
@@ -288,8 +296,8 @@ impl<P: Hosted> Link<P> {
     }
 }
 
-/// Whether `message` could result from merging several sent messages, of which `sent` is the first. If `message` is a heartbeat
-/// without entries, it must have the same log position as `sent`.
+/// Whether `message` could result from merging several sent messages, of which `sent` is the first.
+/// If `message` is a heartbeat without entries, it must have the same log position as `sent`.
 fn may_begin<P: Hosted>(sent: &P::Message, message: &P::Message) -> bool {
     let (Some(all), Some(some)) = (P::carried(sent), P::carried(message)) else { return true };
     all.epoch == some.epoch && (all.first == some.first || all.first < some.first && some.count > 0)
@@ -301,7 +309,8 @@ fn may_end<P: Hosted>(sent: &P::Message, message: &P::Message) -> bool {
     all.epoch == some.epoch && all.first.plus(all.count) >= some.first.plus(some.count)
 }
 
-/// Whether a node may send `message` instead of `whole`: without entries in flight, as a part, or as a heartbeat.
+/// Whether a node may send `message` instead of `whole`: without entries in flight, as a part, or
+/// as a heartbeat.
 fn is_part<P: Hosted>(whole: &P::Message, message: &P::Message) -> bool {
     if whole == message || P::sign_of_life(whole).as_ref() == Some(message) {
         return true;

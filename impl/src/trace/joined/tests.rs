@@ -1,4 +1,5 @@
-//! Tests the joining of three replicas' traces, with runs in which a node delivers messages either correctly or incorrectly.
+//! Tests the joining of three replicas' traces, with runs in which a node delivers messages either
+//! correctly or incorrectly.
 
 use holdfast_models::protocol::{Effects, Protocol};
 use holdfast_models::single_leader::{Message, Participant, SingleLeader};
@@ -138,7 +139,8 @@ fn merged_messages_and_those_without_what_is_in_flight_follow_from_what_was_sent
     assert_eq!(found.expect("it is a run").messages, 2);
 }
 
-/// The follower's step is tried again after each step of the leader. Merging all messages each time takes minutes.
+/// The follower's step is tried again after each step of the leader. Merging all messages each time
+/// takes minutes.
 #[test]
 fn a_follower_whose_clock_is_behind_waits_for_a_long_log() {
     let found = joined(|[leader, first, second]| {

@@ -1,5 +1,5 @@
-//! Tests that a message reaches only the boot of the receiver that it was meant for, and that a starting replica learns what its
-//! peers have seen of its earlier boots.
+//! Tests that a message reaches only the boot of the receiver that it was meant for, and that a
+//! starting replica learns what its peers have seen of its earlier boots.
 
 use super::*;
 

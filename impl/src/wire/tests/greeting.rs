@@ -1,4 +1,5 @@
-//! Tests the greeting, by which a new replica asks its peers whether they have the same configuration.
+//! Tests the greeting, by which a new replica asks its peers whether they have the same
+//! configuration.
 
 use super::*;
 
@@ -57,7 +58,8 @@ fn a_new_replica_learns_that_it_has_run_before() {
     }
 }
 
-/// Otherwise a replica with a lost disk would start as new whenever a heartbeat comes before the answer.
+/// Otherwise a replica with a lost disk would start as new whenever a heartbeat comes before the
+/// answer.
 #[test]
 fn only_an_answer_or_another_greeting_answers_a_greeting() {
     let mut new = wire_of(identity(0, Boot { count: GREETED_AT, ..BOOT }), 1);

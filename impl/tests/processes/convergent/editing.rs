@@ -1,4 +1,5 @@
-//! Tests of convergent data types through Redis clients, and of `kv edit`, also while its node is down.
+//! Tests of convergent data types through Redis clients, and of `kv edit`, also while its node is
+//! down.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{Child, ChildStdout, Command, Stdio};

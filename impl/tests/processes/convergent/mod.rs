@@ -1,4 +1,5 @@
-//! Tests of convergent replication: partitions with writes on both sides, crashes, and shared texts.
+//! Tests of convergent replication: partitions with writes on both sides, crashes, and shared
+//! texts.
 
 mod editing;
 mod texts;
@@ -21,8 +22,8 @@ const TROUBLE: Trouble = Trouble { lost: 200, repeated: 100, held: 100 };
 /// The number of clients at each node.
 const CLIENTS: usize = 2;
 
-/// Three nodes behind a relay. Digests of the whole state are rare, since they take time in proportion to unsent
-/// updates.
+/// Three nodes behind a relay. Digests of the whole state are rare, since they take time in
+/// proportion to unsent updates.
 fn behind_a_relay(name: &str, rules: &str, trouble: Trouble, seed: u64) -> (Processes, Relay) {
     let mut processes = Processes::of("multi-leader/convergent", name, 3, rules);
     processes.state_every = 256;
@@ -92,8 +93,8 @@ impl Clients {
     }
 }
 
-/// Isolates one of three nodes for at least `lasts`, while clients write at all of them. Returns the clients' logs,
-/// once the nodes have converged.
+/// Isolates one of three nodes for at least `lasts`, while clients write at all of them. Returns
+/// the clients' logs, once the nodes have converged.
 fn partitioned(
     processes: &Processes,
     relay: &Relay,
@@ -147,8 +148,9 @@ fn replay_traces(processes: &Processes) {
     assert!(String::from_utf8_lossy(&checked.stdout).contains("register = \"keep-all\""));
 }
 
-/// The models predict this loss (`hybrid-clock`, `clock-behind-loses`): one of two concurrent writes is dropped,
-/// although it was acknowledged. Other updates survive, and the replicas converge.
+/// The models predict this loss (`hybrid-clock`, `clock-behind-loses`): one of two concurrent
+/// writes is dropped, although it was acknowledged. Other updates survive, and the replicas
+/// converge.
 fn loses_writes_through_a_partition(name: &str, lasts: Duration) {
     let (processes, relay) = behind_a_relay(name, "register = \"wall-clock\"", NO_TROUBLE, 1);
     let logs = partitioned(&processes, &relay, false, lasts);

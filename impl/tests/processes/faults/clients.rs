@@ -1,4 +1,5 @@
-//! Clients of the Redis protocol, each with a connection for each command, and the history of all their commands.
+//! Clients of the Redis protocol, each with a connection for each command, and the history of all
+//! their commands.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -88,8 +89,8 @@ impl History {
         self.sessions.fetch_add(1, Ordering::Relaxed)
     }
 
-    /// Sends a command, and records it with its outcome. Returns the kind of outcome: `ok`, `fail`, or `info` if it is
-    /// unknown.
+    /// Sends a command, and records it with its outcome. Returns the kind of outcome: `ok`, `fail`,
+    /// or `info` if it is unknown.
     fn perform(&self, session: u64, address: SocketAddr, words: &[&str]) -> &'static str {
         let (function, value) = match words {
             ["GET", _] => ("read", Value::Null),

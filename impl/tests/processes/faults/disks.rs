@@ -44,7 +44,8 @@ fn files_in_use(folder: &Path) -> Vec<PathBuf> {
 }
 
 impl FaultyCluster {
-    /// Corrupts a byte on a stopped replica's disk, checks that the node refuses to start and names the file, and restores the byte.
+    /// Corrupts a byte on a stopped replica's disk, checks that the node refuses to start and names
+    /// the file, and restores the byte.
     pub(super) fn refuse_damage(&mut self, replica: usize) {
         let files = files_in_use(&self.processes.data(replica));
         let file = files[self.random.below(files.len() as u64) as usize].clone();
@@ -71,9 +72,9 @@ impl FaultyCluster {
         copy
     }
 
-    /// Replaces a stopped replica's folder with `copy`, and starts the replica, which has to detect the rollback. The first rollback uses
-    /// the initial copy, which predates other boots. A second such rollback would have to wait an hour, so that nodes can distinguish the
-    /// boots.
+    /// Replaces a stopped replica's folder with `copy`, and starts the replica, which has to detect
+    /// the rollback. The first rollback uses the initial copy, which predates other boots. A second
+    /// such rollback would have to wait an hour, so that nodes can distinguish the boots.
     pub(super) fn set_back(&mut self, replica: usize, copy: PathBuf) {
         let folder = self.processes.data(replica);
         fs::remove_dir_all(&folder).expect("it is ours");

@@ -1,6 +1,7 @@
-//! Rounds of faults under load. Replicas are killed, paused, damaged on disk, and set back to an older copy of their
-//! folder, never more at once than majorities survive. Meanwhile clients of the Redis protocol write and read, and the
-//! judge of `check judge` looks for a lost or stale value in their whole history.
+//! Rounds of faults under load. Replicas are killed, paused, damaged on disk, and set back to an
+//! older copy of their folder, never more at once than majorities survive. Meanwhile clients of the
+//! Redis protocol write and read, and the judge of `check judge` looks for a lost or stale value in
+//! their whole history.
 //!
 //! ```console
 //! $ ROUNDS=500 cargo test -p holdfast-node --test tests -- --ignored many_rounds_of_faults --nocapture
@@ -118,7 +119,8 @@ impl FaultyCluster {
         std::thread::sleep(Duration::from_millis(least + self.random.below(most - least)));
     }
 
-    /// Waits until all replicas follow one leader and none is recovering, so that the next faults are safe.
+    /// Waits until all replicas follow one leader and none is recovering, so that the next faults
+    /// are safe.
     fn recover(&self) {
         let all: Vec<_> = (0..usize::from(REPLICAS)).collect();
         self.processes.wait("all are back", |of| {

@@ -1,5 +1,6 @@
-//! Rounds of faults in each protocol, with the nodes' own settings. Clients write every key once, also long values. In the
-//! end each replica has every acknowledged value, none that was refused, and none that no client wrote.
+//! Rounds of faults in each protocol, with the nodes' own settings. Clients write every key once,
+//! also long values. In the end each replica has every acknowledged value, none that was refused,
+//! and none that no client wrote.
 //!
 //! ```console
 //! $ ROUNDS=50 cargo test -p holdfast-node --test tests -- --ignored many_rounds_in_each_protocol --nocapture
@@ -64,7 +65,8 @@ struct Write {
 }
 
 impl Write {
-    /// The value to write. It repeats the key, so that no part of it can be mistaken for another write.
+    /// The value to write. It repeats the key, so that no part of it can be mistaken for another
+    /// write.
     fn value(&self) -> String {
         self.key.chars().cycle().take(self.length).collect()
     }

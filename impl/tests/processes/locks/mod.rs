@@ -1,4 +1,5 @@
-//! Locks of redis-py, while leaders are killed and paused. The same clients also run against Redis with Sentinel.
+//! Locks of redis-py, while leaders are killed and paused. The same clients also run against Redis
+//! with Sentinel.
 
 mod sentinels;
 

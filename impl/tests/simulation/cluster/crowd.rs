@@ -13,7 +13,8 @@ use crate::simulation::subject::Subject;
 /// The commands of a request, given the number of its client and that of the request.
 pub(crate) type Habit = fn(usize, usize) -> Vec<Words>;
 
-/// A crowd sends at most one request in this time, or local reads, which take no simulated time, would have no bound.
+/// A crowd sends at most one request in this time, or local reads, which take no simulated time,
+/// would have no bound.
 const INTERVAL: Duration = Duration::from_millis(2);
 
 pub(crate) struct Caller {

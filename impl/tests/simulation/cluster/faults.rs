@@ -15,7 +15,8 @@ use crate::simulation::subject::Subject;
 
 /// What is left to do about the disk of a site.
 pub(crate) enum Repair {
-    /// A rollback to a copy, with the peers that the copy knows and the time for which the replica is isolated.
+    /// A rollback to a copy, with the peers that the copy knows and the time for which the replica
+    /// is isolated.
     PutBack(usize, (FaultyDisk, ReplicaSet), Duration),
     Restore(usize),
     AwaitReady(usize),

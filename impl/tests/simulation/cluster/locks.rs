@@ -1,4 +1,5 @@
-//! Simulated clients that compete for locks with TTLs. The reference of the model checker checks their answers in real time.
+//! Simulated clients that compete for locks with TTLs. The reference of the model checker checks
+//! their answers in real time.
 //!
 //! Each request has a new connection, so nothing depends on a session.
 
@@ -23,7 +24,8 @@ use crate::simulation::plan::Plan;
 use crate::simulation::reference::{is_open, is_refusal, shown};
 use crate::simulation::subject::Subject;
 
-/// The number of recent locks in use. Clients regularly move on to a new lock. That keeps each history short enough to check.
+/// The number of recent locks in use. Clients regularly move on to a new lock. That keeps each
+/// history short enough to check.
 const IN_USE: usize = 3;
 const REQUESTS: u64 = 40;
 
@@ -39,7 +41,8 @@ pub(super) struct Locks {
     requests: u64,
     /// For each client, its connection with the request that it waits for.
     pending: Vec<Option<(Link, usize, OperationId)>>,
-    /// The site to which each client connects. `moves` is how often a client switches, per thousand requests.
+    /// The site to which each client connects. `moves` is how often a client switches, per thousand
+    /// requests.
     sites: Vec<Option<usize>>,
     moves: u64,
     /// The lock that has just got a new TTL, which the next request reads.
@@ -52,7 +55,8 @@ struct Lock {
     history: History,
     /// How far any wall clock was ahead since its first request.
     fastest: Duration,
-    /// The reads that have found an owner, each with the time by which the lock would have ended according to `PTTL`.
+    /// The reads that have found an owner, each with the time by which the lock would have ended
+    /// according to `PTTL`.
     ends: Vec<(OperationId, Value, u64)>,
 }
 
@@ -156,7 +160,8 @@ impl Lock {
         Ok(())
     }
 
-    /// The earliest end that `read` may find for the lock of this owner: that of the owner's `SET`, or of a `PEXPIRE` in between.
+    /// The earliest end that `read` may find for the lock of this owner: that of the owner's `SET`,
+    /// or of a `PEXPIRE` in between.
     fn earliest_end(&self, read: OperationId, owner: &Value) -> Option<u64> {
         let span = |id| {
             self.history
@@ -182,7 +187,8 @@ impl Lock {
 
     /// An absolute deadline is only checked not to pass early, because a read may be stale.
     fn check(&self, reference: Reference) -> Result<(), String> {
-        // Few reads fall between an early end and the right one, but every `PTTL` shows the difference.
+        // Few reads fall between an early end and the right one, but every `PTTL` shows the
+        // difference.
         for (read, owner, end) in &self.ends {
             let early = self.earliest_end(*read, owner).unwrap_or(0).saturating_sub(*end);
             if early > ROUNDING {
@@ -284,7 +290,8 @@ impl<P: Subject> Simulation<P> {
         self.locks.pending.iter().all(Option::is_none)
     }
 
-    /// Lets the shorter TTLs end in a cluster that has recovered, reads and frees each lock at `site`, and checks all answers.
+    /// Lets the shorter TTLs end in a cluster that has recovered, reads and frees each lock at
+    /// `site`, and checks all answers.
     pub(crate) fn audit_locks(&mut self, site: usize) -> Result<(), String> {
         if self.locks.all.is_empty() {
             return Ok(());

@@ -200,7 +200,8 @@ impl<P: Subject> Simulation<P> {
         false
     }
 
-    /// Notes a violation, unless there is an earlier one. Its words up to the first colon are its kind.
+    /// Notes a violation, unless there is an earlier one. Its words up to the first colon are its
+    /// kind.
     pub(crate) fn violate(&mut self, reason: String) {
         let sites: Vec<_> = self.sites.iter().map(Site::told).collect();
         let at = self.now - self.began;
@@ -322,7 +323,8 @@ impl<P: Subject> Simulation<P> {
             })
     }
 
-    /// The random delays of a datagram that is sent now: none if it is lost, two if it is duplicated.
+    /// The random delays of a datagram that is sent now: none if it is lost, two if it is
+    /// duplicated.
     fn delays(&mut self) -> Vec<Duration> {
         let Plan { lost, duplicated, slow, .. } = self.plan;
         let random = &mut self.random;

@@ -1,4 +1,5 @@
-//! Simulated Redis clients. They send commands until they are told to stop, and turn to another node when theirs fails.
+//! Simulated Redis clients. They send commands until they are told to stop, and turn to another
+//! node when theirs fails.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -134,7 +135,8 @@ impl<P: Subject> Simulation<P> {
         Some(Link { id, connection, responses: Vec::new() })
     }
 
-    /// Sends commands on a new connection, and lets time pass. Returns their responses, unless the node goes down.
+    /// Sends commands on a new connection, and lets time pass. Returns their responses, unless the
+    /// node goes down.
     pub(crate) fn ask(&mut self, site: usize, commands: &[Words]) -> Option<Vec<Response>> {
         let mut link = self.connect(site)?;
         link.send(commands.iter());
@@ -147,7 +149,8 @@ impl<P: Subject> Simulation<P> {
         Some(link.responses).filter(|responses| responses.len() == commands.len())
     }
 
-    /// Sends commands on a new connection, and never reads their responses. The connection lasts until it is dropped.
+    /// Sends commands on a new connection, and never reads their responses. The connection lasts
+    /// until it is dropped.
     pub(crate) fn stall(&mut self, site: usize, commands: &[Words]) -> Option<Connection> {
         let link = self.connect(site)?;
         link.connection.buffers().is_stalled = true;
@@ -187,8 +190,9 @@ impl<P: Subject> Simulation<P> {
         session.link = Some(link);
     }
 
-    /// The guarantees of a session end with its connection. So a client that connects to `site` goes on with those of its strings
-    /// whose last write has arrived there, and otherwise takes new keys.
+    /// The guarantees of a session end with its connection. So a client that connects to `site`
+    /// goes on with those of its strings whose last write has arrived there, and otherwise takes
+    /// new keys.
     fn keep_keys(&mut self, index: usize, site: usize) {
         let Session { keys, habits, .. } = &mut self.sessions[index];
         keys.renew(|_| true);
@@ -237,7 +241,8 @@ impl<P: Subject> Simulation<P> {
         self.after(pause, What::Session(index));
     }
 
-    /// Checks one response. `open` has the keys whose values an earlier request of the pipeline has left unknown.
+    /// Checks one response. `open` has the keys whose values an earlier request of the pipeline has
+    /// left unknown.
     fn judge_response(
         &mut self,
         index: usize,

@@ -25,14 +25,16 @@ pub(super) const NEW: usize = 3;
 /// The length of long values. Every protocol accepts it.
 pub(super) const LONG: usize = 20_000;
 
-/// What a write adds to its value on the wire, at most: its key, its request and the protocol's metadata.
+/// What a write adds to its value on the wire, at most: its key, its request and the protocol's
+/// metadata.
 pub(super) const METADATA: usize = 150;
 
 /// The number of long values in a large store. It exceeds what one step may handle.
 const LARGE: usize = 300;
 
-/// The pause between two pipelines of a client, which limits it to 16 MB a second. A convergent replica that has missed an update
-/// applies all that arrive behind the gap in one step, so its steps grow with that rate.
+/// The pause between two pipelines of a client, which limits it to 16 MB a second. A convergent
+/// replica that has missed an update applies all that arrive behind the gap in one step, so its
+/// steps grow with that rate.
 const CLIENT_PAUSE: Duration = Duration::from_millis(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,7 +53,8 @@ pub(super) enum Drill {
     Stall,
     /// A disk is lost twice. The first time, the machine's clock is a month ahead.
     WrongClock,
-    /// Two machines return to old copies of their disks, and accept writes before they hear the third.
+    /// Two machines return to old copies of their disks, and accept writes before they hear the
+    /// third.
     TwoCopies,
     /// Many keys expire at once behind narrow links, while clients write and read.
     Expiry,
@@ -286,7 +289,8 @@ impl<P: Subject> DrilledCluster<P> {
         let value = "v".repeat(length);
         let set = |index| words(&format!("set {prefix}-{index} {value}"));
         let commands: Vec<_> = (0..count).map(set).collect();
-        // Few enough writes that they pass the narrow link within their deadline, where a write needs all replicas.
+        // Few enough writes that they pass the narrow link within their deadline, where a write
+        // needs all replicas.
         let at_once = if length < LONG { 50 } else { 4 };
         for commands in commands.chunks(at_once) {
             self.insist(site, commands)?;
@@ -295,7 +299,8 @@ impl<P: Subject> DrilledCluster<P> {
         Ok(())
     }
 
-    /// Checks that the replicas converge, and hold the first `count` keys with each of the `prefixes`.
+    /// Checks that the replicas converge, and hold the first `count` keys with each of the
+    /// `prefixes`.
     pub(super) fn expect(&mut self, prefixes: &[&str], count: usize) -> Outcome {
         self.converge()?;
         // Regions that read snapshots show a write some heartbeats later.

@@ -1,6 +1,7 @@
 //! Tests of what nodes spend: bytes on narrow links, time in their loops, and pauses of writes.
 //!
-//! A seed chooses a protocol and a [drill](Drill), each in turn. It draws the policies, the narrow link and the length of values.
+//! A seed chooses a protocol and a [drill](Drill), each in turn. It draws the policies, the narrow
+//! link and the length of values.
 
 mod drills;
 mod steady;
@@ -96,7 +97,8 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     ))
 }
 
-/// Whether the budgets apply. A replica catches up by one `batch` in a round trip, and by a snapshot if the log is compacted early.
+/// Whether the budgets apply. A replica catches up by one `batch` in a round trip, and by a
+/// snapshot if the log is compacted early.
 fn has_budgets<P: Subject>(policy: P, lines: &Lines) -> bool {
     let is_size = |name: &str| name == "batch" || name.starts_with("compact");
     let is_small = |(name, value): &(&str, &str)| {
@@ -105,7 +107,8 @@ fn has_budgets<P: Subject>(policy: P, lines: &Lines) -> bool {
     policy.converges() && policy.is_quiet_when_idle() && !lines.iter().any(is_small)
 }
 
-/// A plan without faults or clients, in which the replicas behind narrow links are a `distance` away.
+/// A plan without faults or clients, in which the replicas behind narrow links are a `distance`
+/// away.
 pub(crate) fn calm<P: Subject>(seed: u64, policy: P, distance: Duration) -> Plan<P> {
     let distances = (0..usize::from(policy.replicas())).map(|site| {
         if [FAR, NEW].contains(&site) { (distance, distance) } else { Default::default() }

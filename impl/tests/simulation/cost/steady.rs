@@ -1,4 +1,5 @@
-//! Sustained load of each kind of command, above what the links of a cluster carry, at the leader and at a follower.
+//! Sustained load of each kind of command, above what the links of a cluster carry, at the leader
+//! and at a follower.
 
 use std::time::Duration;
 
@@ -23,7 +24,8 @@ const MANY: usize = 160;
 const FEW: usize = 2;
 const LONG: usize = 20_000;
 
-/// A load lasts for two such periods. The first fills queues and stores, and the second is measured.
+/// A load lasts for two such periods. The first fills queues and stores, and the second is
+/// measured.
 const PERIOD: Duration = Duration::from_secs(6);
 
 /// A kind of command: the writes that prepare each client, and the request that it repeats.
@@ -94,7 +96,8 @@ fn cluster<P: Subject>() -> Simulation<P> {
         deployed::<P>(3, &[("compact-after", "1024"), ("compact-keeping", "512")]),
         Duration::ZERO,
     );
-    // The log is compacted within a period, but not so early that certification has to assume conflicts on absent keys.
+    // The log is compacted within a period, but not so early that certification has to assume
+    // conflicts on absent keys.
     (plan.slow_syncs, plan.limits.log) =
         (50, if P::PROTOCOL == Certification::PROTOCOL { 16 << 20 } else { 2 << 20 });
     let mut world = Simulation::new(&plan);
@@ -158,7 +161,8 @@ fn run<P: Subject>(load: &Load, site: usize, clients: usize) -> Result<usize, St
     world.violation.take().map_or(Ok(by_crowd), Err)
 }
 
-/// Checks that nodes forward nothing a second after the clients have stopped, and that another request is then served promptly.
+/// Checks that nodes forward nothing a second after the clients have stopped, and that another
+/// request is then served promptly.
 fn backlog_is_gone<P: Subject>(world: &mut Simulation<P>, site: usize, habit: Habit) -> Outcome {
     world.settle(Duration::from_secs(1));
     let before = world.forwarded;
@@ -181,7 +185,8 @@ fn holds_up<P: Subject>(load: &Load, site: usize) -> Option<String> {
     Some(format!("{}, {} at replica {site}: {}", P::PROTOCOL, load.name, outcome.err()?))
 }
 
-/// Each load has four cases: at the leader and at a follower, with a single leader and under certification.
+/// Each load has four cases: at the leader and at a follower, with a single leader and under
+/// certification.
 fn broken(case: u64) -> Option<String> {
     let holds_up = if case % 4 < 2 { holds_up::<SingleLeader> } else { holds_up::<Certification> };
     holds_up(&LOADS[case as usize / 4], case as usize % 2)

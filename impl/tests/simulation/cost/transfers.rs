@@ -27,7 +27,8 @@ fn sets(keys: impl Iterator<Item = usize>, length: usize, random: &mut Random) -
     keys.map(|key| words(&format!("set key-{key} {}", value()))).collect()
 }
 
-/// Restores a replica of this wire `version` from a backup, since which one key in a hundred has changed.
+/// Restores a replica of this wire `version` from a backup, since which one key in a hundred has
+/// changed.
 fn restore<P: Subject>(length: usize, version: u8) -> Outcome {
     let (mut run, random) = (cluster::<P>(Duration::ZERO, length), &mut Random::new(1));
     let write = |run: &mut DrilledCluster<P>, sets: &[Words]| {

@@ -1,4 +1,5 @@
-//! The clients of a scenario. Each client follows a script of requests, and its state records how far it has come in that script.
+//! The clients of a scenario. Each client follows a script of requests, and its state records how
+//! far it has come in that script.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
@@ -23,7 +24,8 @@ pub struct Client {
 }
 
 impl Client {
-    /// The requests that its script names, in order. Those that follow from answers are not among them.
+    /// The requests that its script names, in order. Those that follow from answers are not among
+    /// them.
     pub fn asks(&self) -> impl Iterator<Item = Ask> + use<> {
         self.script.iter().filter_map(|step| match step {
             Step::Ask(ask, _) => Some(*ask),
@@ -208,7 +210,8 @@ impl Ask {
         }
     }
 
-    /// The Rust expression that constructs the request. Every `[` begins a slice, because keys and values in scripts have no brackets.
+    /// The Rust expression that constructs the request. Every `[` begins a slice, because keys and
+    /// values in scripts have no brackets.
     #[doc(hidden)]
     #[must_use]
     pub fn source(self) -> String {
@@ -291,8 +294,8 @@ pub struct ClientState {
 pub struct Waiting {
     /// Its number.
     pub request: RequestId,
-    /// Whether it was sent more than once. Then a refusal by one replica is not final: another one may
-    /// have accepted it.
+    /// Whether it was sent more than once. Then a refusal by one replica is not final: another one
+    /// may have accepted it.
     pub sent_again: bool,
 }
 

@@ -1,15 +1,16 @@
-//! Directives, which are steps in a client's script that do more than send one request. A directive either prepares the initial state
-//! of the search, or retries a request that was refused.
+//! Directives, which are steps in a client's script that do more than send one request. A directive
+//! either prepares the initial state of the search, or retries a request that was refused.
 //!
-//! A directive is encoded as a custom request, and not as a new variant of the public enum `Step`. A new variant would break
-//! packages that match on that enum.
+//! A directive is encoded as a custom request, and not as a new variant of the public enum `Step`.
+//! A new variant would break packages that match on that enum.
 
 use std::fmt;
 
 use crate::{Ask, Client, Crash, CustomRequest, Step};
 use holdfast_contract::vocabulary::Operation;
 
-/// A step of a script that the cluster carries out itself. A script names it with [`call`](crate::clients::script::call).
+/// A step of a script that the cluster carries out itself. A script names it with
+/// [`call`](crate::clients::script::call).
 ///
 /// ```text
 /// client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::Write("x", "0"), 0), Stage::RestartAll]), 0)])
@@ -18,12 +19,12 @@ use holdfast_contract::vocabulary::Operation;
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum Directive {
-    /// The stages that lead to the first state of the search, in one order of messages and outside the fault budget.
-    /// The environment's cut links and its down replicas apply afterwards. Only the first step of the first client can be
-    /// one.
+    /// The stages that lead to the first state of the search, in one order of messages and outside
+    /// the fault budget. The environment's cut links and its down replicas apply afterwards. Only
+    /// the first step of the first client can be one.
     Prepare(&'static [Stage]),
-    /// A request that is repeated after a refusal, as `kv` does, for so many attempts in all. After the last refusal the
-    /// script waits for the calm period.
+    /// A request that is repeated after a refusal, as `kv` does, for so many attempts in all. After
+    /// the last refusal the script waits for the calm period.
     Insist(Ask, u8),
 }
 
@@ -31,12 +32,13 @@ pub enum Directive {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum Stage {
-    /// A request is repeated at a replica until it succeeds. Where that takes a failover, timeouts fire in an order that
-    /// makes this replica the successor.
+    /// A request is repeated at a replica until it succeeds. Where that takes a failover, timeouts
+    /// fire in an order that makes this replica the successor.
     Succeed(Ask, u8),
     /// A request is sent to a replica once, whatever the answer.
     Send(Ask, u8),
-    /// These replicas reach only each other, until the next stage of this kind or the end of the preparation.
+    /// These replicas reach only each other, until the next stage of this kind or the end of the
+    /// preparation.
     Isolate(&'static [u8]),
     /// All links work again, and replicas repeat what others have missed.
     Reconnect,
@@ -50,16 +52,18 @@ pub enum Stage {
     Wait(u8),
     /// The armed timeouts of a replica fire whose `Debug` text contains this name.
     TimeOut(u8, &'static str),
-    /// From now on, messages from the first replica to the second are still in flight when the search begins. Where a crash
-    /// closes connections, it takes them along.
+    /// From now on, messages from the first replica to the second are still in flight when the
+    /// search begins. Where a crash closes connections, it takes them along.
     Delay(u8, u8),
     /// The clock of a replica is set ahead by so many ticks.
     SetClock(u8, u8),
-    /// The clocks of the replicas show these times when they first start, instead of 0. The clients' history then also records when
-    /// each request was sent and answered, so that TTLs can be checked. Only the first stage can be this one.
+    /// The clocks of the replicas show these times when they first start, instead of 0. The
+    /// clients' history then also records when each request was sent and answered, so that TTLs can
+    /// be checked. Only the first stage can be this one.
     StartClocks(&'static [i64]),
-    /// Schedules a correction of a replica's wall clock. When that replica's clock reaches its `tick`, counted from 1, the wall clock
-    /// steps `by` so many ticks, and the monotonic clock does not.
+    /// Schedules a correction of a replica's wall clock. When that replica's clock reaches its
+    /// `tick`, counted from 1, the wall clock steps `by` so many ticks, and the monotonic clock
+    /// does not.
     StepWallClock {
         /// The replica.
         replica: u8,

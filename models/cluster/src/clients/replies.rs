@@ -1,5 +1,5 @@
-//! Lets a client compute its next request from the replies that it has received, for example to pass on a fencing token, a version or
-//! a cursor.
+//! Lets a client compute its next request from the replies that it has received, for example to
+//! pass on a fencing token, a version or a cursor.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -37,7 +37,8 @@ impl<'a> Heard<'a> {
     }
 }
 
-/// A function from what a client has heard to its next request. Scripts name it with [`then!`](crate::then).
+/// A function from what a client has heard to its next request. Scripts name it with
+/// [`then!`](crate::then).
 #[derive(Clone, Copy)]
 pub struct Next {
     /// Its name.

@@ -1,6 +1,8 @@
-//! Generates requests that cover every variant of [`Operation`] with each of its options, on up to four keys.
+//! Generates requests that cover every variant of [`Operation`] with each of its options, on up to
+//! four keys.
 //!
-//! Most requests use the key `x` and the values 1 and 2, so that any two of them are likely to interact.
+//! Most requests use the key `x` and the values 1 and 2, so that any two of them are likely to
+//! interact.
 
 use holdfast_contract::vocabulary::{
     Edit, Executed, Key, LogPosition, Only, Operation, Outcome, Place, ReplicaId, Request,
@@ -10,15 +12,16 @@ use holdfast_contract::vocabulary::{
 /// The keys of generated requests, in ascending order.
 pub const KEYS: [&str; 4] = ["w", "x", "y", "z"];
 
-/// The generated operations for a cluster of `replicas`, variant by variant. Changes of members also name one replica that does
-/// not exist.
+/// The generated operations for a cluster of `replicas`, variant by variant. Changes of members
+/// also name one replica that does not exist.
 #[must_use]
 pub fn operations(replicas: u8) -> Vec<Operation> {
     let variants = std::iter::successors(Some(reads()), |last| next_variant(&last[0], replicas));
     variants.flatten().collect()
 }
 
-/// Those of the generated [`operations`] that are about data, and that nodes pass on according to `supports`.
+/// Those of the generated [`operations`] that are about data, and that nodes pass on according to
+/// `supports`.
 #[must_use]
 pub fn on_data(supports: impl Fn(&Request) -> bool) -> Vec<Operation> {
     let mut all = operations(0);
@@ -29,7 +32,8 @@ pub fn on_data(supports: impl Fn(&Request) -> bool) -> Vec<Operation> {
     all
 }
 
-/// The operations of the variant after that of `operation`. A new variant does not compile until it has its place here.
+/// The operations of the variant after that of `operation`. A new variant does not compile until it
+/// has its place here.
 fn next_variant(operation: &Operation, replicas: u8) -> Option<Vec<Operation>> {
     let ids = (0..=replicas).map(ReplicaId);
     Some(match operation {
@@ -122,7 +126,8 @@ fn certified() -> Operation {
     }))
 }
 
-/// A write with a TTL of one tick, and the updates that differ from it in the deadline, the condition or the answer.
+/// A write with a TTL of one tick, and the updates that differ from it in the deadline, the
+/// condition or the answer.
 fn timed() -> impl Iterator<Item = Timed> {
     use Only::{IfAbsent, IfEarlier, IfEndless, IfLater, IfLimited, IfPresent, IfShortened};
     let usual = || Timed {

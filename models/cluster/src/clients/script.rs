@@ -1,4 +1,5 @@
-//! Short constructors for the steps of clients' scripts, such as `write` and `read`, which keep the tables of scenarios readable.
+//! Short constructors for the steps of clients' scripts, such as `write` and `read`, which keep the
+//! tables of scenarios readable.
 
 use std::fmt;
 
@@ -104,8 +105,9 @@ pub const fn call(request: &'static dyn CustomRequest, replica: u8) -> Step {
     Step::Ask(Ask::Custom(Custom(request)), At::Replica(replica))
 }
 
-/// The requests that follow from the answers so far, at a replica or, without one, at any. The function gets what the client
-/// has [heard](crate::Heard). It is asked again after each answer, until it returns no request.
+/// The requests that follow from the answers so far, at a replica or, without one, at any. The
+/// function gets what the client has [heard](crate::Heard). It is asked again after each answer,
+/// until it returns no request.
 ///
 /// ```text
 /// fn store(heard: Heard<'_>) -> Option<Operation> {
@@ -148,7 +150,8 @@ impl CustomRequest for Limited {
     }
 }
 
-/// A [`Timed`] update with all its options, for [`call`]. Its `Debug` text is the expression that constructs it.
+/// A [`Timed`] update with all its options, for [`call`]. Its `Debug` text is the expression that
+/// constructs it.
 #[derive(Clone, Copy)]
 pub struct Expiring {
     key: &'static str,
@@ -186,7 +189,8 @@ impl fmt::Debug for Expiring {
     }
 }
 
-/// A transaction with all its options, for [`call`]. Its `Debug` text is the expression that constructs it.
+/// A transaction with all its options, for [`call`]. Its `Debug` text is the expression that
+/// constructs it.
 #[derive(Clone, Copy)]
 pub struct Transaction {
     reads: &'static [&'static str],
@@ -195,9 +199,10 @@ pub struct Transaction {
 }
 
 impl Transaction {
-    /// A write of `None` deletes its key. The transaction commits only if the `watched` keys are unchanged since the client's last
-    /// answer. For a client without session tokens, they must never have been written. If the preparation [starts the
-    /// clocks](crate::Stage::StartClocks), a key is watched from the client's last answer about that key, as with `WATCH`.
+    /// A write of `None` deletes its key. The transaction commits only if the `watched` keys are
+    /// unchanged since the client's last answer. For a client without session tokens, they must
+    /// never have been written. If the preparation [starts the clocks](crate::Stage::StartClocks),
+    /// a key is watched from the client's last answer about that key, as with `WATCH`.
     #[must_use]
     pub const fn new(
         reads: &'static [&'static str],
@@ -237,7 +242,8 @@ impl fmt::Debug for Transaction {
     }
 }
 
-/// A request with a token or terms of its own, for [`call`]. Its `Debug` text is the expression that constructs it.
+/// A request with a token or terms of its own, for [`call`]. Its `Debug` text is the expression
+/// that constructs it.
 ///
 /// ```text
 /// call(&Amended::new(Ask::Read("x")).quorums(None, Some(1)), 0)

@@ -1,4 +1,5 @@
-//! Client scripts that the scenarios of several protocols share, such as one client that writes once.
+//! Client scripts that the scenarios of several protocols share, such as one client that writes
+//! once.
 
 use crate::clients::script::{
     add, add_anywhere, client, compare_and_set, delete, read, take, transact, write,
@@ -18,7 +19,8 @@ pub const TWO_COUNT: &[Client] = &[client(&[add("n", 1, 0)]), client(&[add("n", 
 pub const THREE_COUNT: &[Client] =
     &[client(&[add("n", 1, 0)]), client(&[add("n", 2, 1)]), client(&[add("n", 4, 2)])];
 
-/// A writer at the first replica, and a reader that moves to another replica after its first answer.
+/// A writer at the first replica, and a reader that moves to another replica after its first
+/// answer.
 pub const WRITE_AND_READ_TWICE: &[Client] =
     &[client(&[write("x", "1", 0)]), client(&[read("x", 0), read("x", 1)])];
 

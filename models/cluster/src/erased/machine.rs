@@ -1,4 +1,5 @@
-//! Wraps the methods and properties of one protocol in a trait object that takes and returns type-erased values.
+//! Wraps the methods and properties of one protocol in a trait object that takes and returns
+//! type-erased values.
 
 use std::any::Any;
 use std::fmt;
@@ -14,7 +15,8 @@ use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, Readings};
 use holdfast_contract::renaming::Renaming;
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
 
-/// The methods of `Protocol` and `Narrate` that have the same names, and the judges of the protocol's properties.
+/// The methods of `Protocol` and `Narrate` that have the same names, and the judges of the
+/// protocol's properties.
 pub(super) trait Machine: Send + Sync {
     fn protocol(&self) -> &dyn Any;
     fn equals(&self, protocol: &dyn Any) -> bool;

@@ -1,10 +1,11 @@
-//! A cache of the steps that replicas take. A step is a pure function of its arguments, and the same steps recur many times: in
-//! searches, in the fault-free runs that check progress, and when a property tries an input on a copy of a replica.
+//! A cache of the steps that replicas take. A step is a pure function of its arguments, and the
+//! same steps recur many times: in searches, in the fault-free runs that check progress, and when a
+//! property tries an input on a copy of a replica.
 //!
-//! A cache lasts for only one search, or for the trial runs that are made while one set of scenarios is generated. Within one
-//! scenario, seven of ten steps are repetitions, and sharing the cache between searches would save only one more in ten. A
-//! longer-lived cache would also be wrong under mutation testing, where switching on a mutant changes the result of a step at run
-//! time.
+//! A cache lasts for only one search, or for the trial runs that are made while one set of
+//! scenarios is generated. Within one scenario, seven of ten steps are repetitions, and sharing the
+//! cache between searches would save only one more in ten. A longer-lived cache would also be wrong
+//! under mutation testing, where switching on a mutant changes the result of a step at run time.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -1,4 +1,5 @@
-//! Wraps the simulated peers that send inputs to a replica that is checked in isolation, so that they work with type-erased values.
+//! Wraps the simulated peers that send inputs to a replica that is checked in isolation, so that
+//! they work with type-erased values.
 
 use std::sync::Arc;
 

@@ -1,4 +1,5 @@
-//! Converts type-erased replicas and steps back to the protocol's own types, so that the protocol's properties can inspect them.
+//! Converts type-erased replicas and steps back to the protocol's own types, so that the protocol's
+//! properties can inspect them.
 
 use std::any::Any;
 use std::cell::OnceCell;
@@ -46,7 +47,8 @@ impl<P: Protocol> Hash for KeptPlace<P> {
     }
 }
 
-/// The typed places of a typed view, unless they are kept. Most properties read only replicas, and need none.
+/// The typed places of a typed view, unless they are kept. Most properties read only replicas, and
+/// need none.
 pub(crate) struct Places<P: Protocol>(OnceCell<Vec<Place<P>>>);
 
 impl<P: Protocol> Places<P> {

@@ -1,5 +1,5 @@
-//! Type-erased replica states, messages and timers. Each value carries the functions of its original type, such as comparison,
-//! hashing and printing.
+//! Type-erased replica states, messages and timers. Each value carries the functions of its
+//! original type, such as comparison, hashing and printing.
 
 use std::any::{Any, TypeId};
 use std::cmp::Ordering;
@@ -118,7 +118,8 @@ impl fmt::Debug for AnyValue {
     }
 }
 
-/// A message between replicas. Its order is that of its type, since the order of actions depends on it.
+/// A message between replicas. Its order is that of its type, since the order of actions depends on
+/// it.
 #[derive(Clone)]
 pub struct AnyMessage {
     pub(super) value: AnyValue,
@@ -248,7 +249,8 @@ impl AnyTimer {
         Self::intern(key, &TimerOf::<P>(timer), &|| Box::new(TimerOf::<P>(timer)))
     }
 
-    /// The timer that equals `timer`, whose digest and protocol are `key`. `boxed` makes it if it is new.
+    /// The timer that equals `timer`, whose digest and protocol are `key`. `boxed` makes it if it
+    /// is new.
     fn intern(key: (u64, TypeId), timer: &dyn Timer, boxed: &dyn Fn() -> Box<dyn Timer>) -> Self {
         static KNOWN: RwLock<BTreeMap<(u64, TypeId), Vec<AnyTimer>>> = RwLock::new(BTreeMap::new());
         let find = |alike: &Vec<Self>| alike.iter().copied().find(|it| timer.compare(*it).is_eq());

@@ -1,6 +1,7 @@
 //! The fault budget, which limits how many faults of each kind may happen.
 //!
-//! Each kind of fault is declared once, in [`FaultBudget`], together with the method of [`Environment`] that allows it.
+//! Each kind of fault is declared once, in [`FaultBudget`], together with the method of
+//! [`Environment`] that allows it.
 
 use serde::Serialize;
 
@@ -24,7 +25,8 @@ macro_rules! fault_budget {
                 [$(self.$fault),+]
             }
 
-            /// One fault of the kind with the largest limited budget. `None` if every budget is zero or unlimited.
+            /// One fault of the kind with the largest limited budget. `None` if every budget is
+            /// zero or unlimited.
             #[doc(hidden)]
             #[must_use]
             pub fn one_of_the_most_frequent(self) -> Option<Self> {
@@ -33,7 +35,8 @@ macro_rules! fault_budget {
                 limited.max_by_key(|(count, _)| *count).map(|(_, one)| one)
             }
 
-            /// For each kind of fault: the method of [`Environment`] that allows it, its number here, and the budget with `more` of it.
+            /// For each kind of fault: the method of [`Environment`] that allows it, its number
+            /// here, and the budget with `more` of it.
             #[doc(hidden)]
             #[must_use]
             pub const fn each_raised(self, more: u8) -> [(&'static str, u8, Self); 13] {
@@ -56,7 +59,8 @@ macro_rules! fault_budget {
 }
 
 fault_budget! {
-    /// How many faults of each kind may still happen. Part of the state, so that bounds are explicit.
+    /// How many faults of each kind may still happen. Part of the state, so that bounds are
+    /// explicit.
     FaultBudget {
         /// Crashes of a process: what it handed to the operating system survives.
         crashes => with_crashes,
@@ -64,8 +68,8 @@ fault_budget! {
         unclean_crashes => with_unclean_crashes,
         /// Crashes that empty the disk; the replica restarts under its old identity.
         amnesias => with_amnesias,
-        /// Disks that return to an earlier synced state: an older copy, or a log whose end is missing, which
-        /// has the same effect.
+        /// Disks that return to an earlier synced state: an older copy, or a log whose end is
+        /// missing, which has the same effect.
         forgets => with_older_copies,
         /// Crashes for good: the replica never restarts.
         permanent_crashes => with_permanent_crashes,
@@ -75,10 +79,11 @@ fault_budget! {
         repeats => with_repeats,
         /// Ticks of any clock.
         ticks => with_ticks,
-        /// Clocks that are set back or ahead. A machine that was suspended looks like one whose clock was set back.
+        /// Clocks that are set back or ahead. A machine that was suspended looks like one whose
+        /// clock was set back.
         clock_jumps => with_clock_jumps,
-        /// Messages that are lost for good. A message may stay undelivered without that, but then the cluster
-        /// is not at rest.
+        /// Messages that are lost for good. A message may stay undelivered without that, but then
+        /// the cluster is not at rest.
         losses => with_losses,
         /// Times that the partition appears. It may heal at any time.
         partitions => with_partitions,

@@ -1,4 +1,5 @@
-//! The environment of a scenario: how the network behaves, how many faults may happen, and which links are cut.
+//! The environment of a scenario: how the network behaves, how many faults may happen, and which
+//! links are cut.
 
 use std::fmt;
 
@@ -16,8 +17,8 @@ pub struct Environment {
     pub faults: FaultBudget,
     /// Where inside a step a crash may happen.
     pub crash_points: CrashPoints,
-    /// Whether obsolete messages are dropped, which their receiver says it will never act on. This saves
-    /// states where messages pile up that arrive once, or that are repeated without end.
+    /// Whether obsolete messages are dropped, which their receiver says it will never act on. This
+    /// saves states where messages pile up that arrive once, or that are repeated without end.
     pub forgets: bool,
     /// Whether a disk that has lost synced data looks complete, so that its replica is not told.
     pub unnoticed: bool,
@@ -133,14 +134,16 @@ impl Environment {
         Self { clock_skew, ..self }
     }
 
-    /// The same, where faults end and time goes on: up to `ticks` ticks of the clocks and `timeouts` suspicions, each once
-    /// nothing else is left to do. So liveness can rely on leases that end, and on leaders that are replaced.
+    /// The same, where faults end and time goes on: up to `ticks` ticks of the clocks and
+    /// `timeouts` suspicions, each once nothing else is left to do. So liveness can rely on leases
+    /// that end, and on leaders that are replaced.
     #[must_use]
     pub const fn stabilizing(self, ticks: u8, timeouts: u8) -> Self {
         Self { stability: Stability { ticks, timeouts, is_hasty: false }, ..self }
     }
 
-    /// The same, where neither waits for anything else: timeouts are shorter than an exchange of messages.
+    /// The same, where neither waits for anything else: timeouts are shorter than an exchange of
+    /// messages.
     #[must_use]
     pub const fn hasty(self) -> Self {
         Self { stability: Stability { is_hasty: true, ..self.stability }, ..self }
@@ -209,8 +212,8 @@ impl fmt::Debug for Environment {
 pub enum CrashPoints {
     /// Before or after a step.
     BetweenSteps,
-    /// Also after each of its effects, and while a durable state is being saved, if the protocol saves it in
-    /// parts. Starting happens as a whole.
+    /// Also after each of its effects, and while a durable state is being saved, if the protocol
+    /// saves it in parts. Starting happens as a whole.
     BetweenEffects,
 }
 
@@ -252,8 +255,8 @@ impl Links {
 pub struct Symmetry {
     /// Replicas that are interchangeable.
     pub replicas: ReplicaSet,
-    /// Whether clients are interchangeable whose scripts differ only in the names of interchangeable
-    /// clients and replicas, and in the values that they write.
+    /// Whether clients are interchangeable whose scripts differ only in the names of
+    /// interchangeable clients and replicas, and in the values that they write.
     pub clients: bool,
 }
 

@@ -1,4 +1,5 @@
-//! Parses the `Debug` output of a value into a tree, so that tools can inspect the fields of a type that they do not know.
+//! Parses the `Debug` output of a value into a tree, so that tools can inspect the fields of a type
+//! that they do not know.
 
 /// A printed value, such as `Replica { log: [1, 2], role: Head }`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +40,8 @@ impl<'a> Printed<'a> {
         }
     }
 
-    /// The innermost fields that differ from `before`, each with its path, such as `lease.until`, and its new value.
+    /// The innermost fields that differ from `before`, each with its path, such as `lease.until`,
+    /// and its new value.
     pub(crate) fn changes_from(&self, before: &Printed<'_>) -> Vec<(String, &Self)> {
         let mut changes = Vec::new();
         self.compare(before, "", &mut changes);

@@ -1,5 +1,5 @@
-//! Describes a replica's state as a list of named fields. Terminal tables, pictures and web pages are all rendered from this
-//! description.
+//! Describes a replica's state as a list of named fields. Terminal tables, pictures and web pages
+//! are all rendered from this description.
 
 use std::fmt::{self, Debug, Display};
 
@@ -33,7 +33,8 @@ pub struct Item {
     pub text: String,
     /// The epoch that it belongs to. Equal epochs have the same colour.
     pub epoch: Option<u64>,
-    /// Whether it may still be undone: an entry that is not committed, a change that is only prepared.
+    /// Whether it may still be undone: an entry that is not committed, a change that is only
+    /// prepared.
     pub is_tentative: bool,
 }
 
@@ -65,7 +66,8 @@ impl Description {
         self
     }
 
-    /// The fields as `Debug` prints them. Those of a struct inside come beside the others, and collections are items.
+    /// The fields as `Debug` prints them. Those of a struct inside come beside the others, and
+    /// collections are items.
     #[must_use]
     pub fn of_debug(value: &impl Debug) -> Self {
         let text = readable(value);

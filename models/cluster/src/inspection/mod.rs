@@ -1,4 +1,5 @@
-//! Looks into the values of a protocol without knowing their types, and collects the details that explain a failed property.
+//! Looks into the values of a protocol without knowing their types, and collects the details that
+//! explain a failed property.
 
 pub(crate) mod debug_tree;
 pub(crate) mod describe;

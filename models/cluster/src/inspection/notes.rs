@@ -1,8 +1,9 @@
 //! Collects the details that explain why a property was violated.
 //!
-//! A property returns only true or false, which keeps the search fast. To explain a violation, [`crate::traces::diagnosis`] evaluates the
-//! property once more, and this time collects notes: which condition was false, and which steps the property tried. During a search,
-//! the functions in this module record nothing.
+//! A property returns only true or false, which keeps the search fast. To explain a violation,
+//! [`crate::traces::diagnosis`] evaluates the property once more, and this time collects notes:
+//! which condition was false, and which steps the property tried. During a search, the functions in
+//! this module record nothing.
 //!
 //! Notes are kept in thread-local storage, so that the public types need no extra field for them.
 
@@ -68,7 +69,8 @@ pub(crate) fn note(write: impl FnOnce(&mut Notes)) {
     NOTES.with_borrow_mut(|notes| notes.as_mut().map(write));
 }
 
-/// Returns `is_true`, and names the condition for the report if it is false. Use it for each part of a property:
+/// Returns `is_true`, and names the condition for the report if it is false. Use it for each part
+/// of a property:
 ///
 /// ```text
 /// expect_that(commit <= last, "the commit index is within the log")
@@ -90,8 +92,8 @@ fn object(expected: &dyn Display, at: &Location<'_>) {
     });
 }
 
-/// Lets a property try `input` on a copy of a replica. It takes the step as [`Protocol::step`] does, and the report of a
-/// violation shows the step.
+/// Lets a property try `input` on a copy of a replica. It takes the step as [`Protocol::step`]
+/// does, and the report of a violation shows the step.
 pub fn probe<P: Protocol>(
     protocol: &P,
     (me, now): (ReplicaId, Timestamp),

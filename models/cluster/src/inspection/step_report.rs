@@ -1,7 +1,7 @@
 //! Reports one step of a replica in full: its input and all its effects, in their `Debug` format.
 //!
-//! A trace uses the protocol's own descriptions, which may omit a field that a developer has just added. This report omits no
-//! message, timer or changed field.
+//! A trace uses the protocol's own descriptions, which may omit a field that a developer has just
+//! added. This report omits no message, timer or changed field.
 
 use crate::inspection::debug_tree::{Printed, readable};
 use holdfast_contract::protocol::{Effects, Input, Protocol, SyncPolicy};
@@ -50,7 +50,8 @@ impl Trigger {
         }
     }
 
-    /// The variant of the message or timer, followed by those that it wraps: `Log` and `Append` for `Log(Append { .. })`.
+    /// The variant of the message or timer, followed by those that it wraps: `Log` and `Append` for
+    /// `Log(Append { .. })`.
     #[must_use]
     pub fn variants(&self) -> Vec<String> {
         let text = match self {

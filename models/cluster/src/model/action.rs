@@ -1,4 +1,5 @@
-//! The actions of a cluster. Each action is one step of the model, such as the delivery of a message, a timeout or a crash.
+//! The actions of a cluster. Each action is one step of the model, such as the delivery of a
+//! message, a timeout or a crash.
 
 use crate::{Address, Cluster, Envelope, FaultBudget, Shared};
 use holdfast_contract::protocol::{Protocol, Purpose};
@@ -46,7 +47,8 @@ pub enum Action<P: Protocol> {
     CrashDuring {
         /// The step.
         stimulus: Stimulus<P>,
-        /// How many of its effects happen; none if the crash interrupts the saving of its durable state.
+        /// How many of its effects happen; none if the crash interrupts the saving of its durable
+        /// state.
         effects: u8,
         /// How it goes down.
         crash: Crash,
@@ -138,7 +140,8 @@ impl Crash {
         }
     }
 
-    /// The budget that pays for a crash of this kind; none if it is paid for already, with the copy.
+    /// The budget that pays for a crash of this kind; none if it is paid for already, with the
+    /// copy.
     pub const fn budget(self, faults: &mut FaultBudget) -> Option<&mut u8> {
         match self {
             Self::Clean => Some(&mut faults.crashes),
@@ -180,7 +183,8 @@ impl<P: Protocol> Action<P> {
         }
     }
 
-    /// Whether the action is a fault before a run is stable. [`Cluster::is_due`] looks at the state, too.
+    /// Whether the action is a fault before a run is stable. [`Cluster::is_due`] looks at the
+    /// state, too.
     #[must_use]
     pub fn is_fault(&self, cluster: &Cluster<P>) -> bool {
         match self {

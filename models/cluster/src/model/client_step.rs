@@ -119,8 +119,8 @@ impl<P: Protocol> Cluster<P> {
         }
     }
 
-    /// Leaves the steps in which a client has nothing left to do: it has heard what it waited for, or no request follows
-    /// from its answers.
+    /// Leaves the steps in which a client has nothing left to do: it has heard what it waited for,
+    /// or no request follows from its answers.
     pub(crate) fn skip_finished_steps(&self, state: &mut State<P>, client: usize) {
         if state.clients[client].waiting.is_some() {
             return;
@@ -184,7 +184,8 @@ impl<P: Protocol> Cluster<P> {
     }
 }
 
-/// The token of the last successful request of a `session` that names `key`, if the history records tokens.
+/// The token of the last successful request of a `session` that names `key`, if the history records
+/// tokens.
 fn last_seen(history: &History, session: usize, key: &Key) -> Option<Token> {
     let names = |it: &Operation| {
         it.keys().any(|it| it == key) || Timed::of(it).is_some_and(|it| it.key == *key)
@@ -195,8 +196,8 @@ fn last_seen(history: &History, session: usize, key: &Key) -> Option<Token> {
     Some(history.details(OperationId { session, index })?.answer?.token)
 }
 
-/// Whether a client still waits for the message. A reply to a request that its client has finished would
-/// always be ignored. Without client states, every reply counts as awaited.
+/// Whether a client still waits for the message. A reply to a request that its client has finished
+/// would always be ignored. Without client states, every reply counts as awaited.
 pub(crate) fn is_awaited<M>(clients: &[ClientState], to: Address, body: &Body<M>) -> bool {
     match (to, body) {
         (Address::Client(client), Body::Reply(reply)) => {

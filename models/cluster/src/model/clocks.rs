@@ -1,8 +1,8 @@
-//! The two clocks of a replica. The monotonic clock is part of the state. The wall clock shows the same, unless the scenario's
-//! preparation [corrects it](Stage::StepWallClock).
+//! The two clocks of a replica. The monotonic clock is part of the state. The wall clock shows the
+//! same, unless the scenario's preparation [corrects it](Stage::StepWallClock).
 //!
-//! A correction happens at a given tick, so it needs no state of its own. Ticks are steps of the cluster, so the search still tries the
-//! correction between any two other steps.
+//! A correction happens at a given tick, so it needs no state of its own. Ticks are steps of the
+//! cluster, so the search still tries the correction between any two other steps.
 
 use holdfast_contract::protocol::{Protocol, Readings};
 use holdfast_contract::vocabulary::ReplicaId;
@@ -35,7 +35,8 @@ fn wall_offset(clients: &[Client], replica: ReplicaId, ticks: u64) -> Option<i64
     Some(taken.chain(initial.copied()).sum())
 }
 
-/// By how much the slowest and the fastest wall clock are ever ahead of the ticks that have passed, if the preparation says so.
+/// By how much the slowest and the fastest wall clock are ever ahead of the ticks that have passed,
+/// if the preparation says so.
 pub(crate) fn wall_clock_range(clients: &[Client]) -> Option<(i64, i64)> {
     let offsets = (0..).map(ReplicaId).zip(initial_clocks(clients)?).flat_map(|(id, initial)| {
         let steps = wall_clock_steps(clients, id);

@@ -1,4 +1,5 @@
-//! Computes the actions that are enabled in a state, which are the steps that the cluster can take next.
+//! Computes the actions that are enabled in a state, which are the steps that the cluster can take
+//! next.
 
 use crate::{
     Action, Address, At, Cluster, Crash, CrashPoints, Disk, Envelope, State, Step, Stimulus,
@@ -180,7 +181,8 @@ impl<P: Protocol> Cluster<P> {
         place.process.is_none() && !place.is_gone && !self.environment.down.contains(replica)
     }
 
-    /// Whether flushing could matter: only a crash of a machine tells written from synced, unless the replica is told.
+    /// Whether flushing could matter: only a crash of a machine tells written from synced, unless
+    /// the replica is told.
     fn can_flush(&self, state: &State<P>, replica: ReplicaId) -> bool {
         let disk = &state.place(replica).disk;
         disk.written != disk.synced && (state.budget.unclean_crashes > 0 || self.is_told(disk))
@@ -191,8 +193,8 @@ impl<P: Protocol> Cluster<P> {
         disk.written.as_deref().is_some_and(|it| self.protocol.synced(it).is_some())
     }
 
-    /// Whether a disk may return to what is now synced on it. One earlier state is enough: each of them
-    /// is copied on some path.
+    /// Whether a disk may return to what is now synced on it. One earlier state is enough: each of
+    /// them is copied on some path.
     fn can_copy(&self, state: &State<P>, replica: ReplicaId) -> bool {
         let disk = &state.place(replica).disk;
         state.budget.forgets > 0
@@ -211,8 +213,8 @@ impl<P: Protocol> Cluster<P> {
             && place.reading().0.checked_add_signed(self.environment.jump_ticks).is_some()
     }
 
-    /// The sets of clocks that may advance. Clocks that never differ advance together; others one by one,
-    /// within the skew.
+    /// The sets of clocks that may advance. Clocks that never differ advance together; others one
+    /// by one, within the skew.
     pub fn ticking(&self, clocks: &[Timestamp]) -> impl Iterator<Item = ReplicaSet> {
         let skew = self.environment.clock_skew;
         let together = (skew == 0).then(|| self.replicas().collect());

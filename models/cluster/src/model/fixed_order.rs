@@ -1,7 +1,8 @@
-//! Runs a cluster through one fixed order of steps (an *orderly run*). Such a run ignores the scenario's limits on faults.
+//! Runs a cluster through one fixed order of steps (an *orderly run*). Such a run ignores the
+//! scenario's limits on faults.
 //!
-//! Every message arrives before the next timer fires, unless its link is cut. Orderly runs are used to prepare the initial state of a
-//! search, and to check progress after the last fault.
+//! Every message arrives before the next timer fires, unless its link is cut. Orderly runs are used
+//! to prepare the initial state of a search, and to check progress after the last fault.
 
 use crate::model::replica_step::Extent;
 use crate::{
@@ -13,7 +14,8 @@ use holdfast_contract::vocabulary::{
     ClientId, Operation, Outcome, ReplicaId, ReplicaSet, Request, RequestId, Terms, Token,
 };
 
-/// The number of deliveries after which replicas that still answer each other are taken to do so for ever.
+/// The number of deliveries after which replicas that still answer each other are taken to do so
+/// for ever.
 const MOST_DELIVERIES: usize = 10_000;
 
 /// A cluster in an orderly run. Its steps are those of the cluster.
@@ -144,7 +146,8 @@ impl<P: Protocol> FixedOrderRun<P> {
         }
     }
 
-    /// Sends a request to the replica `at`. Returns its answer, if one has come when no message is in flight any more.
+    /// Sends a request to the replica `at`. Returns its answer, if one has come when no message is
+    /// in flight any more.
     pub(crate) fn ask(
         &mut self,
         (client, id): (ClientId, RequestId),

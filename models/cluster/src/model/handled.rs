@@ -1,5 +1,5 @@
-//! Records single steps of a replica. A refinement check then compares each step with the abstract actions that the protocol's
-//! safety theorem allows.
+//! Records single steps of a replica. A refinement check then compares each step with the abstract
+//! actions that the protocol's safety theorem allows.
 
 use std::cell::RefCell;
 
@@ -39,10 +39,11 @@ pub struct Handled<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Handled<'a, P> {
-    /// Checks the postconditions of the step: conditions that restate the protocol's rules, and that no theorem relies on.
+    /// Checks the postconditions of the step: conditions that restate the protocol's rules, and
+    /// that no theorem relies on.
     ///
-    /// If they fail, `check` reports changed behaviour. It then explores the same scenario without them, to find out whether
-    /// the change also leaves the proof.
+    /// If they fail, `check` reports changed behaviour. It then explores the same scenario without
+    /// them, to find out whether the change also leaves the proof.
     ///
     /// # Errors
     /// Those of `check`.
@@ -98,7 +99,8 @@ impl<'a, P: Protocol> Handled<'a, P> {
     }
 }
 
-/// The verdict on a rule that demands `what` of a step, as a predicate: "it does not …" if `is_done` is false.
+/// The verdict on a rule that demands `what` of a step, as a predicate: "it does not …" if
+/// `is_done` is false.
 ///
 /// # Errors
 /// If it is.
@@ -149,16 +151,18 @@ impl<P: Protocol> Begun<P> {
 }
 
 impl<P: Protocol> Property<P> {
-    /// Refinement: every step of a replica is a step of a theorem. `judge` is `|view| view.every_step(…)`.
+    /// Refinement: every step of a replica is a step of a theorem. `judge` is
+    /// `|view| view.every_step(…)`.
     ///
-    /// It may be given another name, but not another sentence. If a cluster has several refinements, a step that one of them rejects
-    /// violates them all.
+    /// It may be given another name, but not another sentence. If a cluster has several
+    /// refinements, a step that one of them rejects violates them all.
     #[must_use]
     pub const fn refinement(judge: fn(&View<'_, P>) -> bool) -> Self {
         Self::invariant("refines-the-proof", Strictness::Allowed.sentence(), judge)
     }
 
-    /// A refinement that also judges what a step omits. So `judge` gets the steps that ignore their input, too.
+    /// A refinement that also judges what a step omits. So `judge` gets the steps that ignore their
+    /// input, too.
     #[must_use]
     pub const fn right_steps(judge: fn(&View<'_, P>) -> bool) -> Self {
         Self::invariant("steps-are-right", Strictness::Postconditions.sentence(), judge)
@@ -176,10 +180,11 @@ impl<P: Protocol> Property<P> {
 }
 
 impl<P: Protocol> View<'_, P> {
-    /// Whether `allows` accepts the step that has led to this state. Only for [`Property::refinement`] and
-    /// [`Property::right_steps`].
+    /// Whether `allows` accepts the step that has led to this state. Only for
+    /// [`Property::refinement`] and [`Property::right_steps`].
     ///
-    /// A search asks it once for each state and input of a replica, however many states of the cluster have them.
+    /// A search asks it once for each state and input of a replica, however many states of the
+    /// cluster have them.
     ///
     /// # Panics
     /// In any other property, for which no step would be checked.
@@ -238,7 +243,8 @@ impl<P: Protocol> Cluster<P> {
             if let Some(failure) = trial.failure.into_inner() {
                 notes::note(|notes| notes.rejection = Some(failure));
                 state.broken |= LEFT_THE_PROOF;
-                // A wrong step may change nothing, and searches drop such steps. So its replica is given up.
+                // A wrong step may change nothing, and searches drop such steps. So its replica is
+                // given up.
                 state.place_mut(me).is_gone |= is_obliged;
             }
         }

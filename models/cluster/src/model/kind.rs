@@ -1,10 +1,12 @@
-//! Classifies steps by kind, so that a coverage report can say which messages, timers and faults occurred.
+//! Classifies steps by kind, so that a coverage report can say which messages, timers and faults
+//! occurred.
 
 use std::fmt;
 
 use crate::{Action, Body, Crash, Narrate};
 
-/// A kind of step: a kind of the protocol's messages or timers, or an action of clients or the environment.
+/// A kind of step: a kind of the protocol's messages or timers, or an action of clients or the
+/// environment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Kind {
     /// A client sends a request.
@@ -48,14 +50,15 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The test of a merge by [`Narrate::audit`]. Another variant would break packages that match this type.
+    /// The test of a merge by [`Narrate::audit`]. Another variant would break packages that match
+    /// this type.
     pub const AUDIT: Self = Self::Message("(audit)");
     /// Marks the coverage of a search that merging has decided. Its count is the number of cores.
     #[doc(hidden)]
     pub const MERGED: Self = Self::Message("(merged)");
 
-    /// Every kind of step of a protocol, in the order in which they are listed. The end of faults is none of them: it is
-    /// no event, but the start of what liveness is about.
+    /// Every kind of step of a protocol, in the order in which they are listed. The end of faults
+    /// is none of them: it is no event, but the start of what liveness is about.
     #[must_use]
     pub fn all<P: Narrate>() -> Vec<Self> {
         let mut all =

@@ -17,8 +17,8 @@ pub enum NetworkKind {
     Datagram,
     /// A message may be delivered once, in any order, or never.
     AtMostOnce,
-    /// Each link delivers every message once and in order, or stops: a TCP connection. Messages in flight
-    /// to a replica that crashes are lost.
+    /// Each link delivers every message once and in order, or stops: a TCP connection. Messages in
+    /// flight to a replica that crashes are lost.
     Fifo,
 }
 
@@ -121,10 +121,11 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
         self.envelopes = Shared::new(envelopes);
     }
 
-    /// The messages of both networks, for a search that merges them. The order of a `Fifo` network is not kept.
+    /// The messages of both networks, for a search that merges them. The order of a `Fifo` network
+    /// is not kept.
     ///
-    /// Where copies count, one copy stays one, and several become three. A delivery then leaves two, which the next merge
-    /// turns into three again, so several copies never run out.
+    /// Where copies count, one copy stays one, and several become three. A delivery then leaves
+    /// two, which the next merge turns into three again, so several copies never run out.
     #[doc(hidden)]
     #[must_use]
     pub fn merged(&self, kind: NetworkKind, other: &Self) -> Self {
@@ -164,8 +165,8 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
         }
     }
 
-    /// Drops every reply to `request` of `client`. The client no longer waits for it, so these would
-    /// always be ignored.
+    /// Drops every reply to `request` of `client`. The client no longer waits for it, so these
+    /// would always be ignored.
     pub fn forget_replies(&mut self, client: ClientId, request: RequestId) {
         self.forget(|envelope| match &envelope.body {
             Body::Reply(reply) => {

@@ -1,4 +1,5 @@
-//! Generates the messages and requests that a replica may receive in the single-replica check, where its peers do not run.
+//! Generates the messages and requests that a replica may receive in the single-replica check,
+//! where its peers do not run.
 
 use std::sync::Arc;
 
@@ -7,10 +8,12 @@ use holdfast_contract::vocabulary::{ClientId, Operation, ReplicaId, Request, Req
 
 /// The other replicas and the clients, as what they may say.
 ///
-/// They assume one cluster history: a small state of the protocol's theorem, such as the logs of some leaders. They send any message whose
-/// claims are true in it, and answer whatever the replica may have sent. They remember nothing else.
+/// They assume one cluster history: a small state of the protocol's theorem, such as the logs of
+/// some leaders. They send any message whose claims are true in it, and answer whatever the replica
+/// may have sent. They remember nothing else.
 pub trait Peers<P: Protocol>: Send + Sync {
-    /// The messages and requests that may reach the replica in this state. Timers fire by themselves.
+    /// The messages and requests that may reach the replica in this state. Timers fire by
+    /// themselves.
     fn inputs(&self, replica: &P::Replica) -> Vec<Input<P>>;
 
     /// Whether the search goes on from this state. The step to it is judged in any case.
@@ -20,7 +23,8 @@ pub trait Peers<P: Protocol>: Send + Sync {
     }
 }
 
-/// The clients of a replica alone. Each sends its requests in order, each once the one before is taken up, and any number of times.
+/// The clients of a replica alone. Each sends its requests in order, each once the one before is
+/// taken up, and any number of times.
 #[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 pub struct Scripts(Vec<Vec<Request>>);
@@ -32,7 +36,8 @@ impl Scripts {
         self.and_with(operations, |_| {})
     }
 
-    /// The same with one more client, whose requests have the token or the terms that `change` gives them.
+    /// The same with one more client, whose requests have the token or the terms that `change`
+    /// gives them.
     #[must_use]
     pub fn and_with(mut self, operations: &[Operation], change: impl Fn(&mut Request)) -> Self {
         let numbered = (1..).map(RequestId).zip(operations.iter().cloned());
@@ -78,7 +83,8 @@ pub(crate) struct AnyRequests<P: Protocol> {
 /// The client of the first generated request. Scripts and the peers' own histories use lower ids.
 const FIRST_GENERATED: u64 = 10;
 
-/// The ids of generated requests. In a whole cluster they count from 1, because they also index the clients' history.
+/// The ids of generated requests. In a whole cluster they count from 1, because they also index the
+/// clients' history.
 const IDS: [u64; 3] = [1, 1 << 32, u64::MAX];
 
 impl<P: Protocol> Peers<P> for AnyRequests<P> {

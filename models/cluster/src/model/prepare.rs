@@ -1,5 +1,5 @@
-//! Prepares the initial state of a search, for example by electing a leader. The preparation runs before the search, so it does not
-//! count toward the scenario's limits on faults.
+//! Prepares the initial state of a search, for example by electing a leader. The preparation runs
+//! before the search, so it does not count toward the scenario's limits on faults.
 
 use crate::model::client_step::without_hints;
 use crate::model::fixed_order::{FixedOrderRun, is_success};
@@ -8,8 +8,8 @@ use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, ReplicaSet};
 
-/// How often a request is sent before a timeout fires: a learner is added at the second attempt, or after a heartbeat at
-/// the third.
+/// How often a request is sent before a timeout fires: a learner is added at the second attempt, or
+/// after a heartbeat at the third.
 const ATTEMPTS: usize = 3;
 
 /// The ticks before a failover: the leases of models have run out by then.
@@ -24,8 +24,8 @@ struct Preparing<P: Protocol> {
 }
 
 impl<P: Protocol> Cluster<P> {
-    /// Takes `state` through the stages of the preparation. `passed` gets each stage with the states before and after it.
-    /// Returns whether every request that had to succeed did.
+    /// Takes `state` through the stages of the preparation. `passed` gets each stage with the
+    /// states before and after it. Returns whether every request that had to succeed did.
     pub(crate) fn prepare(
         &self,
         state: &mut State<P>,
@@ -54,8 +54,8 @@ impl<P: Protocol> Cluster<P> {
 }
 
 impl<P: Protocol> Cluster<P> {
-    /// Whether some replica acknowledges a write and answers a read while the environment's links stay cut and its replicas
-    /// stay down, after a failover if that takes one.
+    /// Whether some replica acknowledges a write and answers a read while the environment's links
+    /// stay cut and its replicas stay down, after a failover if that takes one.
     #[must_use]
     pub fn can_serve(&self) -> bool {
         let mut run = FixedOrderRun::new(self, self.initial_state());
@@ -117,7 +117,8 @@ impl<P: Protocol> Preparing<P> {
         true
     }
 
-    /// Lets the timeouts on the side of `at` fire in turn, from each of them as the first, until the request succeeds there.
+    /// Lets the timeouts on the side of `at` fire in turn, from each of them as the first, until
+    /// the request succeeds there.
     fn succeed(&mut self, operation: &Operation, at: ReplicaId) -> bool {
         if self.insist(operation, at) {
             return true;
@@ -154,7 +155,8 @@ impl<P: Protocol> Preparing<P> {
         false
     }
 
-    /// Sends the open request again, or a new one. The history has the answer, unless it only names another replica.
+    /// Sends the open request again, or a new one. The history has the answer, unless it only names
+    /// another replica.
     fn send(&mut self, operation: &Operation, at: ReplicaId) -> Option<Outcome> {
         let history = &mut self.run.state.history;
         if self.open.is_none() {

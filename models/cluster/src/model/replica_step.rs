@@ -1,7 +1,8 @@
-//! The steps that replicas take: starting, handling an input, carrying out the resulting effects, and crashing.
+//! The steps that replicas take: starting, handling an input, carrying out the resulting effects,
+//! and crashing.
 //!
-//! A timer counts as fired even if the replica ignores it. If the timer stayed armed, the model would hide a bug: a replica that
-//! fails to arm the timer again never detects another failure.
+//! A timer counts as fired even if the replica ignores it. If the timer stayed armed, the model
+//! would hide a bug: a replica that fails to arm the timer again never detects another failure.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -135,7 +136,8 @@ impl<P: Protocol> Cluster<P> {
         acts
     }
 
-    /// Runs a handler on a copy of `replica`. Also returns a report of the step, if notes are collected.
+    /// Runs a handler on a copy of `replica`. Also returns a report of the step, if notes are
+    /// collected.
     fn handle(
         &self,
         place: &Place<P>,
@@ -156,8 +158,9 @@ impl<P: Protocol> Cluster<P> {
         (stepped.map(|()| (after, effects)), report)
     }
 
-    /// Runs a handler and applies its effects. Returns whether the step happens. A whole step does, even if its input is
-    /// ignored: the message has still been delivered, and the timer is no longer armed.
+    /// Runs a handler and applies its effects. Returns whether the step happens. A whole step does,
+    /// even if its input is ignored: the message has still been delivered, and the timer is no
+    /// longer armed.
     fn step(&self, state: &mut State<P>, me: ReplicaId, input: Input<P>, extent: Extent) -> bool {
         let (place, is_whole) = (state.place(me), matches!(extent, Extent::Whole));
         let Some(process) = &place.process else { return is_whole };
@@ -216,8 +219,8 @@ impl<P: Protocol> Cluster<P> {
         self.environment.network == NetworkKind::AtMostOnce && self.protocol.ignored_messages_stay()
     }
 
-    /// Leaves the disk as an interrupted saving of `persist` does. Returns whether that differs from an earlier or
-    /// a later crash.
+    /// Leaves the disk as an interrupted saving of `persist` does. Returns whether that differs
+    /// from an earlier or a later crash.
     fn save_half(
         &self,
         state: &mut State<P>,
@@ -286,8 +289,8 @@ impl<P: Protocol> Cluster<P> {
         }
     }
 
-    /// Puts messages in flight, except those that would always be ignored and those to a replica that has gone down
-    /// for good. Nothing that a replica alone sends has a receiver.
+    /// Puts messages in flight, except those that would always be ignored and those to a replica
+    /// that has gone down for good. Nothing that a replica alone sends has a receiver.
     pub fn send(
         &self,
         state: &mut State<P>,

@@ -1,8 +1,9 @@
 //! The role of a property: what the search does with it, beyond calling its judge.
 //!
-//! [`Property`] is a released struct with public fields, so it cannot get a field for the role. The role is stored in its sentence
-//! instead. Only this module knows how. A reworded refinement would check nothing, so [`View::every_step`](crate::View::every_step)
-//! panics in a property without that role.
+//! [`Property`] is a released struct with public fields, so it cannot get a field for the role. The
+//! role is stored in its sentence instead. Only this module knows how. A reworded refinement would
+//! check nothing, so [`View::every_step`](crate::View::every_step) panics in a property without
+//! that role.
 
 use holdfast_contract::protocol::Protocol;
 

@@ -1,4 +1,5 @@
-//! A pointer to an immutable value with a cached hash. It lets many states share the parts that they have in common.
+//! A pointer to an immutable value with a cached hash. It lets many states share the parts that
+//! they have in common.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -14,7 +15,8 @@ use holdfast_contract::digest::Digest;
 #[derive(PartialEq, Eq)]
 pub struct Shared<T>(pub(crate) Arc<Content<T>>);
 
-/// The digest comes first, so that it is compared first. `Arc` compares nothing where two pointers are equal.
+/// The digest comes first, so that it is compared first. `Arc` compares nothing where two pointers
+/// are equal.
 #[derive(PartialEq, Eq)]
 pub(crate) struct Content<T> {
     pub(crate) digest: u64,

@@ -1,7 +1,8 @@
 //! The transition function of the cluster, which computes the state after each action.
 //!
-//! A step that violates a transition property leads to a separate state, which records the violation in `State::broken`. The search
-//! evaluates properties only on states, and this lets it check properties of steps, too.
+//! A step that violates a transition property leads to a separate state, which records the
+//! violation in `State::broken`. The search evaluates properties only on states, and this lets it
+//! check properties of steps, too.
 
 use crate::faults::budget::spend;
 use crate::model::clocks::initial_clocks;
@@ -21,14 +22,16 @@ impl<P: Protocol> Cluster<P> {
         self.prepared(|_, _, _| {}).0
     }
 
-    /// The first state, if every request of the preparation that has to succeed does, or a handler panics.
+    /// The first state, if every request of the preparation that has to succeed does, or a handler
+    /// panics.
     #[must_use]
     pub fn prepared_state(&self) -> Option<State<P>> {
         let (state, is_complete) = self.prepared(|_, _, _| {});
         (is_complete || state.panicked.is_some()).then_some(state)
     }
 
-    /// The first state, and whether the preparation is complete. `passed` gets each stage with the states around it.
+    /// The first state, and whether the preparation is complete. `passed` gets each stage with the
+    /// states around it.
     pub(crate) fn prepared(
         &self,
         passed: impl FnMut(Stage, &State<P>, &State<P>),
@@ -150,8 +153,8 @@ impl<P: Protocol> Cluster<P> {
         self.forget_obsolete_messages(state)
     }
 
-    /// Without machine crashes to come, synced and written data need not be distinguished, unless the replica waits for
-    /// its disk.
+    /// Without machine crashes to come, synced and written data need not be distinguished, unless
+    /// the replica waits for its disk.
     fn forget_what_no_crash_can_tell_apart(&self, state: &mut State<P>) {
         if state.budget.unclean_crashes == 0 && self.environment.faults.unclean_crashes > 0 {
             for place in &mut state.places {
@@ -162,14 +165,14 @@ impl<P: Protocol> Cluster<P> {
         }
     }
 
-    /// Drops obsolete messages, which their receiver says it will never act on, if the environment says
-    /// so. A replica that loses its disk also forgets why it ignored a message, and one whose clock is set
-    /// back may have ignored it because it came late. So if either is possible, all messages stay, and so do
-    /// those to a replica whose disk may return to a copy.
+    /// Drops obsolete messages, which their receiver says it will never act on, if the environment
+    /// says so. A replica that loses its disk also forgets why it ignored a message, and one whose
+    /// clock is set back may have ignored it because it came late. So if either is possible, all
+    /// messages stay, and so do those to a replica whose disk may return to a copy.
     ///
-    /// The receiver's claim is checked: each message is delivered once more before it is dropped. If the
-    /// receiver acts on it, a built-in property is violated, and its bit is returned. The search also tries the
-    /// message in the later states of its receiver.
+    /// The receiver's claim is checked: each message is delivered once more before it is dropped.
+    /// If the receiver acts on it, a built-in property is violated, and its bit is returned. The
+    /// search also tries the message in the later states of its receiver.
     fn forget_obsolete_messages(&self, state: &mut State<P>) -> u32 {
         let Environment { forgets, faults, jump_ticks, .. } = self.environment;
         let may_be_set_back = faults.clock_jumps > 0 && jump_ticks < 0;
@@ -196,8 +199,8 @@ impl<P: Protocol> Cluster<P> {
         acted_on
     }
 
-    /// The transition invariants that the step from `before` to `after` violates, one bit each. None, if a replica has gone
-    /// down for good: it takes no steps any more.
+    /// The transition invariants that the step from `before` to `after` violates, one bit each.
+    /// None, if a replica has gone down for good: it takes no steps any more.
     #[must_use]
     pub fn broken_between(&self, before: &View<'_, P>, after: &View<'_, P>) -> u32 {
         let mut broken = 0;

@@ -21,33 +21,37 @@ pub trait Specified: Recovering {
     /// Each guarantee, with the settings and faults under which it holds.
     const GUARANTEES: &'static [Promise<Self>];
 
-    /// The reference that these settings follow under these faults and requests. `None` if they guarantee no consistency model.
+    /// The reference that these settings follow under these faults and requests. `None` if they
+    /// guarantee no consistency model.
     fn reference(&self, under: &Conditions) -> Option<Reference>;
 }
 
 impl<P: Specified> Property<P> {
     properties! { for P;
-        /// The consistency model of these settings allows every answer, and keys last as long as their TTLs say.
+        /// The consistency model of these settings allows every answer, and keys last as long as
+        /// their TTLs say.
         pub const ANSWERS_ARE_ALLOWED = invariant("answers-are-allowed", |view| {
             passes(wrong_answer::check(reference(view), view.history()))
         });
 
-        /// Once faults end, reads find the result of all acknowledged updates, and every TTL ends in time.
+        /// Once faults end, reads find the result of all acknowledged updates, and every TTL ends
+        /// in time.
         pub const FINAL_READS_ARE_ALLOWED = invariant("final-reads-are-allowed", |view| {
             !view.is_quiescent() || passes(reach(view, Goal::FinalReads(reference(view))))
         });
     }
 }
 
-/// A scenario may check these properties where no model is guaranteed. It then gets the strictest one, instead of passing unchecked.
+/// A scenario may check these properties where no model is guaranteed. It then gets the strictest
+/// one, instead of passing unchecked.
 fn reference<P: Specified>(view: &View<'_, P>) -> Reference {
     let conditions = Conditions::of(view.environment(), view.clients());
     let guaranteed = view.protocol().reference(&conditions);
     with_wall_clocks(guaranteed.unwrap_or(Reference::new(Consistency::LINEARIZABLE)), &conditions)
 }
 
-/// The history's time counts the ticks of all clocks since the preparation. So it says little about any one clock if clocks tick
-/// separately, or if the preparation may have taken time.
+/// The history's time counts the ticks of all clocks since the preparation. So it says little about
+/// any one clock if clocks tick separately, or if the preparation may have taken time.
 fn with_wall_clocks(reference: Reference, under: &Conditions) -> Reference {
     let takes_no_time =
         |it: &Stage| matches!(it, Stage::StartClocks(_) | Stage::StepWallClock { .. });

@@ -1,11 +1,13 @@
-//! Checks that a cluster makes progress and recovers in a *calm period*, which is a run without further faults.
+//! Checks that a cluster makes progress and recovers in a *calm period*, which is a run without
+//! further faults.
 //!
-//! A calm period starts from every state that is at rest, which means that only a fault could change the state. It follows one fixed
-//! order of steps (see `model/fixed_order.rs`): crashed replicas restart, messages arrive, and clocks tick. A replica times out only if it is
-//! right to suspect a failure, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
+//! A calm period starts from every state that is at rest, which means that only a fault could
+//! change the state. It follows one fixed order of steps (see `model/fixed_order.rs`): crashed
+//! replicas restart, messages arrive, and clocks tick. A replica times out only if it is right to
+//! suspect a failure, as with an eventually perfect failure detector (Chandra and Toueg, 1996).
 //!
-//! This fault-free run is repeated once for each replica, with that replica timing out first. The check therefore shows progress
-//! for these few schedules, but not for every fair schedule.
+//! This fault-free run is repeated once for each replica, with that replica timing out first. The
+//! check therefore shows progress for these few schedules, but not for every fair schedule.
 
 mod final_reads;
 
@@ -33,7 +35,8 @@ const ATTEMPTS: usize = 4;
 
 /// What the calm period needs to know of a protocol.
 pub trait Recovering: Protocol {
-    /// The key that is written and read: by default that of most scripts, which the faults may have left locked.
+    /// The key that is written and read: by default that of most scripts, which the faults may have
+    /// left locked.
     const KEY: &'static str = "x";
 
     /// Whether `replicas`, which run and reach each other, are enough to serve requests.
@@ -47,7 +50,8 @@ pub trait Recovering: Protocol {
         reached: ReplicaSet,
     ) -> bool;
 
-    /// How many ticks pass in each round. A protocol that waits for its clock needs as many as its longest wait.
+    /// How many ticks pass in each round. A protocol that waits for its clock needs as many as its
+    /// longest wait.
     fn ticks_per_round(view: &View<'_, Self>) -> u64 {
         let _ = view;
         1
@@ -76,7 +80,8 @@ impl<P: Protocol> Property<P> {
 
 impl<P: Recovering> Property<P> {
     properties! { for P;
-        /// Once faults end and enough members run, one replica goes on serving writes, reads and the operator's changes.
+        /// Once faults end and enough members run, one replica goes on serving writes, reads and
+        /// the operator's changes.
         pub const MAKES_PROGRESS =
             invariant("makes-progress", |view| !view.is_quiescent() || reach(view, Goal::Progress).is_ok());
 
@@ -86,7 +91,8 @@ impl<P: Recovering> Property<P> {
     }
 }
 
-/// The violation of `property` in words, if it is a property of the calm period that `view` violates.
+/// The violation of `property` in words, if it is a property of the calm period that `view`
+/// violates.
 #[must_use]
 pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Violation> {
     let what = match property {
@@ -124,8 +130,8 @@ pub(crate) fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(),
 }
 
 impl<P: Protocol> Cluster<P> {
-    /// Whether the property with number `index` is true of a run that ends in `state`. A calm period begins by losing the messages in
-    /// flight, so it can follow any state.
+    /// Whether the property with number `index` is true of a run that ends in `state`. A calm
+    /// period begins by losing the messages in flight, so it can follow any state.
     #[doc(hidden)]
     #[must_use]
     pub fn judge_end(&self, index: usize, state: &State<P>) -> bool {
@@ -273,7 +279,8 @@ impl<'a, P: Protocol> Calm<'a, P> {
         }
     }
 
-    /// Keeps the environment's links cut if one side suffices, and heals them otherwise. Returns whether enough replicas run.
+    /// Keeps the environment's links cut if one side suffices, and heals them otherwise. Returns
+    /// whether enough replicas run.
     fn find_side(&mut self, view: &View<'_, P>) -> bool {
         let cut = view.own().cluster.environment.cut;
         self.run.cut(|from, to| cut.contain(from, to));
@@ -287,8 +294,9 @@ impl<'a, P: Protocol> Calm<'a, P> {
         (self.rules.suffice)(&self.run.view(), self.side)
     }
 
-    /// Finds a replica that goes on serving, and then makes the changes. The first ones that serve may be deposed by what
-    /// the faults have left: a member in a later epoch, or a removal that commits.
+    /// Finds a replica that goes on serving, and then makes the changes. The first ones that serve
+    /// may be deposed by what the faults have left: a member in a later epoch, or a removal that
+    /// commits.
     fn serve(&mut self, changes: &[Operation]) -> Result<(), String> {
         let write = Ask::Write(self.rules.key, "calm").operation();
         let mut stays = Ok(());
@@ -303,7 +311,8 @@ impl<'a, P: Protocol> Calm<'a, P> {
         changes.iter().try_for_each(|change| self.succeed_anywhere(change).map(drop))
     }
 
-    /// Lets each right timeout fire, and demands that `server` then serves another write and a read.
+    /// Lets each right timeout fire, and demands that `server` then serves another write and a
+    /// read.
     fn go_on_serving(&mut self, server: ReplicaId, write: &Operation) -> Result<(), String> {
         let has_timed_out = self.has_timed_out;
         let waiting: ReplicaSet = self.right_timeouts().into_iter().map(|(id, _)| id).collect();
@@ -377,8 +386,8 @@ impl<'a, P: Protocol> Calm<'a, P> {
         self.run.repeat();
     }
 
-    /// Fires the right timeouts of the next replica that has any. Half of the rounds go backwards: in one order, two
-    /// candidates can keep step for ever, which random timeouts do not.
+    /// Fires the right timeouts of the next replica that has any. Half of the rounds go backwards:
+    /// in one order, two candidates can keep step for ever, which random timeouts do not.
     fn time_out(&mut self) {
         let mut timers = self.right_timeouts();
         let goes_back = self.turns >= self.rounds() / 2;

@@ -1,4 +1,5 @@
-//! Properties that several protocols share. A property that applies to every protocol looks only at the clients, not at the replicas.
+//! Properties that several protocols share. A property that applies to every protocol looks only at
+//! the clients, not at the replicas.
 
 use crate::Property;
 use crate::properties;
@@ -80,11 +81,13 @@ impl<P: Protocol> Property<P> {
         pub const EXPIRED_KEYS_STAY_GONE =
             invariant("expired-keys-stay-gone", |view| expired_keys_stay_gone(view.history()));
 
-        /// A key whose deadline was extended beyond the end of the run is found by every later read.
+        /// A key whose deadline was extended beyond the end of the run is found by every later
+        /// read.
         pub const EXTENDED_KEYS_STAY =
             invariant("extended-keys-stay", |view| extended_keys_stay(view.history()));
 
-        /// No read finds a key expired before the run has lasted as many ticks as its TTL, whatever the clocks show.
+        /// No read finds a key expired before the run has lasted as many ticks as its TTL, whatever
+        /// the clocks show.
         pub const KEYS_LAST_THEIR_TTL = invariant("keys-last-their-ttl", |view| {
             let mut expired = records(view).filter(|record| is_expired(view.history(), record));
             expired.all(|read| shortest_ttl(view.history(), read) <= Some(view.ticks_passed().into()))

@@ -1,5 +1,5 @@
-//! A protocol's guarantees (`Promise` in the code). Each guarantee says under which settings and faults certain properties have to
-//! hold.
+//! A protocol's guarantees (`Promise` in the code). Each guarantee says under which settings and
+//! faults certain properties have to hold.
 
 use crate::{
     Ask, At, Client, Crash, Directive, Environment, FaultBudget, NetworkKind, Property, Session,
@@ -9,8 +9,8 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Terms, Timed};
 use holdfast_reference::is_special;
 
-/// Properties that are promised under one condition. A violation under it is a defect; any other is the price of a setting,
-/// or of a fault that the protocol does not tolerate.
+/// Properties that are promised under one condition. A violation under it is a defect; any other is
+/// the price of a setting, or of a fault that the protocol does not tolerate.
 #[derive(Debug)]
 pub struct Promise<P: Protocol> {
     /// The properties.
@@ -38,8 +38,8 @@ impl<P: Protocol> Promise<P> {
         Self::new(properties, "always", |_, _| true)
     }
 
-    /// The same promise, which generated worlds leave to the table: it needs messages that are repeated without end, or each
-    /// judgement tries many inputs.
+    /// The same promise, which generated worlds leave to the table: it needs messages that are
+    /// repeated without end, or each judgement tries many inputs.
     #[must_use]
     pub const fn in_the_table(self) -> Self {
         Self { is_generated: false, ..self }
@@ -68,7 +68,8 @@ pub struct Conditions {
     pub operations: Vec<Operation>,
     /// The clients.
     pub clients: &'static [Client],
-    /// The replicas that are gone or down for good when the search begins, unless they were removed from the members first.
+    /// The replicas that are gone or down for good when the search begins, unless they were removed
+    /// from the members first.
     pub missing: ReplicaSet,
 }
 
@@ -144,7 +145,8 @@ impl Conditions {
         self.faults().amnesias == 0 && (self.faults().forgets == 0 || !self.environment.unnoticed)
     }
 
-    /// Whether no message that a replica has forgotten sending can arrive after one of its next start. Nodes drop those.
+    /// Whether no message that a replica has forgotten sending can arrive after one of its next
+    /// start. Nodes drop those.
     #[must_use]
     pub fn fences_forgotten_messages(&self) -> bool {
         self.disks_remember() || self.environment.network == NetworkKind::Fifo
@@ -182,7 +184,8 @@ impl Conditions {
         self.asks(|it| matches!(it, Operation::AddReplica(_) | Operation::RemoveReplica(_)))
     }
 
-    /// The fewest members that the operators' requests may leave, in a cluster that began with `members`.
+    /// The fewest members that the operators' requests may leave, in a cluster that began with
+    /// `members`.
     #[must_use]
     pub fn fewest_members(&self, mut members: ReplicaSet) -> usize {
         for stage in preparation(self.clients) {
@@ -197,13 +200,15 @@ impl Conditions {
             .max(1)
     }
 
-    /// Whether a request sets or reads a TTL or the time, or flushes a database. The consistency guarantees know only plain registers.
+    /// Whether a request sets or reads a TTL or the time, or flushes a database. The consistency
+    /// guarantees know only plain registers.
     #[must_use]
     pub fn expires_keys(&self) -> bool {
         self.asks(|it| Timed::of(it).is_some() || it.keys().any(is_special))
     }
 
-    /// Whether no key has a TTL, or no clock jumps. A jump also moves the monotonic clock, so it would change a TTL.
+    /// Whether no key has a TTL, or no clock jumps. A jump also moves the monotonic clock, so it
+    /// would change a TTL.
     #[must_use]
     pub fn can_measure_ttls(&self) -> bool {
         self.faults().clock_jumps == 0 || !self.expires_keys()

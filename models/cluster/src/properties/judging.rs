@@ -1,5 +1,5 @@
-//! Predicates about the replicas' states and about the clients' requests and replies. Several protocols build their properties from
-//! these predicates.
+//! Predicates about the replicas' states and about the clients' requests and replies. Several
+//! protocols build their properties from these predicates.
 
 use std::collections::BTreeSet;
 
@@ -59,7 +59,8 @@ pub fn durables<'a, P: Remembering>(
     view.ids().filter_map(|id| Some((id, durable_of(view, id)?)))
 }
 
-/// Whether every running replica has finished its recovery. The report of a violation names one that has not.
+/// Whether every running replica has finished its recovery. The report of a violation names one
+/// that has not.
 #[track_caller]
 pub fn none_is_recovering<P: Remembering>(view: &View<'_, P>) -> bool {
     match view.running().find(|(_, replica)| P::is_in_doubt(replica)) {
@@ -68,7 +69,8 @@ pub fn none_is_recovering<P: Remembering>(view: &View<'_, P>) -> bool {
     }
 }
 
-/// The beginning or end of a doubt, as a change of a replica. `what` is what its disk may have forgotten.
+/// The beginning or end of a doubt, as a change of a replica. `what` is what its disk may have
+/// forgotten.
 pub fn doubt_change<P: Remembering>(
     before: Option<&P::Replica>,
     after: &P::Replica,
@@ -228,7 +230,8 @@ pub fn extended_keys_stay(history: &History) -> bool {
     })
 }
 
-/// The shortest TTL that a client has asked for at the key of `read`, in ticks. It is 0 if a request for one was not acknowledged.
+/// The shortest TTL that a client has asked for at the key of `read`, in ticks. It is 0 if a
+/// request for one was not acknowledged.
 pub(crate) fn shortest_ttl(history: &History, read: &Record) -> Option<u64> {
     let ttl = |(_, record): (_, &Record)| match Timed::of(&record.operation)?.until {
         Until::After(ticks) if record.outcome() == Some(&Outcome::Swapped(true)) => Some(ticks),
@@ -237,7 +240,8 @@ pub(crate) fn shortest_ttl(history: &History, read: &Record) -> Option<u64> {
     history.operations().filter(|(_, it)| is_about(it, read)).filter_map(ttl).min()
 }
 
-/// What a single store makes of `operation` on a register with `value`: the next value, and the outcome.
+/// What a single store makes of `operation` on a register with `value`: the next value, and the
+/// outcome.
 #[doc(hidden)]
 #[must_use]
 pub fn executed(operation: &Operation, value: Option<Value>) -> (Option<Value>, Outcome) {

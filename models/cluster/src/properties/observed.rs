@@ -1,13 +1,13 @@
-//! Checks a scenario's properties against requests and replies that were recorded outside the model, for example by the clients of
-//! real nodes.
+//! Checks a scenario's properties against requests and replies that were recorded outside the
+//! model, for example by the clients of real nodes.
 
 use crate::{Cluster, Judge, Seen, Shared, View, Watch};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 
 impl<P: Protocol> Cluster<P> {
-    /// Judges a history by each property: whether it is kept, or for a witness, whether it happened. `None` for properties
-    /// that look at more than the history.
+    /// Judges a history by each property: whether it is kept, or for a witness, whether it
+    /// happened. `None` for properties that look at more than the history.
     #[must_use]
     pub fn judge_history(&self, history: &History) -> Vec<Option<bool>> {
         let mut state = self.initial_state();

@@ -1,5 +1,6 @@
-//! Defines the properties that a scenario can check. There are four kinds: consistency guarantees about the clients' requests and
-//! replies, invariants of the replicas, witnesses (states that must be reachable), and liveness.
+//! Defines the properties that a scenario can check. There are four kinds: consistency guarantees
+//! about the clients' requests and replies, invariants of the replicas, witnesses (states that must
+//! be reachable), and liveness.
 
 use crate::model::role::Role;
 use crate::model::state::ACTED_ON_OBSOLETE;
@@ -31,16 +32,16 @@ pub enum Judge<P: Protocol> {
     Transition(fn(&View<'_, P>, &View<'_, P>) -> bool),
     /// By one state. Has to hold in at least one, to show that something happens.
     Witness(fn(&View<'_, P>) -> bool),
-    /// Liveness: from every state on, once no more faults happen and every due action is taken, it has to
-    /// become true for good.
+    /// Liveness: from every state on, once no more faults happen and every due action is taken, it
+    /// has to become true for good.
     ///
-    /// Due is every action that is no fault ([`Action::is_fault`]). Fairness is weak: an action that
-    /// stays possible, and would change something, is not put off for ever.
+    /// Due is every action that is no fault ([`Action::is_fault`]). Fairness is weak: an action
+    /// that stays possible, and would change something, is not put off for ever.
     ///
     /// [`Action::is_fault`]: crate::Action::is_fault
     Eventually(fn(&View<'_, P>) -> bool),
-    /// Reachability: from every state, a state in which it holds has to be reachable without further
-    /// faults.
+    /// Reachability: from every state, a state in which it holds has to be reachable without
+    /// further faults.
     Recoverable(fn(&View<'_, P>) -> bool),
 }
 
@@ -52,15 +53,16 @@ impl<P: Protocol> Property<P> {
         judge: Judge::Invariant(|view| !view.has_panicked()),
     };
 
-    /// A replica ignores every message that it has declared obsolete. Judged in every scenario: dropping
-    /// such messages relies on it.
+    /// A replica ignores every message that it has declared obsolete. Judged in every scenario:
+    /// dropping such messages relies on it.
     pub const OBSOLETE_MESSAGES_ARE_IGNORED: Self = Self {
         name: "obsolete-messages-are-ignored",
         sentence: "A replica ignores every message that it has declared obsolete.",
         judge: Judge::Invariant(|view| view.broken() & ACTED_ON_OBSOLETE == 0),
     };
 
-    /// The search was told to stop. No claim: Stateright reports it as a counterexample, so such a search never passes.
+    /// The search was told to stop. No claim: Stateright reports it as a counterexample, so such a
+    /// search never passes.
     pub const STOPPED: Self = Self {
         name: "stopped",
         sentence: "The search was told to stop.",
@@ -107,8 +109,8 @@ impl<P: Protocol> Property<P> {
         Self { name, sentence, judge: Judge::Eventually(is_good) }
     }
 
-    /// Reachability: a state in which it holds has to stay reachable from every state, without further
-    /// faults.
+    /// Reachability: a state in which it holds has to stay reachable from every state, without
+    /// further faults.
     #[must_use]
     pub const fn recoverable(
         name: &'static str,
@@ -155,8 +157,8 @@ impl<P: Protocol> Property<P> {
         self.is_witness() && self.role() != Role::Forbidden
     }
 
-    /// Whether it is about the future of a state. Of the state itself the judge only says whether it is a
-    /// good one.
+    /// Whether it is about the future of a state. Of the state itself the judge only says whether
+    /// it is a good one.
     #[must_use]
     pub const fn is_liveness(&self) -> bool {
         matches!(self.judge, Judge::Eventually(_) | Judge::Recoverable(_))
@@ -180,8 +182,8 @@ impl<P: Protocol> Clone for Judge<P> {
 impl<P: Protocol> Copy for Judge<P> {}
 
 impl<P: Protocol> Cluster<P> {
-    /// Whether the property with number `index` is true of `state`; for liveness, whether this is a good
-    /// state.
+    /// Whether the property with number `index` is true of `state`; for liveness, whether this is a
+    /// good state.
     ///
     /// # Panics
     /// If there is no such property.

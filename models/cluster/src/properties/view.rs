@@ -51,14 +51,14 @@ pub trait Memory {
     fn keep(&self, question: usize, replicas: [ReplicaId; 2], answer: bool);
 }
 
-/// Record of what a property looks at. Judging is deterministic and sees nothing else, so states that are
-/// equal in these parts are judged equally.
+/// Record of what a property looks at. Judging is deterministic and sees nothing else, so states
+/// that are equal in these parts are judged equally.
 #[derive(Debug, Default)]
 pub struct Watch {
     /// The parts looked at so far.
     pub seen: Cell<Seen>,
-    /// Whether the state is quiescent. The caller knows: a state that is assembled only to be judged may
-    /// lack the parts that decide it.
+    /// Whether the state is quiescent. The caller knows: a state that is assembled only to be
+    /// judged may lack the parts that decide it.
     pub quiescent: bool,
 }
 
@@ -92,7 +92,8 @@ impl<'a, P: Protocol> View<'a, P> {
         Self { scene: Scene::Own(Own::new(cluster, state)), reads }
     }
 
-    /// The same for a state in parts: `rest` with these `places`, after a step that violates the properties `broken`.
+    /// The same for a state in parts: `rest` with these `places`, after a step that violates the
+    /// properties `broken`.
     #[doc(hidden)]
     #[must_use]
     pub const fn of_parts(
@@ -149,7 +150,8 @@ impl<'a, P: Protocol> View<'a, P> {
 
     /// Whether something holds for every running replica.
     ///
-    /// A search judges each replica once in each of its states, if `holds` looks at that replica alone.
+    /// A search judges each replica once in each of its states, if `holds` looks at that replica
+    /// alone.
     #[must_use]
     pub fn every_running(&self, holds: fn(&View<'_, P>, ReplicaId, &P::Replica) -> bool) -> bool {
         self.ids().all(|id| {
@@ -181,7 +183,8 @@ impl<'a, P: Protocol> View<'a, P> {
         })
     }
 
-    /// The verdict of `allows` on the step that is being taken, if one is. Its trial keeps the reason.
+    /// The verdict of `allows` on the step that is being taken, if one is. Its trial keeps the
+    /// reason.
     pub(crate) fn try_step(
         &self,
         allows: fn(&Handled<'_, P>) -> Result<(), String>,
@@ -373,8 +376,8 @@ impl View<'_, Erased> {
 }
 
 impl Reads<'_> {
-    /// Looks in the cache first. A new judgement is recorded, and cached if it looked at these replicas
-    /// alone.
+    /// Looks in the cache first. A new judgement is recorded, and cached if it looked at these
+    /// replicas alone.
     fn recall(
         self,
         question: usize,

@@ -1,4 +1,5 @@
-//! Describes the answer that the reference rejects, and keeps a history that it cannot decide from passing unnoticed.
+//! Describes the answer that the reference rejects, and keeps a history that it cannot decide from
+//! passing unnoticed.
 
 use std::cell::Cell;
 
@@ -13,9 +14,11 @@ thread_local! {
     static IS_UNDECIDED: Cell<Option<bool>> = const { Cell::new(None) };
 }
 
-/// Runs `work`, during which a history that the reference cannot decide violates no property. Also returns whether there was one.
+/// Runs `work`, during which a history that the reference cannot decide violates no property. Also
+/// returns whether there was one.
 ///
-/// Anywhere else such a history is a violation, because a search would otherwise report that the property holds.
+/// Anywhere else such a history is a violation, because a search would otherwise report that the
+/// property holds.
 pub fn noting_undecided<T>(work: impl FnOnce() -> T) -> (T, bool) {
     let outer = IS_UNDECIDED.replace(Some(false));
     (work(), IS_UNDECIDED.replace(outer) == Some(true))

@@ -1,5 +1,5 @@
-//! Follows the messages that a run drops as obsolete. No state contains them, but their receivers have to ignore them in every later
-//! state of the run.
+//! Follows the messages that a run drops as obsolete. No state contains them, but their receivers
+//! have to ignore them in every later state of the run.
 
 use crate::{
     Action, Address, Body, Cluster, Envelope, Place, Shared, State, possible, preparation,
@@ -34,7 +34,8 @@ impl<'a, P: Protocol> Dropping<'a, P> {
         Self { cluster, keeping }
     }
 
-    /// The messages that are dropped as soon as the replicas have started. What a preparation drops counts as lost before the run.
+    /// The messages that are dropped as soon as the replicas have started. What a preparation drops
+    /// counts as lost before the run.
     #[must_use]
     pub fn at_start(&self) -> Vec<Sent<P>> {
         if !preparation(self.cluster.clients).is_empty() {
@@ -43,7 +44,8 @@ impl<'a, P: Protocol> Dropping<'a, P> {
         self.enter(self.keeping.initial_state()).dropped
     }
 
-    /// The steps of `before`. A step leads back to `before` if all that it does is to send messages that are dropped.
+    /// The steps of `before`. A step leads back to `before` if all that it does is to send messages
+    /// that are dropped.
     pub fn steps(&self, before: &State<P>) -> impl Iterator<Item = (Action<P>, Entered<P>)> {
         possible(self.cluster, before).into_iter().filter_map(|action| {
             let after =
@@ -79,8 +81,8 @@ impl<'a, P: Protocol> Dropping<'a, P> {
         matches!(sent.to, Address::Replica(to) if self.affects(sent, state.place(to)))
     }
 
-    /// A message that `path` has dropped, although its receiver acts on it at the end. Also returns the number of steps after which it
-    /// was dropped.
+    /// A message that `path` has dropped, although its receiver acts on it at the end. Also returns
+    /// the number of steps after which it was dropped.
     pub(crate) fn missed(
         &self,
         path: &[(State<P>, Option<Action<P>>)],

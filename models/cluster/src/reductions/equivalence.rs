@@ -1,7 +1,7 @@
 //! Test helpers which check that the state-space reductions change no verdict.
 //!
-//! They explore small scenarios twice, with and without a reduction, and compare the results. These explorations use a plain search
-//! that visits one whole state at a time.
+//! They explore small scenarios twice, with and without a reduction, and compare the results. These
+//! explorations use a plain search that visits one whole state at a time.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -12,8 +12,8 @@ use holdfast_contract::protocol::Protocol;
 /// Limit of states in full, relative to the reduced exploration.
 const FULL: usize = 8;
 
-/// The number of states, and whether each property was violated or reached. Nothing if there are too many
-/// states.
+/// The number of states, and whether each property was violated or reached. Nothing if there are
+/// too many states.
 fn findings<P: Protocol>(cluster: &Cluster<P>, limit: usize) -> Option<(usize, Vec<bool>)> {
     findings_from(cluster, cluster.initial_state(), limit)
 }
@@ -31,8 +31,8 @@ fn findings_from<P: Protocol>(
     Some((states.len(), cluster.properties.iter().enumerate().map(found).collect()))
 }
 
-/// Compares scenarios of up to `small` states with and without obsolete messages. Returns how many could be
-/// compared, and how many states were saved.
+/// Compares scenarios of up to `small` states with and without obsolete messages. Returns how many
+/// could be compared, and how many states were saved.
 pub fn compare_forgetting<P: Protocol>(
     scenarios: impl Iterator<Item = &'static Scenario<P>>,
     small: usize,
@@ -51,8 +51,8 @@ pub fn compare_forgetting<P: Protocol>(
     (compared, saved)
 }
 
-/// Compares scenarios of up to `small` states with and without crashes inside a step, where messages may be
-/// lost. Returns how many could be compared.
+/// Compares scenarios of up to `small` states with and without crashes inside a step, where
+/// messages may be lost. Returns how many could be compared.
 pub fn compare_crashes_inside_steps<P: Protocol>(
     scenarios: impl Iterator<Item = &'static Scenario<P>>,
     small: usize,
@@ -73,8 +73,8 @@ pub fn compare_crashes_inside_steps<P: Protocol>(
     compared
 }
 
-/// Compares scenarios of up to `small` states with and without disks that count as synced once no machine can crash. Returns
-/// how many could be compared.
+/// Compares scenarios of up to `small` states with and without disks that count as synced once no
+/// machine can crash. Returns how many could be compared.
 #[doc(hidden)]
 pub fn compare_unsynced<P: Protocol>(
     scenarios: impl Iterator<Item = &'static Scenario<P>>,

@@ -1,12 +1,14 @@
 //! Symmetry reduction, which uses the fact that some replicas and clients are interchangeable.
 //!
-//! Consider a renaming of replicas, clients and values that leaves the configuration, the environment and the clients' scripts
-//! unchanged, such as swapping two followers. It maps every path to another valid path, state by state. So if two states differ only
-//! by such a renaming, the search needs to explore only one of them.
+//! Consider a renaming of replicas, clients and values that leaves the configuration, the
+//! environment and the clients' scripts unchanged, such as swapping two followers. It maps every
+//! path to another valid path, state by state. So if two states differ only by such a renaming, the
+//! search needs to explore only one of them.
 //!
-//! Each scenario declares which replicas and clients are interchangeable, and that declaration is verified. This module checks that
-//! swapping them leaves the configuration unchanged. The search checks that steps and properties give the same results whether the
-//! renaming is applied before or after them.
+//! Each scenario declares which replicas and clients are interchangeable, and that declaration is
+//! verified. This module checks that swapping them leaves the configuration unchanged. The search
+//! checks that steps and properties give the same results whether the renaming is applied before or
+//! after them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,12 +21,12 @@ use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet, Value};
 const MOST_RENAMINGS: usize = 720;
 
 impl<P: Protocol> Cluster<P> {
-    /// The renamings of the declared symmetry, the identity first. They form a group. Only the identity
-    /// if nothing is declared.
+    /// The renamings of the declared symmetry, the identity first. They form a group. Only the
+    /// identity if nothing is declared.
     ///
     /// # Errors
-    /// If a declared replica or client is not interchangeable, by the configuration, the environment, the
-    /// scripts and the first state: names it, and the difference.
+    /// If a declared replica or client is not interchangeable, by the configuration, the
+    /// environment, the scripts and the first state: names it, and the difference.
     pub fn symmetries(&self) -> Result<Vec<Renaming>, String> {
         let Symmetry { replicas, clients } = self.environment.symmetry;
         let mut symmetries = Vec::new();
@@ -59,8 +61,8 @@ impl<P: Protocol> Cluster<P> {
         Ok(symmetries)
     }
 
-    /// The most replicas that can be declared interchangeable, and clients if they can be, as far as
-    /// [`Self::symmetries`] tells.
+    /// The most replicas that can be declared interchangeable, and clients if they can be, as far
+    /// as [`Self::symmetries`] tells.
     #[must_use]
     pub fn widest_symmetry(&self) -> Symmetry {
         let accepts = |symmetry| {
@@ -187,8 +189,8 @@ fn permutations<T: Copy>(items: &[T]) -> Vec<Vec<T>> {
 
 type Values = BTreeMap<&'static str, &'static str>;
 
-/// Whether `other` is the renamed `client`, if written values are renamed as `values` says. Adds the
-/// renamings of values that this needs.
+/// Whether `other` is the renamed `client`, if written values are renamed as `values` says. Adds
+/// the renamings of values that this needs.
 fn is_renamed(client: &Client, other: &Client, by: &Renaming, values: &mut Values) -> bool {
     let renamed = |at: &At| match at {
         At::Replica(old) => At::Replica(ReplicaId(*old).renamed(by).0),

@@ -1,7 +1,8 @@
-//! Restores the details of a path that the search has simplified, before the path is shown to a reader.
+//! Restores the details of a path that the search has simplified, before the path is shown to a
+//! reader.
 //!
-//! To reduce the number of states, the search treats every disk as synced once the scenario allows no further crash. A trace,
-//! however, has to show what was really synced.
+//! To reduce the number of states, the search treats every disk as synced once the scenario allows
+//! no further crash. A trace, however, has to show what was really synced.
 
 use crate::{Action, Cluster, State};
 use holdfast_contract::protocol::Protocol;

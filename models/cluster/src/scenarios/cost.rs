@@ -1,10 +1,12 @@
-//! Counts the message delays, messages and disk syncs of one request, when nothing fails and no other request is in progress.
+//! Counts the message delays, messages and disk syncs of one request, when nothing fails and no
+//! other request is in progress.
 
 use holdfast_contract::vocabulary::Outcome;
 
 use crate::{Action, Body, Cluster, Narrate, NetworkKind, State, possible};
 
-/// A cluster that is not quiet after so many message delays, or with so many messages at once, has no cost to tell.
+/// A cluster that is not quiet after so many message delays, or with so many messages at once, has
+/// no cost to tell.
 const MOST: usize = 64;
 
 /// The cost of one request.
@@ -15,14 +17,15 @@ pub struct Cost {
     pub is_update: bool,
     /// The messages between replicas, until the cluster is quiet again.
     pub messages: usize,
-    /// The messages one after the other until the client has its answer, its request and the answer included.
+    /// The messages one after the other until the client has its answer, its request and the answer
+    /// included.
     pub delays: usize,
     /// The syncs of all disks, until the cluster is quiet again.
     pub syncs: usize,
 }
 
-/// The costs of the first update and the first read that the clients get an answer to, in a run in which each message arrives
-/// once, all take equally long, and no timer fires.
+/// The costs of the first update and the first read that the clients get an answer to, in a run in
+/// which each message arrives once, all take equally long, and no timer fires.
 pub fn costs<P: Narrate>(cluster: &Cluster<P>) -> Vec<Cost> {
     let mut calm = Cluster { properties: Vec::new(), ..cluster.clone() };
     calm.environment.forgets = false;
@@ -55,7 +58,8 @@ fn next_of_a_client<P: Narrate>(cluster: &Cluster<P>, state: &State<P>) -> Optio
     possible(cluster, state).into_iter().find(is_it)
 }
 
-/// Delivers messages, one delay after the other, until there are none. `delays` stays 0 without an answer.
+/// Delivers messages, one delay after the other, until there are none. `delays` stays 0 without an
+/// answer.
 fn quieten<P: Narrate>(cluster: &Cluster<P>, state: &mut State<P>) -> Option<Cost> {
     let mut cost = Cost::default();
     for delay in 1..=MOST {

@@ -1,11 +1,13 @@
-//! Detects scenarios that are not worth exploring, for example because their search could never end.
+//! Detects scenarios that are not worth exploring, for example because their search could never
+//! end.
 
 use crate::{At, Cluster, Directive, FaultBudget, NetworkKind, Property, Stage, Step};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 impl<P: Protocol> Cluster<P> {
-    /// Why it makes no sense to explore this cluster, as a sentence without its full stop. `None` if nothing is known.
+    /// Why it makes no sense to explore this cluster, as a sentence without its full stop. `None`
+    /// if nothing is known.
     #[must_use]
     pub fn problem(&self) -> Option<String> {
         let replicas = self.protocol.replicas();
@@ -28,7 +30,8 @@ impl<P: Protocol> Cluster<P> {
         })
     }
 
-    /// The reason why a network that delivers each copy of a message must not get copies without end.
+    /// The reason why a network that delivers each copy of a message must not get copies without
+    /// end.
     fn repeats_copies(&self) -> Option<String> {
         let FaultBudget { repeats, retries, .. } = self.environment.faults;
         let network = match self.environment.network {

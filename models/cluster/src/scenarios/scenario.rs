@@ -1,5 +1,5 @@
-//! A scenario asks one question about a protocol. It consists of a configuration, an environment, clients, and the verdicts that the
-//! search is expected to find.
+//! A scenario asks one question about a protocol. It consists of a configuration, an environment,
+//! clients, and the verdicts that the search is expected to find.
 
 use crate::{Client, Environment, Property};
 use holdfast_contract::protocol::Protocol;
@@ -18,7 +18,8 @@ pub struct Section<P: Protocol> {
 pub struct Scenario<P: Protocol> {
     /// Its name: kebab case, describing the situation and not the answer.
     pub name: &'static str,
-    /// The known facts that it decides, by number, such as `A14`. `check explain` prints where they are known from.
+    /// The known facts that it decides, by number, such as `A14`. `check explain` prints where they
+    /// are known from.
     pub rows: &'static [&'static str],
     /// The question of a person who designs or chooses replication.
     pub question: &'static str,
@@ -50,8 +51,8 @@ pub enum Verdict {
     Holds,
     /// False in some reachable state; the nearest is this many steps away.
     Violated {
-        /// Length of the shortest counterexample; for liveness, of the shortest path to a state from
-        /// which the property need not become true.
+        /// Length of the shortest counterexample; for liveness, of the shortest path to a state
+        /// from which the property need not become true.
         steps: u16,
     },
     /// A witness: true in some reachable state.

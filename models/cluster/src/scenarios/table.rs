@@ -1,8 +1,8 @@
-//! Macros for tables of scenarios. `scenarios!` defines a section of scenarios, and `claims!` defines a list of expected verdicts
-//! that several scenarios can share.
+//! Macros for tables of scenarios. `scenarios!` defines a section of scenarios, and `claims!`
+//! defines a list of expected verdicts that several scenarios can share.
 //!
-//! Scenarios are written with a macro because a scenario then takes about seven lines, compared with sixteen as a struct, and because
-//! `rustfmt` does not reformat the macro's contents.
+//! Scenarios are written with a macro because a scenario then takes about seven lines, compared
+//! with sixteen as a struct, and because `rustfmt` does not reformat the macro's contents.
 
 /// A section of scenarios, each in a few lines. What it makes is a [`Section`], for a constant.
 ///
@@ -20,8 +20,8 @@
 ///
 /// A row has these parts, in this order:
 ///
-/// 1. The scenario's name. The numbers of known facts that it decides, in brackets, and the word `thorough`, for
-///    [`Tier::Thorough`], may follow.
+/// 1. The scenario's name. The numbers of known facts that it decides, in brackets, and the word
+///    `thorough`, for [`Tier::Thorough`], may follow.
 /// 2. Its question.
 /// 3. Configuration, environment and clients, as expressions.
 /// 4. The claims, as in [`claims!`]. They are judged in the order in which they are written.
@@ -58,8 +58,8 @@ macro_rules! scenarios {
     (@tier thorough) => { $crate::Tier::Thorough };
 }
 
-/// Claimed verdicts, in the order of judgement: properties behind the word for their [`Verdict`], and the number of
-/// steps behind each that is violated.
+/// Claimed verdicts, in the order of judgement: properties behind the word for their [`Verdict`],
+/// and the number of steps behind each that is violated.
 ///
 /// ```text
 /// const ELECTIONS_ARE_SAFE: &[(Property<SingleLeader>, Verdict)] = claims! {
@@ -84,7 +84,8 @@ macro_rules! claims {
     };
 }
 
-/// The words of [`claims!`](crate::claims). As functions, they make the compiler say what is misspelt or missing.
+/// The words of [`claims!`](crate::claims). As functions, they make the compiler say what is
+/// misspelt or missing.
 #[doc(hidden)]
 pub mod claimed {
     use crate::Verdict;

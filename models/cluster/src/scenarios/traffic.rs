@@ -1,5 +1,5 @@
-//! Records which messages and timers occurred in searches, so that a coverage report can list those that were never delivered or
-//! never fired.
+//! Records which messages and timers occurred in searches, so that a coverage report can list those
+//! that were never delivered or never fired.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -12,7 +12,8 @@ use crate::erased::{AnyMessage, Erased};
 use crate::inspection::debug_tree::Printed;
 use crate::{Kind, Narrate};
 
-/// Fields that carry what clients ask and are told. Their values come from scripts, not from the protocol.
+/// Fields that carry what clients ask and are told. Their values come from scripts, not from the
+/// protocol.
 const OF_CLIENTS: [&str; 4] = ["operation", "outcome", "request", "reply"];
 
 /// Types whose values are names. Whether a name is 0 makes no difference to a protocol.
@@ -39,7 +40,8 @@ pub enum Form {
 }
 
 impl Form {
-    /// If this is a field with a blank value such as 0, the same field with a value that says something.
+    /// If this is a field with a blank value such as 0, the same field with a value that says
+    /// something.
     #[must_use]
     pub fn filled_in(&self) -> Option<Self> {
         let Self::Field { field, value } = self else { return None };
@@ -62,7 +64,8 @@ impl fmt::Display for Form {
 #[derive(Debug, Default)]
 pub struct Traffic(Mutex<Met>);
 
-/// The contents of [`Traffic`]. Its hash sets are only turned into ordered ones, so their order has no effect.
+/// The contents of [`Traffic`]. Its hash sets are only turned into ordered ones, so their order has
+/// no effect.
 #[derive(Debug, Default)]
 pub struct Met {
     /// The messages that arrived at a running replica.
@@ -75,7 +78,8 @@ pub struct Met {
     pub known: BTreeSet<Kind>,
 }
 
-/// Each occurrence of a form, as the path to it: the kind of its message, the forms of the fields around it, and itself.
+/// Each occurrence of a form, as the path to it: the kind of its message, the forms of the fields
+/// around it, and itself.
 pub type Forms = BTreeSet<Vec<Form>>;
 
 impl Traffic {
@@ -92,7 +96,8 @@ impl Traffic {
         forms_of(&met.delivered).into_iter().chain(timers).collect()
     }
 
-    /// The forms that the code is known to produce: those that it sent or armed, and the kinds that it declares.
+    /// The forms that the code is known to produce: those that it sent or armed, and the kinds that
+    /// it declares.
     #[must_use]
     pub fn produced(&self) -> Forms {
         let met = self.met();
@@ -154,12 +159,14 @@ fn add_value(field: &str, value: &Printed<'_>, around: &[Form], forms: &mut Form
             .then(|| Form::Field { field: field.to_owned(), value: class.to_owned() }),
     );
     if value.name.is_empty() || value.name == "Some" {
-        // Elements have no field of their own. The numbers in a collection are mostly names or keys.
+        // Elements have no field of their own. The numbers in a collection are mostly names or
+        // keys.
         let told =
             value.parts.iter().filter(|(_, it)| value.name == "Some" || number_in(it).is_none());
         told.for_each(|(_, part)| add_value(&format!("{field}[]"), part, &path, forms));
     } else if number.is_none() {
-        // A struct in a field of the message itself counts for that field: two messages may both carry a log id.
+        // A struct in a field of the message itself counts for that field: two messages may both
+        // carry a log id.
         let is_own = around.len() == 1 && !field.ends_with(|it: char| it.is_ascii_digit());
         add_fields((if is_own { field } else { value.name }, value), &path, forms);
     }

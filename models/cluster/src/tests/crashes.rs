@@ -76,7 +76,8 @@ fn told_in_one_step(crash_points: CrashPoints) -> Vec<State<Counter>> {
     all(&cluster)
 }
 
-/// Whether replica 1 can have the message although replica 2 never gets it, with the write persisted.
+/// Whether replica 1 can have the message although replica 2 never gets it, with the write
+/// persisted.
 fn told_by_halves(states: &[State<Counter>]) -> bool {
     states.iter().any(|state| {
         let count = |replica: usize| state.places[replica].process.as_ref().map(|p| *p.replica);

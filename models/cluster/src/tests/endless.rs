@@ -1,4 +1,5 @@
-//! Tests of searches that cannot end: which growing value is reported, and which scenarios are refused.
+//! Tests of searches that cannot end: which growing value is reported, and which scenarios are
+//! refused.
 
 use super::*;
 

@@ -1,4 +1,5 @@
-//! Tests of the cluster model. They use a toy protocol that is just large enough to exercise each rule of the model.
+//! Tests of the cluster model. They use a toy protocol that is just large enough to exercise each
+//! rule of the model.
 
 mod clients;
 mod crashes;
@@ -11,7 +12,8 @@ use crate::*;
 use holdfast_contract::protocol::{Effects, Input, Persist, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, Reply, Timestamp, Token};
 
-/// One replica stores a number that requests add one to; the others store the numbers that it sends.
+/// One replica stores a number that requests add one to; the others store the numbers that it
+/// sends.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Counter {
     pub(super) replicas: u8,

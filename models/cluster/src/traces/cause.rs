@@ -1,6 +1,7 @@
 //! Finds out why a run is stuck, to explain a violation of liveness.
 //!
-//! A fault, or one of the scenario's limits, is reported as the cause only if removing it lets the run satisfy the liveness property.
+//! A fault, or one of the scenario's limits, is reported as the cause only if removing it lets the
+//! run satisfy the liveness property.
 
 use crate::traces::rows::called;
 use crate::traces::titles::with_titles;
@@ -37,7 +38,8 @@ pub(crate) struct Stuck<'a, P: Narrate> {
 }
 
 impl<P: Narrate> Stuck<'_, P> {
-    /// The faults and bounds without which it would go on, as clauses. None if a fair order of due steps is enough for that.
+    /// The faults and bounds without which it would go on, as clauses. None if a fair order of due
+    /// steps is enough for that.
     pub(crate) fn causes(&self) -> Vec<String> {
         let Some((last, _)) = self.path.last() else { return Vec::new() };
         if self.recovers(self.cluster, last.clone()) {
@@ -63,7 +65,8 @@ impl<P: Narrate> Stuck<'_, P> {
         }
     }
 
-    /// The faults on the path, and those that are there from the start, without each of which the same steps end well.
+    /// The faults on the path, and those that are there from the start, without each of which the
+    /// same steps end well.
     fn faults(&self) -> Vec<String> {
         let (cluster, path) = (self.cluster, self.path);
         let name = |replica: u8| called(cluster, Address::Replica(ReplicaId(replica)));
@@ -94,7 +97,8 @@ impl<P: Narrate> Stuck<'_, P> {
         down.chain(cut).chain(faults).collect()
     }
 
-    /// Whether the steps that are possible in `cluster`, but for the one at `skipped`, lead to a state that recovers.
+    /// Whether the steps that are possible in `cluster`, but for the one at `skipped`, lead to a
+    /// state that recovers.
     fn ends_well(&self, cluster: &Cluster<P>, skipped: Option<usize>) -> bool {
         let steps = self.path.iter().enumerate().filter(|(at, _)| Some(*at) != skipped);
         let actions = steps.filter_map(|(_, (_, action))| action.as_ref());

@@ -1,4 +1,5 @@
-//! Diagnoses a violation: how serious it is, which step went wrong, and which condition of the property was false.
+//! Diagnoses a violation: how serious it is, which step went wrong, and which condition of the
+//! property was false.
 
 use crate::erased::Erased;
 use crate::inspection::notes::{self, Notes};
@@ -27,7 +28,8 @@ pub enum Concern {
 /// What is known about a violation or a panic beyond its trace.
 #[derive(Clone, Debug, Default)]
 pub struct Diagnosis {
-    /// The last step that a replica took. For a wrongly obsolete message, it is the reaction to that message.
+    /// The last step that a replica took. For a wrongly obsolete message, it is the reaction to
+    /// that message.
     pub step: Option<StepReport>,
     /// The first step that goes wrong, unless it is `step`.
     pub first_wrong: Option<FirstWrong>,
@@ -50,15 +52,17 @@ pub struct Diagnosis {
 pub struct StuckReplica {
     /// Its name.
     pub title: String,
-    /// The fields in which the replicas differ, each with its value here. If they differ in none, all fields.
+    /// The fields in which the replicas differ, each with its value here. If they differ in none,
+    /// all fields.
     pub fields: Vec<String>,
     /// The timers that it waits for.
     pub timers: Vec<String>,
 }
 
 impl Cluster<Erased> {
-    /// What the violation of property number `index` means. Only the `path` to the violation shows whether a step has left the
-    /// proof or has merely failed a postcondition. Without a path, the result is the more serious one.
+    /// What the violation of property number `index` means. Only the `path` to the violation shows
+    /// whether a step has left the proof or has merely failed a postcondition. Without a path, the
+    /// result is the more serious one.
     #[must_use]
     pub fn concern(
         &self,
@@ -82,8 +86,8 @@ impl Cluster<Erased> {
         if leaves_the_proof { Concern::Proof } else { Concern::Behaviour }
     }
 
-    /// The same cluster with only the properties `kept`, and without the two restatements that cut a search short: it skips
-    /// postconditions, and it drops no message as obsolete.
+    /// The same cluster with only the properties `kept`, and without the two restatements that cut
+    /// a search short: it skips postconditions, and it drops no message as obsolete.
     #[must_use]
     pub fn relaxed(&self, kept: &[usize]) -> Self {
         let properties = kept.iter().map(|at| self.properties[*at].without_postconditions());
@@ -92,7 +96,8 @@ impl Cluster<Erased> {
         relaxed
     }
 
-    /// The diagnosis of the violation of property number `index` at the end of `path`. Without an index, it is of a panic.
+    /// The diagnosis of the violation of property number `index` at the end of `path`. Without an
+    /// index, it is of a panic.
     #[must_use]
     pub fn diagnosis(&self, index: Option<usize>, path: &Steps<Erased>) -> Diagnosis {
         let first_wrong = self.first_wrong(path);

@@ -12,7 +12,8 @@ const ALARM: &str = "rgba(255, 0, 0, 0.12)";
 const FOR_EVER: &str = "for ever";
 
 impl Film {
-    /// The replicas in its last state as SVG, and below them the steps, as [`Story::svg`] draws them.
+    /// The replicas in its last state as SVG, and below them the steps, as [`Story::svg`] draws
+    /// them.
     #[must_use]
     pub fn svg(&self, finding: Option<&str>) -> String {
         let mut frames = self.frames.iter().rev();
@@ -22,15 +23,15 @@ impl Film {
 }
 
 impl Story {
-    /// The story as SVG, with `finding` under the last step, which is marked if `finding` begins with ✗.
-    /// Colours follow the reader's choice of light or dark.
+    /// The story as SVG, with `finding` under the last step, which is marked if `finding` begins
+    /// with ✗. Colours follow the reader's choice of light or dark.
     #[must_use]
     pub fn svg(&self, finding: Option<&str>) -> String {
         svg::draw(self, finding)
     }
 
-    /// The story as a Mermaid sequence diagram, with `finding` as its last note. One that begins with ✗
-    /// marks the last step.
+    /// The story as a Mermaid sequence diagram, with `finding` as its last note. One that begins
+    /// with ✗ marks the last step.
     #[must_use]
     pub fn mermaid(&self, finding: Option<&str>) -> String {
         let mut lines = vec!["sequenceDiagram".to_owned()];

@@ -1,7 +1,8 @@
 //! Finds the first step of a trace that goes wrong.
 //!
-//! The harm of a bug often shows much later, in a correct handler. For example, a leader commits too early, and the write is lost in
-//! the next election. So every guarantee, the refinement and the postconditions are checked along the whole trace.
+//! The harm of a bug often shows much later, in a correct handler. For example, a leader commits
+//! too early, and the write is lost in the next election. So every guarantee, the refinement and
+//! the postconditions are checked along the whole trace.
 
 use crate::erased::Erased;
 use crate::inspection::notes;
@@ -64,7 +65,8 @@ impl Cluster<Erased> {
     }
 }
 
-/// The step that sent the answer to the request `id`, if that answer arrives in the last step of `path`.
+/// The step that sent the answer to the request `id`, if that answer arrives in the last step of
+/// `path`.
 fn answering(path: &Steps<Erased>, id: OperationId) -> Option<usize> {
     let envelope = path.last()?.1.as_ref()?.arriving()?;
     let is_answer = matches!(&envelope.body, Body::Reply(it) if it.request == id.request());

@@ -1,4 +1,5 @@
-//! Describes each state along a path as plain data (a `Frame`), so that tools can display it without knowing the protocol.
+//! Describes each state along a path as plain data (a `Frame`), so that tools can display it
+//! without knowing the protocol.
 
 use crate::traces::rows::{Row, columns, heard, rows};
 use crate::traces::titles::with_titles;
@@ -27,7 +28,8 @@ pub struct Frame {
     pub clients: Vec<Vec<String>>,
     /// The messages in flight.
     pub in_flight: Vec<Arrow>,
-    /// For each property of the cluster, whether it is true here. Empty during a preparation, and after a panic.
+    /// For each property of the cluster, whether it is true here. Empty during a preparation, and
+    /// after a panic.
     pub truths: Vec<bool>,
     /// The safety properties that are violated here, by index, with what has happened.
     pub violations: Vec<(usize, String)>,
@@ -65,7 +67,8 @@ impl Film {
 }
 
 impl Frame {
-    /// The last state of `path`, which has at least one, and begins after so many `prepared` stages.
+    /// The last state of `path`, which has at least one, and begins after so many `prepared`
+    /// stages.
     #[must_use]
     pub fn after<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>, prepared: usize) -> Self {
         Self::after_unreduced(cluster, &cluster.unreduced(path), prepared)

@@ -1,4 +1,5 @@
-//! Explains why a search does not end, by finding a loop of steps that makes a number or a collection grow without limit.
+//! Explains why a search does not end, by finding a loop of steps that makes a number or a
+//! collection grow without limit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,11 +13,12 @@ const REPETITIONS: usize = 24;
 /// The number of loops of one path that are tried.
 const MOST_LOOPS: usize = 16;
 
-/// What grows along a path with steps that can be repeated for ever, as a sentence without its full stop. `None` if nothing
-/// is found.
+/// What grows along a path with steps that can be repeated for ever, as a sentence without its full
+/// stop. `None` if nothing is found.
 ///
-/// Two states of the path are compared that differ only in numbers and in sizes of collections, none of which is smaller in
-/// the later state. The steps from the one to the other are then repeated, and have to lead to growth each time.
+/// Two states of the path are compared that differ only in numbers and in sizes of collections,
+/// none of which is smaller in the later state. The steps from the one to the other are then
+/// repeated, and have to lead to growth each time.
 pub fn growth<P: Narrate>(
     cluster: &Cluster<P>,
     path: &[(State<P>, Option<Action<P>>)],
@@ -58,7 +60,8 @@ fn keeps_growing<P: Narrate>(
     grown
 }
 
-/// The largest state after a step of the same kind as `earlier`, between the same participants. Its numbers may differ.
+/// The largest state after a step of the same kind as `earlier`, between the same participants. Its
+/// numbers may differ.
 fn once_more<P: Narrate>(
     cluster: &Cluster<P>,
     state: &State<P>,

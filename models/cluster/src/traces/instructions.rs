@@ -1,5 +1,5 @@
-//! Converts a path through the model into instructions for real processes, so that nodes can reproduce a counterexample. The
-//! instructions use none of the protocol's types.
+//! Converts a path through the model into instructions for real processes, so that nodes can
+//! reproduce a counterexample. The instructions use none of the protocol's types.
 
 use crate::traces::trace::sent_after;
 use crate::{Action, Address, Body, Crash, State};
@@ -64,7 +64,8 @@ pub enum Act {
     Aside,
 }
 
-/// The steps of a path, which consists of states and the actions after them. The last state has no action.
+/// The steps of a path, which consists of states and the actions after them. The last state has no
+/// action.
 pub fn acts<P: Protocol>(path: &[(State<P>, Option<Action<P>>)]) -> Vec<Act> {
     (0..path.len()).filter_map(|at| Some(act(&path[..=at], path[at].1.as_ref()?))).collect()
 }

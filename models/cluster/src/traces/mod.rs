@@ -1,4 +1,5 @@
-//! Turns a path through the model into something that a person can read, or that real processes can follow.
+//! Turns a path through the model into something that a person can read, or that real processes can
+//! follow.
 
 pub(crate) mod cause;
 #[doc(hidden)]

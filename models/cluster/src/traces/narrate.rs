@@ -1,11 +1,12 @@
-//! The trait by which a protocol describes its messages, timers and state changes in words, for traces. Any text that the protocol
-//! does not provide is derived from `Debug` output.
+//! The trait by which a protocol describes its messages, timers and state changes in words, for
+//! traces. Any text that the protocol does not provide is derived from `Debug` output.
 //!
-//! `Narrate::RESTATEMENTS` lists the properties that only describe how the protocol works. Every other property counts as a
-//! guarantee to clients. So if a property is missing from the list, a report makes its violation look more serious, never less.
+//! `Narrate::RESTATEMENTS` lists the properties that only describe how the protocol works. Every
+//! other property counts as a guarantee to clients. So if a property is missing from the list, a
+//! report makes its violation look more serious, never less.
 //!
-//! `Narrate::SUBJECTS` says what each property is about, such as reads or progress. The subject is not a field of `Property`,
-//! because a new field would break packages that construct that struct.
+//! `Narrate::SUBJECTS` says what each property is about, such as reads or progress. The subject is
+//! not a field of `Property`, because a new field would break packages that construct that struct.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
@@ -23,34 +24,37 @@ use holdfast_contract::vocabulary::ReplicaId;
 /// impl Narrate for Chain {}
 /// ```
 pub trait Narrate: Protocol {
-    /// The kinds of messages, each a word or two. Coverage names those that never occurred if they are
-    /// listed here.
+    /// The kinds of messages, each a word or two. Coverage names those that never occurred if they
+    /// are listed here.
     const MESSAGE_KINDS: &'static [&'static str] = &[];
     /// The kinds of timers.
     const TIMER_KINDS: &'static [&'static str] = &[];
     /// What the protocol's invariants are about, if not about the replicas themselves.
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[];
-    /// The properties that only restate how the protocol works, such as an invariant about the representation of a replica.
-    /// A correct change may violate them, so `check` reports their violation as changed behaviour. Every property that is not
-    /// listed counts as a guarantee to clients.
+    /// The properties that only restate how the protocol works, such as an invariant about the
+    /// representation of a replica. A correct change may violate them, so `check` reports their
+    /// violation as changed behaviour. Every property that is not listed counts as a guarantee to
+    /// clients.
     const RESTATEMENTS: &'static [Property<Self>] = &[];
 
-    /// The protocol's guarantees. A diagnosis checks all of them along a trace, to find the first step that goes wrong.
+    /// The protocol's guarantees. A diagnosis checks all of them along a trace, to find the first
+    /// step that goes wrong.
     #[doc(hidden)]
     const PROMISES: &'static [crate::Promise<Self>] = &[];
 
-    /// Whether its states stand for those of a program that cannot be compared. Then [`Self::problem`] is asked before each
-    /// search, and [`Self::audit`] after it.
+    /// Whether its states stand for those of a program that cannot be compared. Then
+    /// [`Self::problem`] is asked before each search, and [`Self::audit`] after it.
     const IS_BLACK_BOX: bool = false;
 
-    /// Why a search of a black box in `environment` cannot end, as a sentence without its full stop.
+    /// Why a search of a black box in `environment` cannot end, as a sentence without its full
+    /// stop.
     fn problem(&self, environment: &Environment) -> Option<String> {
         let _ = environment;
         None
     }
 
-    /// Tests that the histories which a black box has merged into one state behave alike. Returns the number of tested
-    /// merges, or `None` if it merges none.
+    /// Tests that the histories which a black box has merged into one state behave alike. Returns
+    /// the number of tested merges, or `None` if it merges none.
     ///
     /// # Errors
     /// If they do not, or the program is not deterministic. Then no result of a search is valid.
@@ -58,7 +62,8 @@ pub trait Narrate: Protocol {
         Ok(None)
     }
 
-    /// The same protocol for long runs. A black box then steps its program in place, and caches no states.
+    /// The same protocol for long runs. A black box then steps its program in place, and caches no
+    /// states.
     #[doc(hidden)]
     #[must_use]
     fn in_place(&self) -> Self {
@@ -87,24 +92,27 @@ pub trait Narrate: Protocol {
         format!("times out: {}", if has_fields { &whole } else { Self::timer_kind(timer) })
     }
 
-    /// The changes of a replica, as predicates: "becomes leader of epoch 2". By default the fields with
-    /// another value.
+    /// The changes of a replica, as predicates: "becomes leader of epoch 2". By default the fields
+    /// with another value.
     fn change(&self, before: Option<&Self::Replica>, after: &Self::Replica) -> Vec<String> {
         let before = before.map(|before| readable(before));
         changed_fields(before.as_deref(), &readable(after))
     }
 
-    /// The state of a replica as data, for tables and pictures. By default, the fields that `Debug` prints.
+    /// The state of a replica as data, for tables and pictures. By default, the fields that `Debug`
+    /// prints.
     fn describe(&self, replica: &Self::Replica) -> Description {
         Description::of_debug(replica)
     }
 
-    /// The same for what a disk holds. Fields that the replica has, too, should have the same names.
+    /// The same for what a disk holds. Fields that the replica has, too, should have the same
+    /// names.
     fn describe_durable(&self, durable: &Self::Durable) -> Description {
         Description::of_debug(durable)
     }
 
-    /// Why a replica has refused or ignored a message, as a predicate: "refuses its vote: its own log is longer".
+    /// Why a replica has refused or ignored a message, as a predicate: "refuses its vote: its own
+    /// log is longer".
     fn refusal(
         &self,
         before: &Self::Replica,
@@ -121,8 +129,9 @@ pub trait Narrate: Protocol {
         format!("Replica {}", replica.0)
     }
 
-    /// What happened in the state `view`, which violates the invariant called `property`. Without it, the broken rule
-    /// is cited with the fields of the replicas that the last step has changed. Of liveness, only `why` is told.
+    /// What happened in the state `view`, which violates the invariant called `property`. Without
+    /// it, the broken rule is cited with the fields of the replicas that the last step has changed.
+    /// Of liveness, only `why` is told.
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         let _ = (property, view);
         None
@@ -140,7 +149,8 @@ pub trait Narrate: Protocol {
     }
 }
 
-/// In an `impl Narrate`: the kinds of messages and timers that derive [`Kinds`](holdfast_contract::protocol::Kinds).
+/// In an `impl Narrate`: the kinds of messages and timers that derive
+/// [`Kinds`](holdfast_contract::protocol::Kinds).
 #[macro_export]
 macro_rules! derived_kinds {
     () => {
@@ -158,8 +168,8 @@ macro_rules! derived_kinds {
 }
 
 impl<P: Narrate> Property<P> {
-    /// What the property is about. Guarantees and liveness properties say so themselves, and [`Narrate::SUBJECTS`] lists
-    /// the others.
+    /// What the property is about. Guarantees and liveness properties say so themselves, and
+    /// [`Narrate::SUBJECTS`] lists the others.
     #[must_use]
     pub fn subject(&self) -> Subject {
         match self.judge {
@@ -202,8 +212,8 @@ impl<'a, P: Protocol> Past<'a, P> {
 /// A violation in words.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// What happened, as a sentence without its full stop: "Lost: x = 1 was acknowledged, and the new leader does not
-    /// have it".
+    /// What happened, as a sentence without its full stop: "Lost: x = 1 was acknowledged, and the
+    /// new leader does not have it".
     pub what: String,
     /// The cause, as a clause: "a replica that lacks them becomes leader".
     pub why: Option<String>,
@@ -236,7 +246,8 @@ pub fn interned(text: &str) -> &'static str {
     })
 }
 
-/// The fields with another value, and without `before` all. Of values inside others, only the innermost are told.
+/// The fields with another value, and without `before` all. Of values inside others, only the
+/// innermost are told.
 fn changed_fields(before: Option<&str>, after: &str) -> Vec<String> {
     let (after, mut changes) = (Printed::read(after), Vec::new());
     match (before, innermost(&after)) {

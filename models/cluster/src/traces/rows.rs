@@ -1,5 +1,5 @@
-//! Presents one state as the rows of a table. A replica's row shows its fields, and a client's row shows its requests and their
-//! replies.
+//! Presents one state as the rows of a table. A replica's row shows its fields, and a client's row
+//! shows its requests and their replies.
 
 use crate::traces::titles::with_titles;
 use crate::{Address, Cluster, Description, Field, Narrate, State};

@@ -1,8 +1,10 @@
-//! Replaces the ids of participants with their titles, so that a trace says "the lock server" instead of "replica 0".
+//! Replaces the ids of participants with their titles, so that a trace says "the lock server"
+//! instead of "replica 0".
 
 use crate::{Cluster, Narrate};
 
-/// `text` with the titles of participants in place of their ids, and with long keys and values abbreviated.
+/// `text` with the titles of participants in place of their ids, and with long keys and values
+/// abbreviated.
 pub(crate) fn with_titles<P: Narrate>(cluster: &Cluster<P>, text: &str) -> String {
     let mut named = holdfast_text::abbreviated(text);
     for id in cluster.replicas() {

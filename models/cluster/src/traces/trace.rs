@@ -61,7 +61,8 @@ pub struct Arrow {
     pub sent_after: usize,
 }
 
-/// Narrates a path: states and the actions that follow them, the last without one. The stages of a preparation come first.
+/// Narrates a path: states and the actions that follow them, the last without one. The stages of a
+/// preparation come first.
 pub fn narrate<P: Narrate>(cluster: &Cluster<P>, path: &[(State<P>, Option<Action<P>>)]) -> Story {
     let (prepared, path) = (prepared(cluster), &cluster.unreduced(path));
     let before = prepared.len();
@@ -129,7 +130,8 @@ pub(crate) fn moment<P: Narrate>(
         changes.extend(refusal(cluster, before, action, after));
         sends = messages(cluster, before, after, replica);
         if after.panicked.is_none() {
-            // Nothing that a replica alone sends is in a state, and a search drops what its receiver would ignore.
+            // Nothing that a replica alone sends is in a state, and a search drops what its
+            // receiver would ignore.
             let ending = if cluster.isolation().is_some() { "" } else { " (to no effect)" };
             let sent = sent_by(cluster, before, action, replica).into_iter();
             let dropped = sent.filter(|sent| !after.network.iter().any(|it| **it == *sent));

@@ -1,4 +1,5 @@
-//! Describes a violation in words. The text says what happened in the trace, instead of quoting the rule that was violated.
+//! Describes a violation in words. The text says what happened in the trace, instead of quoting the
+//! rule that was violated.
 
 use crate::inspection::notes::{self, Notes};
 use crate::model::state::ACTED_ON_OBSOLETE;
@@ -19,7 +20,8 @@ const MOST_FIELDS: usize = 2;
 
 pub(crate) type Steps<P> = [(State<P>, Option<Action<P>>)];
 
-/// The violation of `property` at the end of `path`; for liveness, what never happens after it. `None` for witnesses.
+/// The violation of `property` at the end of `path`; for liveness, what never happens after it.
+/// `None` for witnesses.
 pub fn violation<P: Narrate>(
     cluster: &Cluster<P>,
     property: &Property<P>,
@@ -85,7 +87,8 @@ fn left_the_proof<P: Narrate>(
     Violation { what: format!("{heading}: {failure}"), why: None }
 }
 
-/// The notes of the last step of `path`. If the path has no step, they are those of the replicas' starts.
+/// The notes of the last step of `path`. If the path has no step, they are those of the replicas'
+/// starts.
 pub(crate) fn retake_last_step<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> Notes {
     notes::collected(|| match path {
         [.., (before, Some(action)), _] => _ = cluster.next_state(before, action),
@@ -93,7 +96,8 @@ pub(crate) fn retake_last_step<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>
     })
 }
 
-/// The delivery of a message that `path` has dropped as obsolete, although its receiver acts on it at the end.
+/// The delivery of a message that `path` has dropped as obsolete, although its receiver acts on it
+/// at the end.
 pub fn wrongly_obsolete<P: Narrate>(
     cluster: &Cluster<P>,
     path: &[(State<P>, Option<Action<P>>)],
@@ -106,7 +110,8 @@ pub fn wrongly_obsolete<P: Narrate>(
     // The receiver may only repeat what is in flight already.
     let after = dropping.keeping.next_state(&state, &delivery).unwrap_or_else(|| state.clone());
     let mut told = moment(cluster, &state, &delivery, &after);
-    // A protocol tells a refusal by the replica's state alone, so it may say that the message is ignored.
+    // A protocol tells a refusal by the replica's state alone, so it may say that the message is
+    // ignored.
     let refusal = crate::traces::trace::refusal(cluster, &state, &delivery, &after);
     let refusal = refusal.map(|text| with_titles(cluster, &text));
     told.changes.retain(|change| Some(change) != refusal.as_ref());
@@ -127,7 +132,8 @@ fn acted_on(delivery: &Moment, is_late: bool) -> Violation {
     Violation { what, why: None }
 }
 
-/// A liveness violation in words: the clients that wait in `state`, or else how the replicas differ, and the `cause`.
+/// A liveness violation in words: the clients that wait in `state`, or else how the replicas
+/// differ, and the `cause`.
 fn stuck<P: Narrate>(
     cluster: &Cluster<P>,
     state: &State<P>,
@@ -151,8 +157,9 @@ fn stuck<P: Narrate>(
     Violation { what: format!("{when}: {stays}{after}{place}"), why: cause }
 }
 
-/// The fields that the last step has changed, at all replicas. If it has changed none, what clients have heard, and the
-/// fields in which the replicas differ. If a `pair` of replicas disagrees, the others are left out.
+/// The fields that the last step has changed, at all replicas. If it has changed none, what clients
+/// have heard, and the fields in which the replicas differ. If a `pair` of replicas disagrees, the
+/// others are left out.
 fn last_change<P: Narrate>(
     cluster: &Cluster<P>,
     path: &Steps<P>,
@@ -169,7 +176,8 @@ fn last_change<P: Narrate>(
         let mut both = before.iter().zip(&after);
         both.any(|(was, is)| !is.is_down && was.description.get(name) != is.description.get(name))
     });
-    // Two replicas may violate a property that is not about their lists. Then only a conflict is worth telling.
+    // Two replicas may violate a property that is not about their lists. Then only a conflict is
+    // worth telling.
     let place = first_difference(&after, !changed.is_empty())
         .filter(|_| pair.is_some() || changed.is_empty());
     let told = if changed.is_empty() {
@@ -180,8 +188,8 @@ fn last_change<P: Narrate>(
     told + &place.unwrap_or_default()
 }
 
-/// A further sentence on the first item in which two running replicas' logs or stores differ, unless these have only one. With
-/// `needs_conflict`, both replicas must have an item there.
+/// A further sentence on the first item in which two running replicas' logs or stores differ,
+/// unless these have only one. With `needs_conflict`, both replicas must have an item there.
 fn first_difference(rows: &[Row], needs_conflict: bool) -> Option<String> {
     let running = Vec::from_iter(rows.iter().filter(|it| !it.is_down));
     let pairs = (0..running.len()).flat_map(|at| running[at + 1..].iter().map(move |it| (at, *it)));
@@ -364,7 +372,8 @@ mod tests {
         Key::from("x")
     }
 
-    /// A history of writes and reads, one after the other: the client, what it writes, and what it finds.
+    /// A history of writes and reads, one after the other: the client, what it writes, and what it
+    /// finds.
     fn describe(operations: &[(usize, Option<&str>, Option<&str>)]) -> Option<String> {
         let mut history = History::new(3);
         for (client, written, found) in operations {

@@ -1,9 +1,9 @@
-//! A test bench for unit tests of any protocol. A test gives inputs to one replica, and inspects the effects that the replica
-//! returns.
+//! A test bench for unit tests of any protocol. A test gives inputs to one replica, and inspects
+//! the effects that the replica returns.
 //!
-//! The bench takes the place of a node: it keeps the state that the replica persists, and restarts the replica from that state
-//! after a simulated crash. It also checks the protocol's invariants after every step, so a test needs to assert only the
-//! behaviour that it is about.
+//! The bench takes the place of a node: it keeps the state that the replica persists, and restarts
+//! the replica from that state after a simulated crash. It also checks the protocol's invariants
+//! after every step, so a test needs to assert only the behaviour that it is about.
 //!
 //! ```
 //! use holdfast_contract::bench::{Bench, Invariants};
@@ -56,12 +56,13 @@ pub use network::Network;
 
 /// Invariants of a single replica.
 pub trait Invariants: Protocol {
-    /// Panics if one is violated after a start or a step with these effects, for example because the replica
-    /// knows something that a crash must not take from it, and has not persisted it.
+    /// Panics if one is violated after a start or a step with these effects, for example because
+    /// the replica knows something that a crash must not take from it, and has not persisted it.
     fn check(bench: &Bench<Self>, effects: &Effects<Self>);
 }
 
-/// One replica with its disk, its clock and its timers. It dereferences to the state of the replica.
+/// One replica with its disk, its clock and its timers. It dereferences to the state of the
+/// replica.
 #[derive(Clone, Debug)]
 pub struct Bench<P: Protocol> {
     /// The configuration.

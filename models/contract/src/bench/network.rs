@@ -1,4 +1,5 @@
-//! A test bench for a whole cluster. It has one bench for each replica, and holds the messages that are in flight between them.
+//! A test bench for a whole cluster. It has one bench for each replica, and holds the messages that
+//! are in flight between them.
 
 use std::collections::VecDeque;
 
@@ -39,7 +40,8 @@ impl<P: Invariants> Network<P> {
         self.at(me, |replica| replica.fire(timer));
     }
 
-    /// Replica `me` starts again from `disk`, an older copy, and is told that it has forgotten something.
+    /// Replica `me` starts again from `disk`, an older copy, and is told that it has forgotten
+    /// something.
     ///
     /// # Panics
     /// If the protocol does not doubt such a disk.
@@ -63,7 +65,8 @@ impl<P: Invariants> Network<P> {
         self.deliver_if(|_, _, _| true);
     }
 
-    /// The same for the messages that `arrives` selects by sender, receiver and content. The others stay in flight.
+    /// The same for the messages that `arrives` selects by sender, receiver and content. The others
+    /// stay in flight.
     pub fn deliver_if(&mut self, arrives: impl Fn(u8, u8, &P::Message) -> bool) {
         let is_next = |(from, to, message): &(u8, u8, P::Message)| arrives(*from, *to, message);
         while let Some((from, to, message)) =

@@ -1,20 +1,24 @@
-//! Checks causal consistency (causal memory, Ahamad et al. 1995), and a stronger variant that includes *notifications*, which are
-//! messages that clients send each other outside the store.
+//! Checks causal consistency (causal memory, Ahamad et al. 1995), and a stronger variant that
+//! includes *notifications*, which are messages that clients send each other outside the store.
 //!
-//! Operation A causally precedes operation B if A comes before B in the same session, if B read what A wrote, or if a chain of
-//! such steps leads from A to B. In the stronger variant, the operations that a session had completed before it notified another
-//! session also precede what that other session does next.
+//! Operation A causally precedes operation B if A comes before B in the same session, if B read
+//! what A wrote, or if a chain of such steps leads from A to B. In the stronger variant, the
+//! operations that a session had completed before it notified another session also precede what
+//! that other session does next.
 //!
-//! A read may have several *explanations*, which are sets of updates that could have produced its value. A history is causally
-//! consistent if one explanation can be chosen for each read so that two conditions hold. First, no operation causally precedes
-//! itself. Second, each session can put all updates and its own operations into one order that respects causality. In that order,
-//! each of the session's reads has to see the chosen updates. Different sessions may order causally unrelated updates differently.
-//! An update that got no reply is included in the orders if some session read its result.
+//! A read may have several *explanations*, which are sets of updates that could have produced its
+//! value. A history is causally consistent if one explanation can be chosen for each read so that
+//! two conditions hold. First, no operation causally precedes itself. Second, each session can put
+//! all updates and its own operations into one order that respects causality. In that order, each
+//! of the session's reads has to see the chosen updates. Different sessions may order causally
+//! unrelated updates differently. An update that got no reply is included in the orders if some
+//! session read its result.
 //!
-//! Once it is chosen which updates each read saw, a session can order the operations causally unless the ordering constraints form
-//! a cycle. Reads add constraints. Suppose that an update U must come before a read, but the read returned the value of another
-//! write W to the same key. Then U must also come before W. Bouajjani et al. (2017) call this the happens-before relation of causal
-//! memory.
+//! Once it is chosen which updates each read saw, a session can order the operations causally
+//! unless the ordering constraints form a cycle. Reads add constraints. Suppose that an update U
+//! must come before a read, but the read returned the value of another write W to the same key.
+//! Then U must also come before W. Bouajjani et al. (2017) call this the happens-before relation of
+//! causal memory.
 
 use super::explanation::{Explanation, each_session, explanations_exist};
 use super::facts::Fact;

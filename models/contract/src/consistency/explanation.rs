@@ -1,9 +1,10 @@
-//! Finds the updates that could have produced the value that an operation read. Such a set of updates is an *explanation*, which
-//! the literature calls the reads-from relation.
+//! Finds the updates that could have produced the value that an operation read. Such a set of
+//! updates is an *explanation*, which the literature calls the reads-from relation.
 //!
-//! Clients see only values, and not the versions behind them. If every value is written only once, each read has one explanation.
-//! If two writes have the same value, or different additions lead to the same sum, a read can have several. A guarantee holds if
-//! some choice of explanations satisfies it. Showing that no choice does can take time that is exponential in the number of
+//! Clients see only values, and not the versions behind them. If every value is written only once,
+//! each read has one explanation. If two writes have the same value, or different additions lead to
+//! the same sum, a read can have several. A guarantee holds if some choice of explanations
+//! satisfies it. Showing that no choice does can take time that is exponential in the number of
 //! repeated values, so long histories should use unique values.
 
 use std::cmp::Reverse;
@@ -26,7 +27,8 @@ pub(super) struct Explanation {
 }
 
 impl Explanation {
-    /// Whether the fact at `index` updates the same register, and is none of those that determine the content.
+    /// Whether the fact at `index` updates the same register, and is none of those that determine
+    /// the content.
     pub(super) fn leaves_out(&self, facts: &[Fact<'_>], index: usize) -> bool {
         let is_included = self.base == Some(index) || self.additions.contains(index);
         let fact = &facts[index];

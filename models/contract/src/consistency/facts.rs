@@ -1,11 +1,14 @@
-//! Reduces a history of clients' requests and replies to the *facts* that the consistency checks need. A fact says what one
-//! operation read from one register (a key with its value), and how the operation changed that register.
+//! Reduces a history of clients' requests and replies to the *facts* that the consistency checks
+//! need. A fact says what one operation read from one register (a key with its value), and how the
+//! operation changed that register.
 //!
-//! Three kinds of operation are omitted, because no guarantee depends on them: operations that involve no register, reads that
-//! got no reply, and refused operations. A refused operation has no effect, and the refusal reveals nothing about the register.
+//! Three kinds of operation are omitted, because no guarantee depends on them: operations that
+//! involve no register, reads that got no reply, and refused operations. A refused operation has no
+//! effect, and the refusal reveals nothing about the register.
 //!
-//! Clearing the store counts as a deletion of each register, and a transaction counts as one operation on each of its registers.
-//! Only the module `transaction` checks that those parts happen atomically.
+//! Clearing the store counts as a deletion of each register, and a transaction counts as one
+//! operation on each of its registers. Only the module `transaction` checks that those parts happen
+//! atomically.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -115,8 +118,8 @@ pub(super) fn facts_of(history: &History) -> Option<Vec<Fact<'_>>> {
 /// Observation and effect of an operation at one register.
 type Told<'h> = (&'h Key, Found<'h>, Effect<'h>);
 
-/// What an operation tells of each register that it concerns. Of one that concerns all, these are those that the
-/// history names.
+/// What an operation tells of each register that it concerns. Of one that concerns all, these are
+/// those that the history names.
 fn observations<'h>(history: &'h History, record: &'h Record) -> Option<Vec<Told<'h>>> {
     if let Operation::Transact { reads, writes, .. } = &record.operation {
         return transacted(reads, writes, record.outcome());
@@ -135,7 +138,8 @@ fn observations<'h>(history: &'h History, record: &'h Record) -> Option<Vec<Told
     Some(keys.into_iter().map(|key| (key, found, effect)).collect())
 }
 
-/// A transaction tells of each register once: it finds one content there, and leaves what it writes last.
+/// A transaction tells of each register once: it finds one content there, and leaves what it writes
+/// last.
 fn transacted<'h>(
     reads: &'h [Key],
     writes: &'h [(Key, Option<Value>)],
@@ -167,7 +171,8 @@ pub(super) fn registers<'f, 'h>(facts: &'f [Fact<'h>]) -> impl Iterator<Item = &
     facts.chunk_by(|one, next| one.register == next.register)
 }
 
-/// An unanswered compare-and-set can only have had its effect where it found the value that it expected.
+/// An unanswered compare-and-set can only have had its effect where it found the value that it
+/// expected.
 pub(super) fn unanswered(operation: &Operation) -> (Found<'_>, Effect<'_>) {
     match operation {
         Operation::Write { value, .. } => (Found::Untold, Effect::Put(Content::of(value))),

@@ -1,11 +1,13 @@
-//! Checks the guarantees that limit how stale a read may be: regular registers, safe registers and bounded staleness. It also
-//! checks that no update takes effect twice.
+//! Checks the guarantees that limit how stale a read may be: regular registers, safe registers and
+//! bounded staleness. It also checks that no update takes effect twice.
 //!
-//! Each read is checked on its own, against the values that updates have left in the key. A write or a compare-and-set leaves the
-//! written value, a deletion leaves no value, and an addition (an increment) leaves the sum that it returned.
+//! Each read is checked on its own, against the values that updates have left in the key. A write
+//! or a compare-and-set leaves the written value, a deletion leaves no value, and an addition (an
+//! increment) leaves the sum that it returned.
 //!
-//! An addition that got no reply may or may not have taken effect. Its amount may therefore have been added to any value that
-//! another update left in the key, or to a value that the addition itself was allowed to read.
+//! An addition that got no reply may or may not have taken effect. Its amount may therefore have
+//! been added to any value that another update left in the key, or to a value that the addition
+//! itself was allowed to read.
 
 use std::collections::BTreeSet;
 
@@ -50,7 +52,8 @@ pub(super) fn shows_no_effect_twice(facts: &[Fact<'_>]) -> bool {
     observations(facts).all(|index| Explanations::of(facts, index).next().is_some())
 }
 
-/// Whether `holds` of each observation: it gets the facts of the register, and the index among them.
+/// Whether `holds` of each observation: it gets the facts of the register, and the index among
+/// them.
 fn each_observation(facts: &[Fact<'_>], holds: impl Fn(&[Fact<'_>], usize) -> bool) -> bool {
     registers(facts).all(|register| {
         (0..register.len()).all(|index| !register[index].is_observation() || holds(register, index))
@@ -84,8 +87,8 @@ fn is_fresh(register: &[Fact<'_>], index: usize, versions: u8) -> bool {
         || updates.clone().any(is_its_result)
 }
 
-/// The results of `updates` that at most `versions` acknowledged ones had followed when `reader` began; and nothing, if at most
-/// that many were acknowledged by then.
+/// The results of `updates` that at most `versions` acknowledged ones had followed when `reader`
+/// began; and nothing, if at most that many were acknowledged by then.
 fn fresh_contents<'f, 'h: 'f>(
     reader: &Fact<'_>,
     updates: impl Iterator<Item = &'f Fact<'h>> + Clone,

@@ -1,5 +1,5 @@
-//! The guarantees (consistency models) by name. For each guarantee, this module says what it means and which other guarantees it
-//! implies, and checks whether a history satisfies it.
+//! The guarantees (consistency models) by name. For each guarantee, this module says what it means
+//! and which other guarantees it implies, and checks whether a history satisfies it.
 
 use std::fmt;
 use std::str::FromStr;
@@ -24,15 +24,18 @@ pub enum Guarantee {
     Sequential,
     /// Causes come before effects, also where a session told another something outside the store.
     CausalAcrossNotification,
-    /// Causes come before effects, in an order of each session's own: causal memory (Ahamad et al. 1995).
+    /// Causes come before effects, in an order of each session's own: causal memory (Ahamad et al.
+    /// 1995).
     Causal,
     /// A session sees its own earlier updates (Terry et al. 1994).
     ReadYourWrites,
     /// A session keeps seeing what it has seen (Terry et al. 1994).
     MonotonicReads,
-    /// A session that sees an update keeps seeing the earlier ones of its session (Terry et al. 1994).
+    /// A session that sees an update keeps seeing the earlier ones of its session (Terry et al.
+    /// 1994).
     MonotonicWrites,
-    /// A session that sees an update keeps seeing what its session had seen before (Terry et al. 1994).
+    /// A session that sees an update keeps seeing what its session had seen before (Terry et al.
+    /// 1994).
     WritesFollowReads,
     /// Each read, alone, shows a prefix of one order of updates that keeps session orders (Terry
     /// 2013).
@@ -51,16 +54,17 @@ pub enum Guarantee {
     ExactlyOnce,
     /// Transactions have the effect of some serial order (Papadimitriou 1979).
     Serializable,
-    /// Each transaction reads a snapshot, and no concurrent one writes the same registers and commits
-    /// first (Berenson et al. 1995; generalized, Elnikety et al. 2005).
+    /// Each transaction reads a snapshot, and no concurrent one writes the same registers and
+    /// commits first (Berenson et al. 1995; generalized, Elnikety et al. 2005).
     SnapshotIsolation,
-    /// The same, where transactions that write no common register may be seen in different orders (Sovran
-    /// et al. 2011).
+    /// The same, where transactions that write no common register may be seen in different orders
+    /// (Sovran et al. 2011).
     ParallelSnapshotIsolation,
 }
 
 impl Guarantee {
-    /// Every guarantee about registers, none before one that implies it. Bounded staleness with one version.
+    /// Every guarantee about registers, none before one that implies it. Bounded staleness with one
+    /// version.
     pub const ALL: &[Self] = &[
         Self::Linearizable,
         Self::Sequential,
@@ -77,8 +81,8 @@ impl Guarantee {
         Self::ExactlyOnce,
     ];
 
-    /// Every guarantee about transactions, none before one that implies it. They are decided by trying orders: only
-    /// for short histories.
+    /// Every guarantee about transactions, none before one that implies it. They are decided by
+    /// trying orders: only for short histories.
     pub const OF_TRANSACTIONS: &[Self] =
         &[Self::Serializable, Self::SnapshotIsolation, Self::ParallelSnapshotIsolation];
 
@@ -108,7 +112,8 @@ impl Guarantee {
         }
     }
 
-    /// The guarantee behind the property called `name`: the inverse of [`Self::name`]. Bounded staleness has one version.
+    /// The guarantee behind the property called `name`: the inverse of [`Self::name`]. Bounded
+    /// staleness has one version.
     #[must_use]
     pub fn called(name: &str) -> Option<Self> {
         Self::ALL.iter().chain(Self::OF_TRANSACTIONS).copied().find(|one| one.name() == name)

@@ -1,5 +1,5 @@
-//! A history is the record of the requests that clients sent and the replies that they received, in the order in which these
-//! events happened.
+//! A history is the record of the requests that clients sent and the replies that they received, in
+//! the order in which these events happened.
 
 use crate::vocabulary::{ClientId, Operation, Outcome, ReplicaId, RequestId, Token};
 
@@ -89,8 +89,8 @@ impl Record {
         }
     }
 
-    /// Whether the client was told of an update that it changed nothing: a compare-and-set that found
-    /// another value, or nothing to take.
+    /// Whether the client was told of an update that it changed nothing: a compare-and-set that
+    /// found another value, or nothing to take.
     #[must_use]
     pub fn changed_nothing(&self) -> bool {
         match self.outcome() {
@@ -125,7 +125,8 @@ impl Record {
     }
 }
 
-/// When an operation was invoked and answered, and by which replica. Only a [detailed](History::detailed) history records this.
+/// When an operation was invoked and answered, and by which replica. Only a
+/// [detailed](History::detailed) history records this.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub struct Details {
@@ -174,7 +175,8 @@ impl History {
         }
     }
 
-    /// An empty history that also records [`Details`]. They tell histories apart that would otherwise be equal, so they cost states.
+    /// An empty history that also records [`Details`]. They tell histories apart that would
+    /// otherwise be equal, so they cost states.
     #[must_use]
     pub fn detailed(sessions: usize) -> Self {
         Self { details: vec![Vec::new(); sessions], ..Self::new(sessions) }

@@ -1,12 +1,12 @@
-//! Models a register (one key with its value) for the consistency checks. It defines the possible values, what an operation reads,
-//! and how an operation changes the value.
+//! Models a register (one key with its value) for the consistency checks. It defines the possible
+//! values, what an operation reads, and how an operation changes the value.
 
 use crate::vocabulary::Value;
 
 /// Content of a register.
 ///
-/// A value that is the text of a number is that number, so that a sum that was never written compares
-/// equal to the value that a read found.
+/// A value that is the text of a number is that number, so that a sum that was never written
+/// compares equal to the value that a read found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Content<'h> {
     /// It was never written, or what was written was deleted.
@@ -90,7 +90,8 @@ impl Found<'_> {
 }
 
 impl<'h> Effect<'h> {
-    /// The content after this effect on `content`; `None` if the operation cannot take effect on it.
+    /// The content after this effect on `content`; `None` if the operation cannot take effect on
+    /// it.
     pub(super) fn on(self, content: Content<'h>) -> Option<Content<'h>> {
         match self {
             Self::None => Some(content),

@@ -1,4 +1,5 @@
-//! Binary relations over the operations of a history, which record that one operation has to come before another.
+//! Binary relations over the operations of a history, which record that one operation has to come
+//! before another.
 
 use super::facts::Fact;
 use super::set::OperationSet;
@@ -10,8 +11,9 @@ pub(super) struct Relation {
 }
 
 impl Relation {
-    /// Each fact after those of the operation that session order puts directly before its own. What a session
-    /// abandoned comes before nothing, and what one operation did at several registers is in no order.
+    /// Each fact after those of the operation that session order puts directly before its own. What
+    /// a session abandoned comes before nothing, and what one operation did at several registers is
+    /// in no order.
     pub(super) fn direct_session_order(facts: &[Fact<'_>]) -> Self {
         let mut relation = Self::empty(facts.len());
         let mut order: Vec<usize> = (0..facts.len()).collect();

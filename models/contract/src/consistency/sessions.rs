@@ -1,19 +1,24 @@
-//! Checks the four session guarantees (Terry et al. 1994), to the extent that clients can observe them.
+//! Checks the four session guarantees (Terry et al. 1994), to the extent that clients can observe
+//! them.
 //!
-//! Each read sees some of the updates of its key, and the guarantees say which updates it has to see. To compute the read's value,
-//! those updates are applied one after another. Their sequence comes from an order of all updates, which must keep each session's
-//! updates in the order in which they were issued.
+//! Each read sees some of the updates of its key, and the guarantees say which updates it has to
+//! see. To compute the read's value, those updates are applied one after another. Their sequence
+//! comes from an order of all updates, which must keep each session's updates in the order in which
+//! they were issued.
 //!
-//! Viotti & Vukolić (2016) call the updates that a read sees *visibility*, and the order in which it applies them *arbitration*.
-//! Each session may use a different order, because requiring one order for all sessions would be a stronger guarantee.
+//! Viotti & Vukolić (2016) call the updates that a read sees *visibility*, and the order in which
+//! it applies them *arbitration*. Each session may use a different order, because requiring one
+//! order for all sessions would be a stronger guarantee.
 //!
-//! Terry et al. define monotonic writes and writes-follow-reads in terms of servers, which clients cannot observe. This module
-//! defines them in terms of sessions: once a session has seen an update, its later reads must also see the updates that this
-//! update depends on. A session that moves to a lagging server can therefore violate these two guarantees, even if every server
+//! Terry et al. define monotonic writes and writes-follow-reads in terms of servers, which clients
+//! cannot observe. This module defines them in terms of sessions: once a session has seen an
+//! update, its later reads must also see the updates that this update depends on. A session that
+//! moves to a lagging server can therefore violate these two guarantees, even if every server
 //! applies updates in a correct order.
 //!
-//! An addition or a compare-and-set counts as a read followed by a write, and each part is checked like any other read or write.
-//! The two parts need not be adjacent in the order: the read may be placed wherever the key has the value that it saw.
+//! An addition or a compare-and-set counts as a read followed by a write, and each part is checked
+//! like any other read or write. The two parts need not be adjacent in the order: the read may be
+//! placed wherever the key has the value that it saw.
 
 use super::explanation::{Explanation, each_session, explanations_exist};
 use super::facts::Fact;

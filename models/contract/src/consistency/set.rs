@@ -1,4 +1,5 @@
-//! A set of operations from one history. Each operation is identified by its index in the list that the module `facts` builds.
+//! A set of operations from one history. Each operation is identified by its index in the list that
+//! the module `facts` builds.
 
 /// A set of numbers below a capacity. Up to 64 of them cost no allocation.
 #[derive(Clone, Debug, PartialEq, Eq)]

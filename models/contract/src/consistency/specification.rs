@@ -1,5 +1,6 @@
-//! Checks linearizability and sequential consistency for a user-defined data type. The user supplies a sequential specification,
-//! which says how a single copy of the data would answer each call.
+//! Checks linearizability and sequential consistency for a user-defined data type. The user
+//! supplies a sequential specification, which says how a single copy of the data would answer each
+//! call.
 
 use std::collections::BTreeSet;
 
@@ -45,8 +46,8 @@ pub trait Specification: 'static {
     fn apply(state: &mut Self::State, call: &Self::Call) -> Self::Answer;
 }
 
-/// Whether one order of all calls explains all answers and keeps real time (Herlihy & Wing 1990). Operations of other types
-/// are left out.
+/// Whether one order of all calls explains all answers and keeps real time (Herlihy & Wing 1990).
+/// Operations of other types are left out.
 #[must_use]
 pub fn is_linearizable_by<S: Specification>(history: &History) -> bool {
     Search::<S>::of(history).is_some_and(|search| {
@@ -56,7 +57,8 @@ pub fn is_linearizable_by<S: Specification>(history: &History) -> bool {
     })
 }
 
-/// Whether one order of all calls explains all answers and keeps the order of each client (Lamport 1979).
+/// Whether one order of all calls explains all answers and keeps the order of each client (Lamport
+/// 1979).
 #[must_use]
 pub fn is_sequential_by<S: Specification>(history: &History) -> bool {
     Search::<S>::of(history).is_some_and(|search| {

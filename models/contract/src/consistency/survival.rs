@@ -1,8 +1,9 @@
 //! Checks whether acknowledged updates are still in the store.
 //!
-//! A history alone does not show that a write was lost, unless some client happens to read the key afterwards. The predicates in
-//! this module therefore take a function that says whether the store still has a given operation. For example, that function may
-//! look the operation up in the log of the latest leader.
+//! A history alone does not show that a write was lost, unless some client happens to read the key
+//! afterwards. The predicates in this module therefore take a function that says whether the store
+//! still has a given operation. For example, that function may look the operation up in the log of
+//! the latest leader.
 
 use super::explanation::Explanations;
 use super::facts::{Fact, facts_of};
@@ -33,7 +34,8 @@ pub fn no_lost_acknowledged_write(
 /// to a sum: give every write its own value, and every addition its own power of two, where that
 /// matters.
 ///
-/// A request of a protocol's own, or one with a TTL, may have written anything: beside one, everything is explained.
+/// A request of a protocol's own, or one with a TTL, may have written anything: beside one,
+/// everything is explained.
 #[must_use]
 pub fn no_dirty_read(history: &History, survives: impl Fn(OperationId) -> bool) -> bool {
     let is_opaque = |it: &Operation| {

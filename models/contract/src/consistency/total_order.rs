@@ -1,10 +1,11 @@
-//! Checks the guarantees that require a single order of all operations: linearizability, sequential consistency and consistent
-//! prefixes.
+//! Checks the guarantees that require a single order of all operations: linearizability, sequential
+//! consistency and consistent prefixes.
 //!
-//! These three guarantees all require that every operation that got a reply appears in the order exactly once, and that an
-//! operation without a reply appears at most once. Executing the operations in that order must produce the replies that the clients
-//! received. The three guarantees differ in which constraints the order has to respect, such as real time or the order within each
-//! session.
+//! These three guarantees all require that every operation that got a reply appears in the order
+//! exactly once, and that an operation without a reply appears at most once. Executing the
+//! operations in that order must produce the replies that the clients received. The three
+//! guarantees differ in which constraints the order has to respect, such as real time or the order
+//! within each session.
 
 use super::facts::{Fact, registers};
 use super::order::{Precedence, legal_order_exists};

@@ -1,5 +1,6 @@
-//! Derives the configuration that nodes run from the settings in a cluster file. Nodes, `check ask --cluster` and the generated
-//! scenarios all use this code, so the configuration that is checked is the one that is deployed.
+//! Derives the configuration that nodes run from the settings in a cluster file. Nodes,
+//! `check ask --cluster` and the generated scenarios all use this code, so the configuration that
+//! is checked is the one that is deployed.
 
 use super::{Configured, Misfit, Setting, Table, Unfit};
 
@@ -14,18 +15,21 @@ pub trait Deployed: Configured {
     /// The configuration of so many nodes, before a cluster file chooses anything.
     fn of_nodes(nodes: u8) -> Self;
 
-    /// The same configuration with the defaults that depend on other settings. The file names the settings in `chosen`.
+    /// The same configuration with the defaults that depend on other settings. The file names the
+    /// settings in `chosen`.
     ///
     /// # Errors
     /// With a setting that nodes do not run together with the others.
     fn completed(self, nodes: u8, chosen: &[&str]) -> Result<Self, Unfit>;
 
-    /// The same configuration with sizes that the few updates and ticks of a model reach. No mechanism is switched off.
+    /// The same configuration with sizes that the few updates and ticks of a model reach. No
+    /// mechanism is switched off.
     #[must_use]
     fn scaled_down(self) -> Self;
 
-    /// The promises that nodes make by default, and this configuration does not. Nodes link no model checker, so they cannot
-    /// ask the protocol's `promises.rs`: a test compares the two for all pairs of settings.
+    /// The promises that nodes make by default, and this configuration does not. Nodes link no
+    /// model checker, so they cannot ask the protocol's `promises.rs`: a test compares the two for
+    /// all pairs of settings.
     fn gives_up(&self) -> Vec<GivenUp> {
         Vec::new()
     }
@@ -97,7 +101,8 @@ impl<C: Clone + PartialEq + 'static> Deployment<C> {
     /// The configuration that so many nodes run with the `chosen` names and values.
     ///
     /// # Errors
-    /// With the first setting that is wrong. The problem is a predicate of its value: "does not fit: …".
+    /// With the first setting that is wrong. The problem is a predicate of its value: "does not
+    /// fit: …".
     pub fn read(&self, nodes: u8, chosen: &[(&str, &str)]) -> Result<C, Misfit> {
         let with = |predicate: &'static str| {
             move |misfit: Misfit| Misfit {

@@ -1,4 +1,5 @@
-//! The table of a protocol's settings, and the operations that use the table, such as parsing and printing a configuration.
+//! The table of a protocol's settings, and the operations that use the table, such as parsing and
+//! printing a configuration.
 
 use std::sync::Arc;
 
@@ -17,7 +18,8 @@ pub struct Table<C> {
 pub type Unfit = (&'static str, String);
 
 impl<C: Clone + PartialEq + 'static> Table<C> {
-    /// The table of a configuration that is `usual(size)` without any choice. The first setting is the size.
+    /// The table of a configuration that is `usual(size)` without any choice. The first setting is
+    /// the size.
     #[must_use]
     pub fn new(usual: fn(u8) -> C, size: u8, mut settings: Vec<Setting<C>>) -> Self {
         if let Some(first) = settings.first_mut() {
@@ -72,7 +74,8 @@ impl<C: Clone + PartialEq + 'static> Table<C> {
         Self { usual, ..self }
     }
 
-    /// The configuration with the values in `chosen`, in any order. The others are as usual for its size.
+    /// The configuration with the values in `chosen`, in any order. The others are as usual for its
+    /// size.
     ///
     /// # Errors
     /// With the first setting that is unknown, has no such value, or does not fit the others.

@@ -11,8 +11,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 /// The longest string that is stored inline, chosen so that `Bytes` takes three machine words.
 const SHORT: usize = 22;
 
-/// A byte string that is cloned without allocating. Short strings are inline, because a store compares many keys for each write, and
-/// following a pointer could cost a cache miss each time.
+/// A byte string that is cloned without allocating. Short strings are inline, because a store
+/// compares many keys for each write, and following a pointer could cost a cache miss each time.
 #[derive(Clone)]
 pub(super) enum Bytes {
     /// Up to [`SHORT`] bytes, padded with zeros.

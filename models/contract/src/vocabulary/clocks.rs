@@ -1,8 +1,10 @@
 //! The two clocks by which keys expire.
 //!
-//! A TTL such as "30 seconds" must last that long even if the next leader's clock is a minute ahead. So it is measured in *cluster
-//! time*, as in LogCabin: the leader writes the cluster time into the log, and each replica adds only what has elapsed on its own
-//! clock since it saw that timestamp. Cluster time may fall behind, for example while all nodes are down, but it never runs ahead.
+//! A TTL such as "30 seconds" must last that long even if the next leader's clock is a minute
+//! ahead. So it is measured in *cluster time*, as in LogCabin: the leader writes the cluster time
+//! into the log, and each replica adds only what has elapsed on its own clock since it saw that
+//! timestamp. Cluster time may fall behind, for example while all nodes are down, but it never runs
+//! ahead.
 //!
 //! A deadline such as "at noon" names a time of day, and is compared with the wall clock.
 
@@ -22,7 +24,8 @@ impl Clocks {
         Self { wall, cluster: Some(cluster) }
     }
 
-    /// The readings of a replica that keeps no cluster time, and measures all TTLs by its wall clock.
+    /// The readings of a replica that keeps no cluster time, and measures all TTLs by its wall
+    /// clock.
     #[must_use]
     pub const fn only_wall(wall: Timestamp) -> Self {
         Self { wall, cluster: None }
@@ -72,13 +75,15 @@ impl Clocks {
 /// When a key expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Deadline {
-    /// At this cluster time. Cluster time begins as the time of day, so the deadlines of earlier releases are of this kind.
+    /// At this cluster time. Cluster time begins as the time of day, so the deadlines of earlier
+    /// releases are of this kind.
     Cluster(Timestamp),
     /// At this time of day.
     Wall(Timestamp),
 }
 
-/// The offset that marks a stored deadline as a time of day. An earlier release reads the sum as a deadline in the far future.
+/// The offset that marks a stored deadline as a time of day. An earlier release reads the sum as a
+/// deadline in the far future.
 const WALL: u64 = 5_000_000_000_000_000_000;
 
 impl Deadline {

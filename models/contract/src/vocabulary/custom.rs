@@ -1,8 +1,9 @@
-//! Lets a protocol define its own types of requests and replies, which the shared types carry as opaque values.
+//! Lets a protocol define its own types of requests and replies, which the shared types carry as
+//! opaque values.
 //!
-//! A request of a protocol's own type is carried as JSON in `Operation::Custom`. The alternative, a generic request type, would
-//! change every function signature and the type of every recorded history. Reconsider the use of JSON if a node has to serve many
-//! such requests.
+//! A request of a protocol's own type is carried as JSON in `Operation::Custom`. The alternative, a
+//! generic request type, would change every function signature and the type of every recorded
+//! history. Reconsider the use of JSON if a node has to serve many such requests.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -10,7 +11,8 @@ use serde::de::DeserializeOwned;
 use super::{Operation, Outcome, Timed, Value};
 
 impl Operation {
-    /// Wraps a request of a protocol's own type. The guarantees about registers do not cover such requests.
+    /// Wraps a request of a protocol's own type. The guarantees about registers do not cover such
+    /// requests.
     ///
     /// ```
     /// use holdfast_contract::vocabulary::Operation;

@@ -1,8 +1,9 @@
-//! Differences between two versions of a log or a store. They let a node write only what has changed to disk, instead of the
-//! whole state.
+//! Differences between two versions of a log or a store. They let a node write only what has
+//! changed to disk, instead of the whole state.
 //!
-//! Two versions share the memory of their unchanged parts, so computing a difference takes time in proportion to the size of the
-//! change. Applying the difference to the earlier version gives exactly the later version.
+//! Two versions share the memory of their unchanged parts, so computing a difference takes time in
+//! proportion to the size of the change. Applying the difference to the earlier version gives
+//! exactly the later version.
 
 use serde::{Deserialize, Serialize};
 

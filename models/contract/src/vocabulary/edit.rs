@@ -1,7 +1,9 @@
-//! Edits change a part of the value at a key. They add or remove an element of a set, or insert or erase an element of a text.
+//! Edits change a part of the value at a key. They add or remove an element of a set, or insert or
+//! erase an element of a text.
 //!
-//! Sets and texts share the single operation `Operation::Edit`, so that a protocol without these types has only one operation to
-//! refuse. A client names a place in a text by its index, and the replica translates the index into the neighbouring elements.
+//! Sets and texts share the single operation `Operation::Edit`, so that a protocol without these
+//! types has only one operation to refuse. A client names a place in a text by its index, and the
+//! replica translates the index into the neighbouring elements.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,12 +1,13 @@
-//! A transaction that a replica has executed on its snapshot. The transaction still has to be checked for conflicts when its log
-//! entry is applied.
+//! A transaction that a replica has executed on its snapshot. The transaction still has to be
+//! checked for conflicts when its log entry is applied.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Key, LogPosition, Outcome, Value};
 
-/// A transaction that a replica has executed on its own snapshot. It commits unless the log has a conflicting write between the
-/// snapshot and the transaction's entry. All replicas reach the same decision.
+/// A transaction that a replica has executed on its own snapshot. It commits unless the log has a
+/// conflicting write between the snapshot and the transaction's entry. All replicas reach the same
+/// decision.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Executed {

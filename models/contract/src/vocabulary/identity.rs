@@ -56,7 +56,8 @@ impl RequestId {
     }
 }
 
-/// A period of leadership: Raft's term, or the view of Viewstamped Replication. It also serves as a fencing token.
+/// A period of leadership: Raft's term, or the view of Viewstamped Replication. It also serves as a
+/// fencing token.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -64,7 +65,8 @@ impl RequestId {
 pub struct Epoch(pub u64);
 
 impl Epoch {
-    /// The next epoch. The addition saturates, so that a message with the highest possible epoch cannot crash a replica.
+    /// The next epoch. The addition saturates, so that a message with the highest possible epoch
+    /// cannot crash a replica.
     #[must_use]
     pub const fn next(self) -> Self {
         Self(self.0.saturating_add(1))
@@ -91,7 +93,8 @@ impl Timestamp {
     }
 }
 
-/// A set of replicas. Adding a replica twice has no effect, so a duplicate acknowledgement cannot count twice towards a quorum.
+/// A set of replicas. Adding a replica twice has no effect, so a duplicate acknowledgement cannot
+/// count twice towards a quorum.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ReplicaSet(u16);
 

@@ -1,5 +1,5 @@
-//! The replicated log, with its positions and entries. A log changes in only three ways: by appending, by truncation and by
-//! compaction.
+//! The replicated log, with its positions and entries. A log changes in only three ways: by
+//! appending, by truncation and by compaction.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{ClientId, Epoch, LogDifference, Operation, ReplicaSet, RequestId, Sequence};
 
-/// The position of a log entry (Raft's index). The first entry is at 1, and 0 means "before the first entry".
+/// The position of a log entry (Raft's index). The first entry is at 1, and 0 means "before the
+/// first entry".
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -44,7 +45,8 @@ impl fmt::Display for LogPosition {
     }
 }
 
-/// A log id: the epoch and position of an entry. Two logs that contain the same log id are identical up to that entry.
+/// A log id: the epoch and position of an entry. Two logs that contain the same log id are
+/// identical up to that entry.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
@@ -60,8 +62,8 @@ pub struct LogMark {
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Command {
-    /// A new leader's first entry: committing it commits everything before it. With joint consensus, a later one in the same
-    /// epoch ends a change of members.
+    /// A new leader's first entry: committing it commits everything before it. With joint
+    /// consensus, a later one in the same epoch ends a change of members.
     NewEpoch,
     /// An update, asked for by a client.
     Update {
@@ -109,7 +111,8 @@ pub struct LogEntry {
     pub command: Command,
 }
 
-/// A replica's log. It holds the entries after its base, which is the log id of the last compacted entry.
+/// A replica's log. It holds the entries after its base, which is the log id of the last compacted
+/// entry.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Log {
@@ -167,11 +170,12 @@ impl Log {
         self.entries.get((position.0 - self.base.position.0 - 1) as usize)
     }
 
-    /// Whether this log, including its compacted entries, matches another log up to `mark`. Returns `None` if the answer depends on the
-    /// epoch of a compacted entry.
+    /// Whether this log, including its compacted entries, matches another log up to `mark`. Returns
+    /// `None` if the answer depends on the epoch of a compacted entry.
     ///
-    /// Epochs never decrease along a log, and one leader appends all entries of an epoch. So a log id before the base matches if it has
-    /// the base's epoch, and conflicts if it has a later epoch.
+    /// Epochs never decrease along a log, and one leader appends all entries of an epoch. So a log
+    /// id before the base matches if it has the base's epoch, and conflicts if it has a later
+    /// epoch.
     #[must_use]
     pub fn agrees_with(&self, mark: LogMark) -> Option<bool> {
         if mark.position >= self.base.position {
@@ -238,8 +242,8 @@ impl Log {
         LogDifference { dropped: dropped as u64, kept: kept as u64, appended, base: later.base }
     }
 
-    /// Whether `later` holds all entries of this log except the first `dropped`. Logs change only at their ends, so the comparison can
-    /// stop at an entry that both share in memory.
+    /// Whether `later` holds all entries of this log except the first `dropped`. Logs change only
+    /// at their ends, so the comparison can stop at an entry that both share in memory.
     fn is_continued_by(&self, later: &Self, dropped: usize) -> bool {
         let places = (dropped..self.entries.len()).rev();
         let pairs = places.map(|at| (self.entries.get(at), later.entries.get(at - dropped)));

@@ -1,4 +1,5 @@
-//! The types that all protocols share, such as requests, logs and versions. Each concept has one name in all protocols.
+//! The types that all protocols share, such as requests, logs and versions. Each concept has one
+//! name in all protocols.
 //!
 //! `spec-docs/GLOSSARY.md` lists the other names that the literature uses for the same concepts.
 

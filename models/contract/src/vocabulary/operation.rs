@@ -27,7 +27,8 @@ pub enum Operation {
         /// The key to delete.
         key: Key,
     },
-    /// Add `amount` to the number at `key`. An absent key counts as 0. This operation is not idempotent.
+    /// Add `amount` to the number at `key`. An absent key counts as 0. This operation is not
+    /// idempotent.
     Add {
         /// The key of the counter.
         key: Key,
@@ -61,7 +62,8 @@ pub enum Operation {
         /// The change to make.
         edit: Edit,
     },
-    /// Read the keys in `reads` and write the keys in `writes` as one transaction. Its isolation depends on the protocol.
+    /// Read the keys in `reads` and write the keys in `writes` as one transaction. Its isolation
+    /// depends on the protocol.
     Transact {
         /// The registers to read.
         reads: Vec<Key>,
@@ -269,13 +271,15 @@ pub enum Outcome {
     Done,
     /// The value that a read or a take found.
     Found(Option<Value>),
-    /// The concurrent values that a read found, where siblings are kept: two or more, in ascending order.
+    /// The concurrent values that a read found, where siblings are kept: two or more, in ascending
+    /// order.
     Siblings(Vec<Value>),
     /// The value of the counter after an addition.
     Counted(i64),
     /// Whether a compare-and-set changed the value.
     Swapped(bool),
-    /// The replica stopped waiting. The update may have taken effect, may do so later, or may never do so.
+    /// The replica stopped waiting. The update may have taken effect, may do so later, or may never
+    /// do so.
     Indeterminate,
     /// The replica rejected this delivery of the request.
     Refused(Refusal),

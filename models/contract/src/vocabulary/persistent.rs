@@ -1,8 +1,9 @@
 //! Persistent (structurally shared) collections whose hash includes their length.
 //!
-//! The collections of the crate `im` share structure between versions, so cloning a store of a million keys takes constant time.
-//! However, their `Hash` covers only the elements, and not the length. For example, two adjacent fields `[1, 2]` and `[3]` would
-//! hash like `[1]` and `[2, 3]`, and the model checker would treat two different states as one. The wrappers in this module hash
+//! The collections of the crate `im` share structure between versions, so cloning a store of a
+//! million keys takes constant time. However, their `Hash` covers only the elements, and not the
+//! length. For example, two adjacent fields `[1, 2]` and `[3]` would hash like `[1]` and `[2, 3]`,
+//! and the model checker would treat two different states as one. The wrappers in this module hash
 //! the length first.
 
 mod reading;
@@ -74,7 +75,8 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         self.0.iter()
     }
 
-    /// The entries with keys above `after` in ascending order, or all entries for `None`. Earlier keys are not scanned.
+    /// The entries with keys above `after` in ascending order, or all entries for `None`. Earlier
+    /// keys are not scanned.
     pub fn after<'a>(
         &'a self,
         after: Option<&K>,
@@ -100,7 +102,8 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         })
     }
 
-    /// The keys and values of `other` that this map does not have. Takes time in proportion to what the two do not share.
+    /// The keys and values of `other` that this map does not have. Takes time in proportion to what
+    /// the two do not share.
     pub fn differing<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = (&'a K, &'a V)>
     where
         V: PartialEq,
@@ -216,8 +219,8 @@ impl<T: Clone> Sequence<T> {
         })
     }
 
-    /// The length of the common prefix of `later` and this sequence without its first `skipped` elements. Elements that the two share
-    /// in memory are not compared.
+    /// The length of the common prefix of `later` and this sequence without its first `skipped`
+    /// elements. Elements that the two share in memory are not compared.
     #[must_use]
     pub fn common_prefix(&self, skipped: usize, later: &Self) -> usize
     where

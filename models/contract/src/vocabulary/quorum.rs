@@ -14,7 +14,8 @@ pub const fn is_majority(some: ReplicaSet, members: ReplicaSet) -> bool {
     some.intersection(members).len() >= majority(members.len())
 }
 
-/// Whether every quorum of `first` replicas intersects every quorum of `second` replicas, in a cluster of `members`.
+/// Whether every quorum of `first` replicas intersects every quorum of `second` replicas, in a
+/// cluster of `members`.
 #[must_use]
 pub const fn quorums_meet(first: usize, second: usize, members: usize) -> bool {
     first + second > members

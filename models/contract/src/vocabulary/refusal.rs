@@ -40,8 +40,9 @@ pub enum Refusal {
 }
 
 impl Refusal {
-    /// Whether a duplicate of the request gets the same refusal at any time and at any replica. Other refusals apply to one delivery
-    /// only: if the network duplicates the request, the duplicate may be accepted.
+    /// Whether a duplicate of the request gets the same refusal at any time and at any replica.
+    /// Other refusals apply to one delivery only: if the network duplicates the request, the
+    /// duplicate may be accepted.
     #[must_use]
     pub const fn is_final(self) -> bool {
         match self {

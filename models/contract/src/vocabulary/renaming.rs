@@ -1,8 +1,10 @@
-//! Renames replicas, clients and the values that clients write, for the model checker's symmetry reduction.
+//! Renames replicas, clients and the values that clients write, for the model checker's symmetry
+//! reduction.
 //!
-//! If a protocol treats all replicas alike, swapping the ids of two replicas does not change its behaviour. The model checker
-//! therefore needs to explore only one of the states that differ only in such names (Ip and Dill, *Better verification through
-//! symmetry*, 1996). Types implement renaming with a derive macro, so that a newly added field cannot be overlooked.
+//! If a protocol treats all replicas alike, swapping the ids of two replicas does not change its
+//! behaviour. The model checker therefore needs to explore only one of the states that differ only
+//! in such names (Ip and Dill, *Better verification through symmetry*, 1996). Types implement
+//! renaming with a derive macro, so that a newly added field cannot be overlooked.
 
 use std::collections::{BTreeMap, BTreeSet};
 

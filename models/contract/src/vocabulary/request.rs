@@ -4,8 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use super::{Context, LogPosition, Operation, Outcome, RequestId};
 
-/// A session token, which records how recent a state the session has seen, so that replicas do not serve an older one. Every request
-/// and reply carries a token, and a client passes its token on when it notifies another client.
+/// A session token, which records how recent a state the session has seen, so that replicas do not
+/// serve an older one. Every request and reply carries a token, and a client passes its token on
+/// when it notifies another client.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -21,7 +22,8 @@ pub struct Request {
     pub token: Token,
     /// The operation to execute.
     pub operation: Operation,
-    /// The request's quorums and causal context. A protocol ignores options that it does not support.
+    /// The request's quorums and causal context. A protocol ignores options that it does not
+    /// support.
     pub terms: Terms,
 }
 
@@ -41,8 +43,8 @@ pub struct Terms {
     pub write_quorum: Option<u8>,
     /// How many replicas of the key must answer a read.
     pub read_quorum: Option<u8>,
-    /// Causal context: the updates of the register that the client has seen. With `None`, its coordinator
-    /// tracks what it has shown the client.
+    /// Causal context: the updates of the register that the client has seen. With `None`, its
+    /// coordinator tracks what it has shown the client.
     pub context: Option<Context>,
 }
 
@@ -65,7 +67,8 @@ impl Terms {
         Self { context: Some(context), ..Self::default() }
     }
 
-    /// Marks a membership change as forced: the leader begins it even if no other member answers. The usual commit rule still applies.
+    /// Marks a membership change as forced: the leader begins it even if no other member answers.
+    /// The usual commit rule still applies.
     #[must_use]
     pub fn forced(self) -> Self {
         Self { read_quorum: Some(1), ..self }

@@ -1,7 +1,7 @@
 //! The keys that Holdfast keeps for itself. Clients can neither name nor list them.
 //!
-//! Their names are part of the disk format and of the wire format. All begin with `\0expires`, because that is the prefix which
-//! every release hides from clients.
+//! Their names are part of the disk format and of the wire format. All begin with `\0expires`,
+//! because that is the prefix which every release hides from clients.
 
 use super::{Key, ReplicaId};
 
@@ -13,9 +13,11 @@ pub enum Reserved<'a> {
     Deadline(&'a Key),
     /// It holds the last logged cluster time.
     ClusterTime,
-    /// It names the node whose transactions may write the key with this digest next. The other nodes wait.
+    /// It names the node whose transactions may write the key with this digest next. The other
+    /// nodes wait.
     Turn(u64),
-    /// It is never written. This client of this node deletes it, so that replicas forget the client's last answer.
+    /// It is never written. This client of this node deletes it, so that replicas forget the
+    /// client's last answer.
     Release(ReplicaId, usize),
     /// It holds the value of this key in one of the Redis databases from 1 on.
     InDatabase(u8, &'a [u8]),
@@ -25,11 +27,12 @@ pub enum Reserved<'a> {
     Barrier,
     /// It holds the last logged time of day, in microseconds.
     TimeOfDay,
-    /// A transaction that writes a number here makes the leader log its time of day, and at least that number. Only a leader of
-    /// release 0.3.0 or earlier stores the request instead.
+    /// A transaction that writes a number here makes the leader log its time of day, and at least
+    /// that number. Only a leader of release 0.3.0 or earlier stores the request instead.
     TimeRequest,
-    /// It is never written. A transaction that deletes it first empties this Redis database. A replica of release 0.4.0 or earlier
-    /// would keep the keys, so a client may send this only if no member runs such a release.
+    /// It is never written. A transaction that deletes it first empties this Redis database. A
+    /// replica of release 0.4.0 or earlier would keep the keys, so a client may send this only if
+    /// no member runs such a release.
     Flush(u8),
 }
 
@@ -46,8 +49,8 @@ impl Reserved<'_> {
     /// The name of the cluster time. Scans rely on all other names sorting before it.
     pub(super) const LAST: &'static [u8] = b"\0expires;";
 
-    /// One reserved key of each kind, from which the model checker draws its requests. A new kind does not compile until it is
-    /// listed here.
+    /// One reserved key of each kind, from which the model checker draws its requests. A new kind
+    /// does not compile until it is listed here.
     #[cfg(feature = "model-checking")]
     #[doc(hidden)]
     pub fn examples(key: &Key) -> impl Iterator<Item = Reserved<'_>> {
@@ -99,7 +102,8 @@ impl Key {
         self.as_bytes().starts_with(Reserved::PREFIX)
     }
 
-    /// The key's Redis database and its name in that database. Returns `None` for a key that holds no client data.
+    /// The key's Redis database and its name in that database. Returns `None` for a key that holds
+    /// no client data.
     #[must_use]
     pub fn in_database(&self) -> Option<(u8, &[u8])> {
         in_database(self.as_bytes())
@@ -130,8 +134,9 @@ impl Key {
         self.as_bytes().strip_prefix(Reserved::DEADLINES).map(Self::from)
     }
 
-    /// The register with the last logged cluster time. A transaction that reads it gets the present cluster time instead. One that
-    /// writes it logs the present cluster time, whatever value it gives.
+    /// The register with the last logged cluster time. A transaction that reads it gets the present
+    /// cluster time instead. One that writes it logs the present cluster time, whatever value it
+    /// gives.
     #[must_use]
     pub fn cluster_time() -> Self {
         Reserved::ClusterTime.key()

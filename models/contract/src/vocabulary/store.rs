@@ -1,8 +1,9 @@
-//! The key-value state machine to which replicas apply the log. It holds the registers (keys with their values), the last request
-//! of each client, and the cluster's members.
+//! The key-value state machine to which replicas apply the log. It holds the registers (keys with
+//! their values), the last request of each client, and the cluster's members.
 //!
-//! Each register stores the log position of its last write, at a cost of eight bytes. Checking a transaction for conflicts needs that
-//! position, and needs it from the very first transaction, so it is always recorded.
+//! Each register stores the log position of its last write, at a cost of eight bytes. Checking a
+//! transaction for conflicts needs that position, and needs it from the very first transaction, so
+//! it is always recorded.
 
 mod absence;
 mod expiry;
@@ -16,8 +17,8 @@ use super::{
     Refusal, ReplicaSet, RequestId, StoreDifference, Token, Value, added,
 };
 
-/// Entry of the client table: a client's last update and its outcome, so that a duplicate is answered and not
-/// repeated. Replicated with the store (Viewstamped Replication Revisited, §4.1).
+/// Entry of the client table: a client's last update and its outcome, so that a duplicate is
+/// answered and not repeated. Replicated with the store (Viewstamped Replication Revisited, §4.1).
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answered {
@@ -39,7 +40,8 @@ pub struct Content {
     pub written: LogPosition,
 }
 
-/// The key-value store that results from applying a prefix of the log. The same prefix always gives the same store.
+/// The key-value store that results from applying a prefix of the log. The same prefix always gives
+/// the same store.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct StateMachine {
@@ -47,7 +49,8 @@ pub struct StateMachine {
     pub applied: LogMark,
     /// The members, as of that entry.
     pub members: ReplicaSet,
-    /// The position of the last deletion. The store keeps no tombstones, so every absent key counts as written at this position.
+    /// The position of the last deletion. The store keeps no tombstones, so every absent key counts
+    /// as written at this position.
     pub deleted: LogPosition,
     registers: Map<Key, Content>,
     clients: Map<ClientId, Answered>,
@@ -83,7 +86,8 @@ impl StateMachine {
         self.registers.iter().map(|(key, content)| (key, &content.value))
     }
 
-    /// The registers after `key` in key order, or all registers for `None`. Earlier keys are not scanned.
+    /// The registers after `key` in key order, or all registers for `None`. Earlier keys are not
+    /// scanned.
     pub fn registers_after<'a>(
         &'a self,
         key: Option<&Key>,
@@ -97,7 +101,8 @@ impl StateMachine {
         Self { clients: Map::default(), ..self }
     }
 
-    /// Exchanges all registers, so that a store can be taken apart, sent in pieces, and put together again.
+    /// Exchanges all registers, so that a store can be taken apart, sent in pieces, and put
+    /// together again.
     pub const fn replace_registers(&mut self, registers: Map<Key, Content>) -> Map<Key, Content> {
         std::mem::replace(&mut self.registers, registers)
     }
@@ -125,8 +130,8 @@ impl StateMachine {
         Self { applied, members, deleted, ..self }
     }
 
-    /// The store after `operation`, if it came next, and the reply to its client. The client table is
-    /// left unchanged.
+    /// The store after `operation`, if it came next, and the reply to its client. The client table
+    /// is left unchanged.
     #[must_use]
     pub fn after(&self, operation: &Operation) -> (Self, Outcome) {
         let mut store = self.clone();
@@ -197,7 +202,8 @@ impl StateMachine {
         }
     }
 
-    /// Applies all `writes`, unless a register that must be unchanged was written after its given position.
+    /// Applies all `writes`, unless a register that must be unchanged was written after its given
+    /// position.
     fn write_unless_changed(
         &mut self,
         writes: &[(Key, Option<Value>)],

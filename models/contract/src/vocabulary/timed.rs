@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Key, Operation, Timestamp, Value};
 
-/// An update of a key and its deadline. Clients send it as [`Operation::Custom`], which releases without expiry refuse. The leader
-/// evaluates the update, and logs only the result.
+/// An update of a key and its deadline. Clients send it as [`Operation::Custom`], which releases
+/// without expiry refuse. The leader evaluates the update, and logs only the result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Timed {
     /// The key to update.
@@ -18,7 +18,8 @@ pub struct Timed {
     pub until: Until,
     /// The condition under which the update takes effect.
     pub only: Only,
-    /// Whether the outcome carries the previous value, like a transaction's read. Otherwise it reports whether the condition was met.
+    /// Whether the outcome carries the previous value, like a transaction's read. Otherwise it
+    /// reports whether the condition was met.
     pub tells: bool,
 }
 
@@ -48,7 +49,8 @@ pub enum Only {
     IfEndless,
     /// The key has a deadline.
     IfLimited,
-    /// The new deadline is later than the current one. Having no deadline counts as infinitely late.
+    /// The new deadline is later than the current one. Having no deadline counts as infinitely
+    /// late.
     IfLater,
     /// The new deadline is earlier.
     IfEarlier,

@@ -30,7 +30,8 @@ impl Value {
         self.0.as_slice()
     }
 
-    /// Parses the value as an integer. As in Redis, only the shortest decimal form is accepted: `7`, but not `07`.
+    /// Parses the value as an integer. As in Redis, only the shortest decimal form is accepted:
+    /// `7`, but not `07`.
     #[must_use]
     pub fn as_number(&self) -> Option<i64> {
         decimal(self.as_bytes())

@@ -1,5 +1,5 @@
-//! Versions and causal contexts. They determine which of two values of a key is newer, or whether the two were written
-//! concurrently.
+//! Versions and causal contexts. They determine which of two values of a key is newer, or whether
+//! the two were written concurrently.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -17,13 +17,15 @@ pub struct Author {
     pub request: RequestId,
 }
 
-/// The version of a value. Comparing the fields in order gives a total order. A policy decides how much of that order is used.
+/// The version of a value. Comparing the fields in order gives a total order. A policy decides how
+/// much of that order is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Version {
     /// A counter, or a clock reading.
     pub time: u64,
-    /// Distinguishes versions that one replica issued at the same time. It is the counter of a hybrid logical clock (Kulkarni et al.
-    /// 2014), or the number of times that the replica has restarted.
+    /// Distinguishes versions that one replica issued at the same time. It is the counter of a
+    /// hybrid logical clock (Kulkarni et al. 2014), or the number of times that the replica has
+    /// restarted.
     pub tick: u64,
     /// The author of the update (Lynch & Shvartsman 1997: the writer's id breaks ties).
     pub author: Author,
@@ -32,7 +34,8 @@ pub struct Version {
 }
 
 impl Version {
-    /// The dot of this write. It is meaningful only if `time` counts the origin's updates of the register.
+    /// The dot of this write. It is meaningful only if `time` counts the origin's updates of the
+    /// register.
     #[must_use]
     pub const fn dot(&self) -> Dot {
         Dot { replica: self.origin, counter: self.time }
@@ -59,10 +62,11 @@ pub struct Dot {
     pub counter: u64,
 }
 
-/// Causal context: the updates of a register that a client or replica has seen. A version vector, and dots
-/// beyond it (dotted version vectors, Preguiça et al. 2010).
+/// Causal context: the updates of a register that a client or replica has seen. A version vector,
+/// and dots beyond it (dotted version vectors, Preguiça et al. 2010).
 ///
-/// Dots that the vector covers, or that directly follow it, are merged into the vector. Equal sets of updates therefore compare equal.
+/// Dots that the vector covers, or that directly follow it, are merged into the vector. Equal sets
+/// of updates therefore compare equal.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[doc(alias("version vector", "vector clock"))]
@@ -138,7 +142,8 @@ impl Context {
         beyond.map(|dot| dot.counter).fold(self.counter(replica), u64::max)
     }
 
-    /// Whether no counter exceeds `counter`, and at most `gaps` dots are beyond the vector. Use it to validate an untrusted context.
+    /// Whether no counter exceeds `counter`, and at most `gaps` dots are beyond the vector. Use it
+    /// to validate an untrusted context.
     #[must_use]
     pub fn is_within(&self, counter: u64, gaps: usize) -> bool {
         let beyond = self.beyond.iter().map(|dot| dot.counter);

@@ -1,5 +1,5 @@
-//! Provides what the model checker needs for this protocol: the properties to check, the events that scenarios must reach, and the
-//! wording of traces.
+//! Provides what the model checker needs for this protocol: the properties to check, the events
+//! that scenarios must reach, and the wording of traces.
 
 pub mod properties;
 pub mod witnesses;

@@ -113,8 +113,8 @@ pub(crate) fn held<'a>(
     effective(view).filter_map(|(id, record, key)| Some((id, key, holders(view, id, record, key)?)))
 }
 
-/// The homes that hold an update, or something newer. Nothing if no home holds it and another update may have
-/// replaced it everywhere.
+/// The homes that hold an update, or something newer. Nothing if no home holds it and another
+/// update may have replaced it everywhere.
 fn holders(view: &Moment<'_>, id: OperationId, record: &Record, key: &Key) -> Option<ReplicaSet> {
     let policy = view.protocol();
     let mut copies = cells(view).filter(|(at, cell)| *at == key && is_by(cell, id));
@@ -296,8 +296,8 @@ pub(crate) const TIMERS: &[Timer] = &[
     Timer::Reap,
 ];
 
-/// Whether `timer`, if it fired, would be armed again while something waits for it. It fires at the very
-/// beginning by the clock, so that no timed request is given up yet.
+/// Whether `timer`, if it fired, would be armed again while something waits for it. It fires at the
+/// very beginning by the clock, so that no timed request is given up yet.
 pub(crate) fn is_set_again(
     policy: &Leaderless,
     id: ReplicaId,

@@ -1,4 +1,5 @@
-//! Defines the properties of the replicas' state: invariants of single states, invariants of transitions, and liveness properties.
+//! Defines the properties of the replicas' state: invariants of single states, invariants of
+//! transitions, and liveness properties.
 
 use super::predicates::{
     TIMERS, are_equal_in_order, cells, effective, have_converged, held, hints, holds_all, homes,
@@ -15,7 +16,8 @@ use holdfast_contract::vocabulary::{is_majority, majority};
 
 common_properties! { for Leaderless; ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
 
-/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem for its way of reading.
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem
+/// for its way of reading.
 pub const STEPS_ARE_PROVED: Property<Leaderless> = Property {
     name: "steps-are-proved",
     ..Property::refinement(|view| view.every_step(Leaderless::theorem_allows))
@@ -59,7 +61,8 @@ properties! { for Leaderless;
         }
     );
 
-    /// A coordinator remembers every home that lacks an acknowledged write until a hint is kept for it.
+    /// A coordinator remembers every home that lacks an acknowledged write until a hint is kept for
+    /// it.
     pub const HOMES_THAT_LACK_UPDATES_ARE_REMEMBERED = invariant(
         "homes-that-lack-updates-are-remembered",
         |view| {
@@ -134,7 +137,8 @@ properties! { for Leaderless;
         }
     );
 
-    /// A replica stores keys that it is a home of, keeps hints for homes only, and counts only homes.
+    /// A replica stores keys that it is a home of, keeps hints for homes only, and counts only
+    /// homes.
     pub const REGISTERS_ARE_WELL_FORMED = invariant("registers-are-well-formed", |view| {
         view.every_running(|view, id, replica| is_well_formed(view.protocol(), id, replica))
     });
@@ -209,7 +213,8 @@ properties! { for Leaderless;
         }
     );
 
-    /// Once a membership change is settled, a majority of the homes holds every acknowledged write, or a newer one.
+    /// Once a membership change is settled, a majority of the homes holds every acknowledged write,
+    /// or a newer one.
     pub const SETTLED_CHANGES_ARE_HANDED_OVER = transition(
         "settled-changes-are-handed-over",
         |before, after| {

@@ -1,5 +1,6 @@
-//! Lists the properties that only describe how this protocol works internally, and are not guarantees to clients. A correct
-//! change to the protocol may violate them. See `Narrate::RESTATEMENTS`.
+//! Lists the properties that only describe how this protocol works internally, and are not
+//! guarantees to clients. A correct change to the protocol may violate them. See
+//! `Narrate::RESTATEMENTS`.
 
 use super::{properties, witnesses};
 use crate::Leaderless;

@@ -1,5 +1,5 @@
-//! Defines how real leaderless nodes are configured: their defaults, the settings that they refuse, and the settings that give up a
-//! guarantee.
+//! Defines how real leaderless nodes are configured: their defaults, the settings that they refuse,
+//! and the settings that give up a guarantee.
 
 use crate::{
     Agreement, Deletion, Fallback, Leaderless, PartialWrite, Patience, TieBreak, Versions,
@@ -9,7 +9,8 @@ use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
 impl Deployed for Leaderless {
     const PROTOCOL: &'static str = "leaderless";
-    // A cluster file cannot have these settings: it lists the replicas itself, and nodes do not support membership changes.
+    // A cluster file cannot have these settings: it lists the replicas itself, and nodes do not
+    // support membership changes.
     const ABSENT: &'static [&'static str] = &["replicas", "membership"];
 
     fn of_nodes(nodes: u8) -> Self {
@@ -40,7 +41,8 @@ impl Deployed for Leaderless {
             }
             other => other,
         };
-        // Nodes take these timeouts from their timer settings. In a model they are 0, so a request may time out at any moment.
+        // Nodes take these timeouts from their timer settings. In a model they are 0, so a request
+        // may time out at any moment.
         let patience = Some(Patience { fallback: 0, deadline: 0 });
         Self { versions, patience, batch: self.batch.min(2), ..self }
     }

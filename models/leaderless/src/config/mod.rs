@@ -1,5 +1,5 @@
-//! Defines the configuration: the design choices (policies), their names on the command line and in cluster files, and the
-//! configurations that nodes accept.
+//! Defines the configuration: the design choices (policies), their names on the command line and in
+//! cluster files, and the configurations that nodes accept.
 
 pub(crate) mod policy;
 pub mod spelling;

@@ -1,17 +1,18 @@
-//! Decides which replicas store a key, by consistent hashing on a ring (Karger et al. 1997; DeCandia et al. 2007, §4.2).
+//! Decides which replicas store a key, by consistent hashing on a ring (Karger et al. 1997;
+//! DeCandia et al. 2007, §4.2).
 
 use std::hash::Hasher;
 
 use crate::Leaderless;
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet};
 
-/// The number of points (virtual nodes) that each replica has on the ring. More would spread keys more evenly, but slow down
-/// lookups.
+/// The number of points (virtual nodes) that each replica has on the ring. More would spread keys
+/// more evenly, but slow down lookups.
 const POINTS: u8 = 16;
 
 impl Leaderless {
-    /// The preference list of `key`: all replicas, in the order in which they follow the key on the ring. The first n store the
-    /// key, and the rest are its fallback replicas.
+    /// The preference list of `key`: all replicas, in the order in which they follow the key on the
+    /// ring. The first n store the key, and the rest are its fallback replicas.
     #[must_use]
     pub fn preference(&self, key: &Key) -> Vec<ReplicaId> {
         let start = fingerprint(key.as_bytes());
@@ -41,22 +42,23 @@ impl Leaderless {
         self.preference(key).into_iter().take(usize::from(self.copies)).collect()
     }
 
-    /// The fallback replicas of `key`, in order of preference. They keep hints when the key's own replicas do not answer.
+    /// The fallback replicas of `key`, in order of preference. They keep hints when the key's own
+    /// replicas do not answer.
     pub(crate) fn fallbacks(&self, key: &Key) -> impl Iterator<Item = ReplicaId> {
         self.preference(key).into_iter().skip(usize::from(self.copies))
     }
 }
 
-/// The position of `bytes` on the ring. It must be the same on every machine and in every release, because it decides where keys
-/// are stored.
+/// The position of `bytes` on the ring. It must be the same on every machine and in every release,
+/// because it decides where keys are stored.
 fn fingerprint(bytes: &[u8]) -> u64 {
     let mut fingerprint = Fingerprint::default();
     fingerprint.write(bytes);
     fingerprint.finish()
 }
 
-/// The 64-bit FNV-1a hash (Fowler, Noll & Vo), followed by Appleby's MurmurHash3 finaliser so that short inputs spread evenly,
-/// too.
+/// The 64-bit FNV-1a hash (Fowler, Noll & Vo), followed by Appleby's MurmurHash3 finaliser so that
+/// short inputs spread evenly, too.
 pub(crate) struct Fingerprint(u64);
 
 impl Default for Fingerprint {

@@ -1,18 +1,20 @@
-//! Defines the configuration, with one setting (policy) for each design decision. A scenario can change a single setting to show
-//! what that decision is for.
+//! Defines the configuration, with one setting (policy) for each design decision. A scenario can
+//! change a single setting to show what that decision is for.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use serde::Serialize;
 
-/// The configuration of Dynamo-style replication: each key has n replicas, a write waits for w of them, and a read waits for r.
+/// The configuration of Dynamo-style replication: each key has n replicas, a write waits for w of
+/// them, and a read waits for r.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Leaderless {
     /// The number of replicas in the cluster.
     pub replicas: u8,
     /// The replication factor n: how many replicas store each key.
     pub copies: u8,
-    /// The write quorum w: how many replicas of a key must store an update before it is acknowledged.
+    /// The write quorum w: how many replicas of a key must store an update before it is
+    /// acknowledged.
     pub write_quorum: u8,
     /// The read quorum r: how many replicas of a key must answer a read.
     pub read_quorum: u8,
@@ -20,9 +22,11 @@ pub struct Leaderless {
     pub versions: Versions,
     /// Which of two values wins if their versions have the same timestamp.
     pub ties: TieBreak,
-    /// Read repair: where a read writes the newest value that it has found, and whether it waits for that.
+    /// Read repair: where a read writes the newest value that it has found, and whether it waits
+    /// for that.
     pub write_back: WriteBack,
-    /// Hinted handoff: whether fallback replicas keep updates for unreachable replicas, and whether they count toward quorums.
+    /// Hinted handoff: whether fallback replicas keep updates for unreachable replicas, and whether
+    /// they count toward quorums.
     pub fallback: Fallback,
     /// Whether hints expire, or are kept until they are delivered.
     pub hints: HintExpiry,
@@ -36,19 +40,21 @@ pub struct Leaderless {
     pub agreement: Agreement,
     /// Whether operators can add and remove replicas.
     pub membership: Membership,
-    /// The maximum number of keys in one message of anti-entropy, of a recovery, or of a membership change.
+    /// The maximum number of keys in one message of anti-entropy, of a recovery, or of a membership
+    /// change.
     pub batch: u16,
-    /// The timeouts of a request, measured by its coordinator's clock. All requests share the same timers, so each request's age
-    /// is checked when a timer fires. With `None`, every pending request times out whenever a timer fires.
+    /// The timeouts of a request, measured by its coordinator's clock. All requests share the same
+    /// timers, so each request's age is checked when a timer fires. With `None`, every pending
+    /// request times out whenever a timer fires.
     pub patience: Option<Patience>,
     /// The safeguards that are switched on. Nodes always have all of them.
     pub safeguards: Safeguards,
 }
 
 impl Leaderless {
-    /// The linearizable multi-writer register of Attiya, Bar-Noy & Dolev (1995): both quorums are majorities, a write first
-    /// queries the highest version, and a read writes back to w replicas. Scenarios are described by how they differ from this
-    /// configuration.
+    /// The linearizable multi-writer register of Attiya, Bar-Noy & Dolev (1995): both quorums are
+    /// majorities, a write first queries the highest version, and a read writes back to w replicas.
+    /// Scenarios are described by how they differ from this configuration.
     #[must_use]
     pub const fn majority(replicas: u8) -> Self {
         Self {
@@ -78,7 +84,8 @@ impl Leaderless {
         self.safeguards.contain(safeguard)
     }
 
-    /// Checks that the configuration is usable: there are enough replicas for its quorums, and its policies are compatible.
+    /// Checks that the configuration is usable: there are enough replicas for its quorums, and its
+    /// policies are compatible.
     ///
     /// # Errors
     /// Returns the first setting that conflicts with the others.
@@ -151,7 +158,8 @@ impl Leaderless {
     }
 }
 
-/// The timeouts of a request, in ticks of its coordinator's clock. They affect latency, but not safety.
+/// The timeouts of a request, in ticks of its coordinator's clock. They affect latency, but not
+/// safety.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Patience {
     /// How long the coordinator waits for the key's replicas before it turns to fallback replicas.
@@ -179,25 +187,29 @@ fn spelt<T: Copy + PartialEq>(choices: &[(&str, T)], wanted: T) -> String {
 /// How a coordinator chooses the version of an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Versions {
-    /// The client's request number. This orders the writes correctly only if each key has a single writer.
+    /// The client's request number. This orders the writes correctly only if each key has a single
+    /// writer.
     SingleWriter,
-    /// One more than the highest version that a query of r replicas finds (Lynch & Shvartsman 1997).
+    /// One more than the highest version that a query of r replicas finds (Lynch & Shvartsman
+    /// 1997).
     Query,
     /// The coordinator's clock reading.
     WallClock,
-    /// The coordinator's clock reading, with commit wait (Corbett et al. 2012). The coordinator delays the acknowledgement until
-    /// its clock is more than `uncertainty` ticks past the version, so that every other clock has passed the version, too.
+    /// The coordinator's clock reading, with commit wait (Corbett et al. 2012). The coordinator
+    /// delays the acknowledgement until its clock is more than `uncertainty` ticks past the
+    /// version, so that every other clock has passed the version, too.
     CommitWait {
         /// The assumed bound on clock skew, in ticks.
         uncertainty: u64,
     },
-    /// A hybrid logical clock: the coordinator's clock reading, or just above the highest version that the coordinator has seen
-    /// if that is later (Kulkarni et al. 2014).
+    /// A hybrid logical clock: the coordinator's clock reading, or just above the highest version
+    /// that the coordinator has seen if that is later (Kulkarni et al. 2014).
     HybridClock,
-    /// A dot, which is the coordinator's id with a counter. Replicas keep all concurrent values as siblings (dotted version
-    /// vectors).
+    /// A dot, which is the coordinator's id with a counter. Replicas keep all concurrent values as
+    /// siblings (dotted version vectors).
     Siblings,
-    /// Like [`Self::HybridClock`], and in addition each client passes the time from its last reply on to its next coordinator.
+    /// Like [`Self::HybridClock`], and in addition each client passes the time from its last reply
+    /// on to its next coordinator.
     HybridClockWithToken,
 }
 
@@ -208,19 +220,23 @@ pub enum TieBreak {
     Author,
     /// The greater value.
     Value,
-    /// The value that reaches the replica later. Different replicas may then choose different winners.
+    /// The value that reaches the replica later. Different replicas may then choose different
+    /// winners.
     Arrival,
 }
 
-/// Read repair: where a read writes the newest value that it has found, and whether it waits for that.
+/// Read repair: where a read writes the newest value that it has found, and whether it waits for
+/// that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 #[doc(alias("read repair"))]
 pub enum WriteBack {
     /// A read writes nothing back.
     Nobody,
-    /// A read writes to the replicas that answered with an older value, and does not wait for them (background read repair).
+    /// A read writes to the replicas that answered with an older value, and does not wait for them
+    /// (background read repair).
     Asynchronous,
-    /// A read writes to the replicas that answered with an older value, and waits for them (blocking read repair).
+    /// A read writes to the replicas that answered with an older value, and waits for them
+    /// (blocking read repair).
     Contacted,
     /// A read writes to all replicas of the key, and waits for w of them.
     WriteQuorum,
@@ -228,9 +244,10 @@ pub enum WriteBack {
     UnlessUnanimous,
 }
 
-/// What fallback replicas do when a replica of a key does not answer (DeCandia et al. 2007, hinted handoff and sloppy quorums).
-/// The fallback replicas of a key are those that follow its n replicas on the ring. They keep an update as a hint, which names
-/// the replica that the update is meant for.
+/// What fallback replicas do when a replica of a key does not answer (DeCandia et al. 2007, hinted
+/// handoff and sloppy quorums). The fallback replicas of a key are those that follow its n replicas
+/// on the ring. They keep an update as a hint, which names the replica that the update is meant
+/// for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 #[doc(alias("sloppy quorum", "hinted handoff"))]
 pub enum Fallback {
@@ -240,7 +257,8 @@ pub enum Fallback {
     KeepsHints,
     /// Fallback replicas keep hints, and each hint counts toward w (a sloppy quorum).
     CountsForWrites,
-    /// Reads also query the fallback replicas, and count their answers toward r. Hints do not count toward w.
+    /// Reads also query the fallback replicas, and count their answers toward r. Hints do not count
+    /// toward w.
     CountsForReads,
 }
 
@@ -286,14 +304,16 @@ pub enum Deletion {
     Erased,
 }
 
-/// Which operations go through Paxos, which runs separately for each key (Rystsov 2018, CASPaxos). The other operations use plain
-/// quorum reads and writes.
+/// Which operations go through Paxos, which runs separately for each key (Rystsov 2018, CASPaxos).
+/// The other operations use plain quorum reads and writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum Agreement {
-    /// No operation uses Paxos. An addition or a compare-and-set reads and then writes, which is not atomic.
+    /// No operation uses Paxos. An addition or a compare-and-set reads and then writes, which is
+    /// not atomic.
     Nothing,
-    /// Additions, compare-and-sets and reads use Paxos, but plain writes and deletions bypass it. A plain write may be lost if it
-    /// is stored during a round of Paxos for the same key, even a round for a read.
+    /// Additions, compare-and-sets and reads use Paxos, but plain writes and deletions bypass it. A
+    /// plain write may be lost if it is stored during a round of Paxos for the same key, even a
+    /// round for a read.
     Conditional,
     /// Every operation uses Paxos.
     Everything,
@@ -304,7 +324,7 @@ pub enum Agreement {
 pub enum Membership {
     /// The membership is fixed, and the hash ring decides which replicas store each key.
     Configured,
-    /// Every member stores every key, and the first n replicas are the initial members. An operator adds or removes one member at
-    /// a time. Both w and r are a majority of the current members.
+    /// Every member stores every key, and the first n replicas are the initial members. An operator
+    /// adds or removes one member at a time. Both w and r are a majority of the current members.
     OneByOne,
 }

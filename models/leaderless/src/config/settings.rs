@@ -1,4 +1,5 @@
-//! Defines the names and help texts of the leaderless settings, for the command line, cluster files and reports.
+//! Defines the names and help texts of the leaderless settings, for the command line, cluster files
+//! and reports.
 
 use super::spelling::{versions, versions_spelt};
 use crate::{Leaderless, Senseless, Versions};
@@ -16,15 +17,16 @@ impl Configured for Leaderless {
             read_quorum: "r <N>" in 1..=16,
             /// How many replicas the cluster has. The default is n.
             replicas: "replicas <N>" in 1..=16,
-            /// How an update gets its version: single-writer, query, wall-clock, commit-wait=TICKS, hybrid-clock,
-            /// hybrid-clock-with-token or siblings.
+            /// How an update gets its version: single-writer, query, wall-clock, commit-wait=TICKS,
+            /// hybrid-clock, hybrid-clock-with-token or siblings.
             versions: "versions <RULE>",
             /// Which of two values wins if their versions have the same timestamp.
             ties: "ties <RULE>",
-            /// Read repair: to which replicas a read writes back the newest value that it has found.
+            /// Read repair: to which replicas a read writes back the newest value that it has
+            /// found.
             write_back: "write-back <WHAT>",
-            /// Hinted handoff: whether other replicas keep updates for unreachable replicas, and whether they count toward
-            /// quorums.
+            /// Hinted handoff: whether other replicas keep updates for unreachable replicas, and
+            /// whether they count toward quorums.
             fallback: "fallback <WHO>",
             /// Whether hints expire, or are kept until they are delivered.
             hints: "hints <WHEN>",
@@ -38,7 +40,8 @@ impl Configured for Leaderless {
             agreement: "agreement <WHICH>",
             /// Whether operators can add and remove replicas.
             membership: "membership <HOW>",
-            /// The maximum number of keys in one message of anti-entropy, of a recovery, or of a membership change.
+            /// The maximum number of keys in one message of anti-entropy, of a recovery, or of a
+            /// membership change.
             batch: "batch <N>" in 1..=65_535,
         ];
         Table::new(Self::majority, 3, settings).sizes(&["w", "r"]).fitting(|of| {

@@ -36,7 +36,8 @@ pub const MEMBERSHIPS: &[(&str, Membership)] = Membership::CHOICES;
 /// Parses a value of the setting `versions`, such as `query` or `commit-wait=5`.
 ///
 /// # Errors
-/// If `text` is not a valid value. The message lists the valid values, or says why the number of ticks is invalid.
+/// If `text` is not a valid value. The message lists the valid values, or says why the number of
+/// ticks is invalid.
 pub fn versions(text: &str) -> Result<Versions, String> {
     let choices = "one of single-writer, query, wall-clock, commit-wait=TICKS, hybrid-clock, hybrid-clock-with-token, siblings";
     match text.split_once('=') {

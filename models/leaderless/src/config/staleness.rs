@@ -1,17 +1,20 @@
-//! Calculates how often a read misses an update that was acknowledged before the read began, if quorums do not overlap and
-//! nothing is repaired (Bailis et al. 2012, probabilistically bounded staleness).
+//! Calculates how often a read misses an update that was acknowledged before the read began, if
+//! quorums do not overlap and nothing is repaired (Bailis et al. 2012, probabilistically bounded
+//! staleness).
 //!
 //! There are two models:
 //!
-//! 1. Each request reaches exactly as many replicas as its quorum needs, chosen uniformly at random. This gives the formula of
-//!    the literature.
-//! 2. A coordinator sends each request to all replicas of the key and uses the first answers, as this protocol does. An update
-//!    therefore keeps spreading after it is acknowledged. All message delays are drawn from the same exponential distribution,
-//!    and nothing else takes time. Each replica is equally likely to be the coordinator, and a coordinator's own answer always
-//!    comes first.
+//! 1. Each request reaches exactly as many replicas as its quorum needs, chosen uniformly at
+//!    random. This gives the formula of the literature.
+//! 2. A coordinator sends each request to all replicas of the key and uses the first answers, as
+//!    this protocol does. An update therefore keeps spreading after it is acknowledged. All message
+//!    delays are drawn from the same exponential distribution, and nothing else takes time. Each
+//!    replica is equally likely to be the coordinator, and a coordinator's own answer always comes
+//!    first.
 
-/// The probability that a read misses all of the last `updates` updates, if each request reaches its own random quorum and no
-/// other replica. A read misses one update with probability C(n − w, r) / C(n, r).
+/// The probability that a read misses all of the last `updates` updates, if each request reaches
+/// its own random quorum and no other replica. A read misses one update with probability C(n − w,
+/// r) / C(n, r).
 #[must_use]
 pub fn missed_by_quorums_at_random(copies: u8, write: u8, read: u8, updates: u8) -> f64 {
     let drawn = 0..read;
@@ -22,11 +25,12 @@ pub fn missed_by_quorums_at_random(copies: u8, write: u8, read: u8, updates: u8)
     missed.product::<f64>().powi(updates.into())
 }
 
-/// The probability that a read misses an update that was acknowledged `since` earlier, if requests go to all replicas and message
-/// delays are exponentially distributed. The unit of `since` is the mean message delay.
+/// The probability that a read misses an update that was acknowledged `since` earlier, if requests
+/// go to all replicas and message delays are exponentially distributed. The unit of `since` is the
+/// mean message delay.
 ///
-/// The result is exact: the exponential distribution is memoryless, so only the number of messages in flight matters, and not
-/// their age.
+/// The result is exact: the exponential distribution is memoryless, so only the number of messages
+/// in flight matters, and not their age.
 #[must_use]
 pub fn missed_where_all_are_asked(copies: u8, write: u8, read: u8, since: f64) -> f64 {
     let stays_under_way = (-since).exp();
@@ -35,8 +39,8 @@ pub fn missed_where_all_are_asked(copies: u8, write: u8, read: u8, since: f64) -
     for (lacked, share) in (0..).zip(at_acknowledgement) {
         for lacking in 1..=lacked {
             let share = share * binomial(lacked, lacking, stays_under_way);
-            // Each replica is equally likely to coordinate the read, and the read can miss the update only if its coordinator
-            // lacks it.
+            // Each replica is equally likely to coordinate the read, and the read can miss the
+            // update only if its coordinator lacks it.
             let coordinator_lacks = f64::from(lacking) / f64::from(copies);
             let others = Asked {
                 lacking: lacking - 1,
@@ -51,9 +55,9 @@ pub fn missed_where_all_are_asked(copies: u8, write: u8, read: u8, since: f64) -
     missed
 }
 
-/// For each k, the probability that k replicas still lack an update when the client gets its acknowledgement. `stores` messages
-/// are carrying the update to replicas, `acknowledgements` are on their way back, and the coordinator needs `wanted` more of
-/// those.
+/// For each k, the probability that k replicas still lack an update when the client gets its
+/// acknowledgement. `stores` messages are carrying the update to replicas, `acknowledgements` are
+/// on their way back, and the coordinator needs `wanted` more of those.
 fn lacking_when_acknowledged(stores: u8, acknowledgements: u8, wanted: u8) -> Vec<f64> {
     let mut chances = vec![0.0; usize::from(stores) + 1];
     if wanted == 0 {
@@ -77,8 +81,8 @@ fn lacking_when_acknowledged(stores: u8, acknowledgements: u8, wanted: u8) -> Ve
     chances
 }
 
-/// The binomial distribution: the probability that exactly `some` of `all` trials succeed, if each succeeds with probability
-/// `chance`.
+/// The binomial distribution: the probability that exactly `some` of `all` trials succeed, if each
+/// succeeds with probability `chance`.
 fn binomial(all: u8, some: u8, chance: f64) -> f64 {
     let choices = (0..some).map(|i| f64::from(all - i) / f64::from(i + 1)).product::<f64>();
     choices * chance.powi(some.into()) * (1.0 - chance).powi((all - some).into())
@@ -100,13 +104,15 @@ struct Asked {
 }
 
 impl Asked {
-    /// The probability that the read completes without finding the update. It is summed over which message arrives next.
+    /// The probability that the read completes without finding the update. It is summed over which
+    /// message arrives next.
     fn misses(self) -> f64 {
         let Self { lacking, holding, missing, finding, wanted } = self;
         if wanted == 0 {
             return 1.0;
         }
-        // Two messages are in flight to each replica that lacks the update: the update and the query.
+        // Two messages are in flight to each replica that lacks the update: the update and the
+        // query.
         let all = f64::from(2 * lacking + holding + missing + finding);
         let mut misses = 0.0;
         if lacking > 0 {

@@ -1,11 +1,13 @@
-//! Handles a request at its coordinator, which accepts the request, resends its messages, times it out, and replies to the client.
+//! Handles a request at its coordinator, which accepts the request, resends its messages, times it
+//! out, and replies to the client.
 //!
-//! A replica coordinates each request on the client's behalf. All protocols can therefore share one kind of client, and the model
-//! checker explores crashes of the coordinator.
+//! A replica coordinates each request on the client's behalf. All protocols can therefore share one
+//! kind of client, and the model checker explores crashes of the coordinator.
 //!
-//! Only the coordinator remembers its replies, so only the coordinator can detect a duplicate request. If another replica
-//! coordinated the duplicate of a write, the old value could overwrite a newer one. To prevent that, a node accepts a write only if
-//! the same node assigned the write's request number.
+//! Only the coordinator remembers its replies, so only the coordinator can detect a duplicate
+//! request. If another replica coordinated the duplicate of a write, the old value could overwrite
+//! a newer one. To prevent that, a node accepts a write only if the same node assigned the write's
+//! request number.
 
 use std::collections::BTreeMap;
 
@@ -23,23 +25,28 @@ impl Turn<'_> {
     /// Handles a client's request. This replica becomes the request's coordinator.
     ///
     /// # Core rule 2.1: On request
-    /// 1. Drop the request if it is in `pending`, or is older than the client's request in `answered`. If it is the request in
-    ///    `answered`, send the recorded reply again, and stop. Whenever the coordinator replies to a client, it saves the reply
-    ///    in `answered`, unless it has already answered a later request of that client.
-    /// 2. Refuse a membership change with `ChangeImpossible`. Refuse `Clear` and `Edit` with `Unsupported`.
-    /// 3. Start the query phase of any other request: add the request to `pending`, with `stage := Asking` and the arrival time
-    ///    `since := now`. If the request's `terms` have a causal context, the eventual reply carries that context.
-    /// 4. Send `Ask` to the other replicas of the key, and arm `Resend` and `Deadline`. If the coordinator is itself a replica of
-    ///    the key, it then counts its own register as an `Answer`.
+    /// 1. Drop the request if it is in `pending`, or is older than the client's request in
+    ///    `answered`. If it is the request in `answered`, send the recorded reply again, and stop.
+    ///    Whenever the coordinator replies to a client, it saves the reply in `answered`, unless it
+    ///    has already answered a later request of that client.
+    /// 2. Refuse a membership change with `ChangeImpossible`. Refuse `Clear` and `Edit` with
+    ///    `Unsupported`.
+    /// 3. Start the query phase of any other request: add the request to `pending`, with
+    ///    `stage := Asking` and the arrival time `since := now`. If the request's `terms` have a
+    ///    causal context, the eventual reply carries that context.
+    /// 4. Send `Ask` to the other replicas of the key, and arm `Resend` and `Deadline`. If the
+    ///    coordinator is itself a replica of the key, it then counts its own register as an
+    ///    `Answer`.
     ///
     /// # Other settings
-    /// - `n N`, `replicas N`: the cluster has `replicas` replicas, and a key is stored on the first n replicas of its preference
-    ///   list.
-    /// - `w N`, `r N`: the store phase waits for w replicas (rule 2.6), and the query phase waits for r replicas (rule 2.3). A
-    ///   request may override w and r, but the query phase of an update still waits for at least the configured r.
-    /// - `agreement everything`, `agreement conditional`: the coordinator of a new request (rule 2.1) starts Paxos (rule 6.1)
-    ///   instead of the query phase. With `everything` it does so for every operation, and with `conditional` for every operation
-    ///   except `Write` and `Delete`.
+    /// - `n N`, `replicas N`: the cluster has `replicas` replicas, and a key is stored on the first
+    ///   n replicas of its preference list.
+    /// - `w N`, `r N`: the store phase waits for w replicas (rule 2.6), and the query phase waits
+    ///   for r replicas (rule 2.3). A request may override w and r, but the query phase of an
+    ///   update still waits for at least the configured r.
+    /// - `agreement everything`, `agreement conditional`: the coordinator of a new request (rule
+    ///   2.1) starts Paxos (rule 6.1) instead of the query phase. With `everything` it does so for
+    ///   every operation, and with `conditional` for every operation except `Write` and `Delete`.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let author = Author { client, request: request.id };
         if self.is_duplicate(author) {
@@ -63,8 +70,9 @@ impl Turn<'_> {
     fn on_request_without_key(&mut self, author: Author, request: &Request) {
         let is_custom = matches!(request.operation, Operation::Custom(_));
         if request.operation.concerns_data() || is_custom {
-            // `Clear` cannot delete all keys, because keys are on different replicas and no replica knows them all.
-            // `Edit` changes a set or a text, and only the convergent (CRDT) protocol has these types.
+            // `Clear` cannot delete all keys, because keys are on different replicas and no replica
+            // knows them all. `Edit` changes a set or a text, and only the convergent (CRDT)
+            // protocol has these types.
             self.finish(author, Outcome::Refused(Refusal::Unsupported));
         } else {
             self.on_change(author, request);
@@ -94,7 +102,8 @@ impl Turn<'_> {
         }
     }
 
-    /// The value that a `Write` or `Delete` stores at once, if the settings choose its version without a query phase.
+    /// The value that a `Write` or `Delete` stores at once, if the settings choose its version
+    /// without a query phase.
     fn written_without_query(&self, operation: &Operation) -> Option<Option<Value>> {
         if self.policy.versions == Versions::Query {
             None
@@ -105,8 +114,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Returns whether the request is already pending or answered. If it is the client's last answered request, resends the
-    /// reply.
+    /// Returns whether the request is already pending or answered. If it is the client's last
+    /// answered request, resends the reply.
     fn is_duplicate(&mut self, author: Author) -> bool {
         if self.replica.pending.contains_key(&author) {
             return true;
@@ -123,7 +132,8 @@ impl Turn<'_> {
         true
     }
 
-    /// Records the request as in progress (`pending`), with any quorum sizes and causal context that the client has set for it.
+    /// Records the request as in progress (`pending`), with any quorum sizes and causal context
+    /// that the client has set for it.
     pub(crate) fn add_pending(&mut self, author: Author, request: &Request) {
         let (operation, terms) = (request.operation.clone(), request.terms.clone());
         let since = self.policy.patience.map(|_| self.now.monotonic);
@@ -131,27 +141,31 @@ impl Turn<'_> {
         self.replica.pending.insert(author, Pending { operation, terms, since, stage });
     }
 
-    /// The size of the write quorum for the request with the id `author`. A request may override the configured size.
+    /// The size of the write quorum for the request with the id `author`. A request may override
+    /// the configured size.
     pub(crate) fn write_quorum(&self, author: Author) -> u8 {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.write_quorum);
         said.unwrap_or_else(|| self.enough(self.policy.write_quorum))
     }
 
-    /// The size of the read quorum for the request with the id `author`. A request may override the configured size.
+    /// The size of the read quorum for the request with the id `author`. A request may override the
+    /// configured size.
     pub(crate) fn read_quorum(&self, author: Author) -> u8 {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.read_quorum);
         said.unwrap_or_else(|| self.enough(self.policy.read_quorum))
     }
 
-    /// Returns the client's causal context for `key`: the updates that the client has seen. The context comes from the request, or
-    /// else from the coordinator's own record for that client (`shown`).
+    /// Returns the client's causal context for `key`: the updates that the client has seen. The
+    /// context comes from the request, or else from the coordinator's own record for that client
+    /// (`shown`).
     pub(crate) fn known(&self, author: Author, key: &Key) -> Context {
         let said = self.replica.pending.get(&author).and_then(|of| of.terms.context.as_ref());
         let shown = || self.replica.shown.get(&(author.client, key.clone()));
         said.or_else(shown).cloned().unwrap_or_default()
     }
 
-    /// Adds `seen` to the client's causal context, so that the client's next write replaces those versions.
+    /// Adds `seen` to the client's causal context, so that the client's next write replaces those
+    /// versions.
     pub(crate) fn show(&mut self, author: Author, key: &Key, seen: &Context) {
         let pending = self.replica.pending.get_mut(&author);
         match pending.and_then(|pending| pending.terms.context.as_mut()) {
@@ -179,13 +193,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Ends the request: replies to the client, and records the reply in case the client repeats the request.
+    /// Ends the request: replies to the client, and records the reply in case the client repeats
+    /// the request.
     pub(crate) fn finish(&mut self, author: Author, outcome: Outcome) {
         let Author { client, request } = author;
         let context = self.replica.pending.remove(&author).and_then(|of| of.terms.context);
         let reply = Reply { request, outcome, token: self.token(), context };
-        // The client may have given up and sent a later request. Keep the later reply, since the client can only repeat that
-        // request.
+        // The client may have given up and sent a later request. Keep the later reply, since the
+        // client can only repeat that request.
         let answered = self.replica.answered.entry(client).or_insert_with(|| reply.clone());
         if answered.request < request {
             answered.clone_from(&reply);
@@ -198,18 +213,19 @@ impl Turn<'_> {
         Tag { author, incarnation, homes }
     }
 
-    /// Finds the pending request that an answer belongs to, by the answer's correlation id `tag`. A tag from before a restart or a
-    /// membership change matches no request.
+    /// Finds the pending request that an answer belongs to, by the answer's correlation id `tag`. A
+    /// tag from before a restart or a membership change matches no request.
     pub(crate) fn pending_for(&mut self, tag: Tag) -> Option<&mut Pending> {
         let is_asked = tag == self.tag(tag.author);
         self.replica.pending.get_mut(&tag.author).filter(|_| is_asked)
     }
 
-    /// Resends messages to the replicas that have not answered, because the network may have lost them.
+    /// Resends messages to the replicas that have not answered, because the network may have lost
+    /// them.
     ///
     /// # Core rule 2.7: On timer `Resend`
-    /// 1. For each request in `pending`, resend its current message, `Ask` or `Store`, to those replicas of the key that have not
-    ///    answered that message.
+    /// 1. For each request in `pending`, resend its current message, `Ask` or `Store`, to those
+    ///    replicas of the key that have not answered that message.
     /// 2. If any request is pending, arm `Resend` again.
     pub(crate) fn on_resend(&mut self) {
         for author in self.authors() {
@@ -252,7 +268,8 @@ impl Turn<'_> {
                 let register = register.clone();
                 (homes.difference(*accepted), Message::Propose { tag, key, register })
             }
-            // These stages belong to membership changes. The function `resend_transfer` resends their messages.
+            // These stages belong to membership changes. The function `resend_transfer` resends
+            // their messages.
             Stage::Gathering { .. } | Stage::Settling { .. } => return,
         };
         for home in silent.iter() {
@@ -260,21 +277,24 @@ impl Turn<'_> {
         }
     }
 
-    /// Ends the requests that have not reached their quorum in time. Nothing is rolled back: replicas that have stored an update
-    /// keep it.
+    /// Ends the requests that have not reached their quorum in time. Nothing is rolled back:
+    /// replicas that have stored an update keep it.
     ///
     /// # Core rule 2.8: On timer `Deadline`
-    /// 1. A request times out 1000 ticks after it arrived (`now ≥ since + 1000`). Reply to each such request, and remove it from
-    ///    `pending`. ABD would wait forever, but a client needs a reply even if no quorum is reachable.
-    /// 2. If an update times out in its store phase, the reply is `Indeterminate`, because some replicas may have stored the
-    ///    update. For any other request that times out, the reply is the refusal `Unavailable`.
+    /// 1. A request times out 1000 ticks after it arrived (`now ≥ since + 1000`). Reply to each
+    ///    such request, and remove it from `pending`. ABD would wait forever, but a client needs a
+    ///    reply even if no quorum is reachable.
+    /// 2. If an update times out in its store phase, the reply is `Indeterminate`, because some
+    ///    replicas may have stored the update. For any other request that times out, the reply is
+    ///    the refusal `Unavailable`.
     /// 3. If any request is still pending, arm `Deadline` again.
     ///
     /// # Other settings
-    /// - `partial failed`: if an update times out in its store phase (rule 2.8), the reply is the refusal `Unavailable` instead of
-    ///   `Indeterminate`. The update may nevertheless take effect.
-    /// - `agreement conditional`, `agreement everything`: the coordinator also resends unanswered `Prepare` and `Propose` messages
-    ///   (rule 2.7). A timeout in phase 2 of Paxos (`Accepting`) leads to the same reply as a timeout in the store phase (rule 2.8).
+    /// - `partial failed`: if an update times out in its store phase (rule 2.8), the reply is the
+    ///   refusal `Unavailable` instead of `Indeterminate`. The update may nevertheless take effect.
+    /// - `agreement conditional`, `agreement everything`: the coordinator also resends unanswered
+    ///   `Prepare` and `Propose` messages (rule 2.7). A timeout in phase 2 of Paxos (`Accepting`)
+    ///   leads to the same reply as a timeout in the store phase (rule 2.8).
     pub(crate) fn on_deadline(&mut self) {
         for author in self.authors_since(|patience| patience.deadline) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -301,15 +321,16 @@ impl Turn<'_> {
         }
     }
 
-    /// Returns the ids of the pending requests that have timed out. The function `patience` selects which of the configured
-    /// timeouts applies.
+    /// Returns the ids of the pending requests that have timed out. The function `patience` selects
+    /// which of the configured timeouts applies.
     pub(crate) fn authors_since(&self, patience: impl Fn(&Patience) -> u64) -> Vec<Author> {
         let given = self.policy.patience.as_ref().map_or(0, patience);
         let due = self.replica.pending.iter().filter(|(_, of)| self.is_due(of.since, given));
         due.map(|(author, _)| *author).collect()
     }
 
-    /// Whether at least `given` ticks have passed since the time `since`. A request without a start time is always due.
+    /// Whether at least `given` ticks have passed since the time `since`. A request without a start
+    /// time is always due.
     pub(crate) fn is_due(&self, since: Option<Timestamp>, given: u64) -> bool {
         since.is_none_or(|since| since.0.saturating_add(given) <= self.now.monotonic.0)
     }

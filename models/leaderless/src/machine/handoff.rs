@@ -1,6 +1,6 @@
-//! Implements hinted handoff (DeCandia et al. 2007, §4.6). If a replica of a key does not answer, a fallback replica keeps the
-//! update as a *hint*, and delivers it later. The replica that a hint is meant for is the hint's *owner*. Identifiers call a
-//! fallback replica a stand-in.
+//! Implements hinted handoff (DeCandia et al. 2007, §4.6). If a replica of a key does not answer, a
+//! fallback replica keeps the update as a *hint*, and delivers it later. The replica that a hint is
+//! meant for is the hint's *owner*. Identifiers call a fallback replica a stand-in.
 
 use super::step::Turn;
 use crate::{
@@ -17,26 +17,32 @@ impl Leaderless {
 }
 
 impl Turn<'_> {
-    /// Contacts fallback replicas for each request that some replicas of its key have not answered in time.
+    /// Contacts fallback replicas for each request that some replicas of its key have not answered
+    /// in time.
     ///
     /// # Rule 4.3: On timer `Fallback`
-    /// 1. This rule applies to the requests that have waited for the fallback timeout: `now ≥ since + 200`, where 200 ticks is the
-    ///    default of `fallback`.
-    /// 2. Send hints for each overdue request that is in its store phase and waits for w replicas. A replica of the key is
-    ///    *missing* if it is in neither `holders` nor `hinted`. Pair the missing replicas, in order of id, with the key's
-    ///    fallback replicas, in the order of the preference list. Send `Keep` to each paired fallback replica, and name the
-    ///    missing replica as `owner`. If the coordinator is itself that fallback replica, it keeps the hint directly.
-    /// 3. For each entry of `owed` that has waited for the fallback timeout, send hints as in step 2. Then remove the entry, so
-    ///    that its hints are sent only once.
+    /// 1. This rule applies to the requests that have waited for the fallback timeout:
+    ///    `now ≥ since + 200`, where 200 ticks is the default of `fallback`.
+    /// 2. Send hints for each overdue request that is in its store phase and waits for w replicas.
+    ///    A replica of the key is *missing* if it is in neither `holders` nor `hinted`. Pair the
+    ///    missing replicas, in order of id, with the key's fallback replicas, in the order of the
+    ///    preference list. Send `Keep` to each paired fallback replica, and name the missing
+    ///    replica as `owner`. If the coordinator is itself that fallback replica, it keeps the hint
+    ///    directly.
+    /// 3. For each entry of `owed` that has waited for the fallback timeout, send hints as in
+    ///    step 2. Then remove the entry, so that its hints are sent only once.
     /// 4. If `pending` or `owed` is not empty, arm `Fallback` again.
     ///
     /// # Other settings
-    /// - `fallback keeps-hints`: every request also arms the timer `Fallback`, which starts hinted handoff (rule 4.3).
-    /// - `fallback counts-for-writes`: hinted handoff works as with `keeps-hints`. In addition, the coordinator counts a replica
-    ///   toward the write quorum w if a fallback replica keeps a hint for it (rule 2.6). This is a sloppy quorum.
-    /// - `fallback counts-for-reads`: hinted handoff works as with `keeps-hints`. In addition, if a request is still in its query
-    ///   phase after the fallback timeout, the coordinator sends `Ask` to the fallback replicas (rule 4.3). They answer with their
-    ///   hints, and these answers count toward the read quorum r (rule 2.3).
+    /// - `fallback keeps-hints`: every request also arms the timer `Fallback`, which starts hinted
+    ///   handoff (rule 4.3).
+    /// - `fallback counts-for-writes`: hinted handoff works as with `keeps-hints`. In addition, the
+    ///   coordinator counts a replica toward the write quorum w if a fallback replica keeps a hint
+    ///   for it (rule 2.6). This is a sloppy quorum.
+    /// - `fallback counts-for-reads`: hinted handoff works as with `keeps-hints`. In addition, if a
+    ///   request is still in its query phase after the fallback timeout, the coordinator sends
+    ///   `Ask` to the fallback replicas (rule 4.3). They answer with their hints, and these answers
+    ///   count toward the read quorum r (rule 2.3).
     pub(crate) fn on_fallback(&mut self) {
         for author in self.authors_since(|patience| patience.fallback) {
             let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
@@ -52,7 +58,8 @@ impl Turn<'_> {
                 Stage::Asking { .. } if self.policy.reads_from_stand_ins() => {
                     self.ask_fallbacks(author, &key);
                 }
-                // Fallback replicas cannot help in these stages, which need answers from the key's own replicas.
+                // Fallback replicas cannot help in these stages, which need answers from the key's
+                // own replicas.
                 Stage::Storing { .. }
                 | Stage::Asking { .. }
                 | Stage::Preparing { .. }
@@ -67,8 +74,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Records in `owed` that an acknowledged update may still need hints. Only the replicas in `stored` are known to have the
-    /// update. The key's other replicas may be down, and the coordinator does not resend the update to them.
+    /// Records in `owed` that an acknowledged update may still need hints. Only the replicas in
+    /// `stored` are known to have the update. The key's other replicas may be down, and the
+    /// coordinator does not resend the update to them.
     pub(crate) fn owe(
         &mut self,
         author: Author,
@@ -85,7 +93,8 @@ impl Turn<'_> {
         self.replica.owed.insert(author, Owed { key, register, homes, since });
     }
 
-    /// Handles an acknowledgement that arrives after the client got its reply: the replica `from` no longer needs a hint.
+    /// Handles an acknowledgement that arrives after the client got its reply: the replica `from`
+    /// no longer needs a hint.
     pub(crate) fn note_owed(&mut self, from: ReplicaId, tag: Tag) {
         let is_asked = tag == self.tag(tag.author);
         let Some(owed) = self.replica.owed.get_mut(&tag.author).filter(|_| is_asked) else {
@@ -97,8 +106,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Sends hints for the acknowledged updates that some replicas have not confirmed in time (`owed`). Each hint is sent only
-    /// once, so that the entries do not pile up. If the message is lost, read repair or anti-entropy has to deliver the update.
+    /// Sends hints for the acknowledged updates that some replicas have not confirmed in time
+    /// (`owed`). Each hint is sent only once, so that the entries do not pile up. If the message is
+    /// lost, read repair or anti-entropy has to deliver the update.
     fn send_owed_hints(&mut self) {
         let given = self.policy.patience.map_or(0, |patience| patience.fallback);
         for (author, owed) in std::mem::take(&mut self.replica.owed) {
@@ -158,8 +168,9 @@ impl Turn<'_> {
     /// Keeps a hint for a replica that has not answered the coordinator.
     ///
     /// # Rule 4.4: On message `Keep`, if `m.owner` is a replica of the key and the receiver is not
-    /// 1. Keep `m.register` as a hint for `m.owner`. If `hints` already has an entry for that replica and key, merge the two, so
-    ///    that the newer version wins (rule 1.2). Persist if the entry has changed.
+    /// 1. Keep `m.register` as a hint for `m.owner`. If `hints` already has an entry for that
+    ///    replica and key, merge the two, so that the newer version wins (rule 1.2). Persist if the
+    ///    entry has changed.
     /// 2. Arm `Handoff`, and answer `Kept`.
     pub(crate) fn on_keep(
         &mut self,
@@ -171,8 +182,8 @@ impl Turn<'_> {
     ) {
         let homes = self.homes(key);
         if homes.contains(self.me) || !homes.contains(owner) {
-            // ignored: the hint's owner does not store the key, or this replica does, so the sender must have a different
-            // configuration.
+            // ignored: the hint's owner does not store the key, or this replica does, so the sender
+            // must have a different configuration.
             return;
         }
         self.keep(owner, key, register);
@@ -182,7 +193,8 @@ impl Turn<'_> {
     /// Handles a fallback replica's confirmation that it keeps the update for `owner`.
     ///
     /// # Rule 4.5: On message `Kept`, while the request is `Storing` the versions that the message names
-    /// 1. Add `m.owner` to the request's set `hinted`. Reply to the client if the write quorum is now complete (rule 2.6).
+    /// 1. Add `m.owner` to the request's set `hinted`. Reply to the client if the write quorum is
+    ///    now complete (rule 2.6).
     pub(crate) fn on_kept(&mut self, tag: Tag, owner: ReplicaId, versions: &[Version]) {
         self.count_as_kept(tag, owner, versions);
     }
@@ -191,7 +203,8 @@ impl Turn<'_> {
         let Some(Pending { stage: Stage::Storing { register, hinted, .. }, .. }) =
             self.pending_for(tag)
         else {
-            // ignored: this confirmation is late, because the request is no longer in its store phase.
+            // ignored: this confirmation is late, because the request is no longer in its store
+            // phase.
             return;
         };
         if register.versions() == versions && owner.0 < ReplicaSet::CAPACITY {
@@ -236,8 +249,8 @@ impl Turn<'_> {
         hints.map(|(hint, register)| (hint.clone(), register.clone())).collect()
     }
 
-    /// Returns the replica to deliver `hint` to. This is the replica that the hint is meant for, unless a model-checking scenario
-    /// has switched that rule off to show why it is needed.
+    /// Returns the replica to deliver `hint` to. This is the replica that the hint is meant for,
+    /// unless a model-checking scenario has switched that rule off to show why it is needed.
     fn receiver(&self, hint: &Hint) -> ReplicaId {
         if self.policy.has(Safeguard::HintsGoToTheirOwner) {
             return hint.owner;
@@ -266,12 +279,14 @@ impl Turn<'_> {
     /// Drops a hint once the replica that it was meant for has stored the update.
     ///
     /// # Rule 4.8: On message `HandedOver`
-    /// 1. If the hint for the sender and `m.key` still has exactly `m.versions`, drop the hint, and persist. A hint with other
-    ///    versions has changed in the meantime, and still has to be delivered.
+    /// 1. If the hint for the sender and `m.key` still has exactly `m.versions`, drop the hint, and
+    ///    persist. A hint with other versions has changed in the meantime, and still has to be
+    ///    delivered.
     pub(crate) fn on_handed_over(&mut self, from: ReplicaId, key: &Key, versions: &[Version]) {
         for (hint, register) in self.hints() {
             let is_meant = hint.key == *key && self.receiver(&hint) == from;
-            // If the hint has changed since it was sent, keep it: its owner does not have the newer version yet.
+            // If the hint has changed since it was sent, keep it: its owner does not have the newer
+            // version yet.
             if is_meant && register.versions() == versions {
                 self.drop_hint(&hint);
             }
@@ -284,8 +299,8 @@ impl Turn<'_> {
     /// 1. Drop all hints, and persist.
     ///
     /// # Other settings
-    /// - `hints expire`: whenever a replica arms `Handoff`, for a new hint or at startup, it also arms `ExpireHints`. When
-    ///   `ExpireHints` fires, the replica drops all its hints (rule 4.9).
+    /// - `hints expire`: whenever a replica arms `Handoff`, for a new hint or at startup, it also
+    ///   arms `ExpireHints`. When `ExpireHints` fires, the replica drops all its hints (rule 4.9).
     pub(crate) fn on_expire_hints(&mut self) {
         if self.policy.hints == HintExpiry::Never {
             return;

@@ -1,11 +1,14 @@
-//! Recovers a replica whose disk may have lost synced data, for example after a restore from a backup (Liskov & Cowling 2012,
-//! *Viewstamped Replication Revisited*, §4.3). The code calls the recovering state `doubt`.
+//! Recovers a replica whose disk may have lost synced data, for example after a restore from a
+//! backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the
+//! recovering state `doubt`.
 //!
-//! A replica with such a disk may have lost updates that it acknowledged, and Paxos ballots that it promised. While it recovers, it
-//! stores new updates, but answers no queries. The recovery has two steps:
+//! A replica with such a disk may have lost updates that it acknowledged, and Paxos ballots that it
+//! promised. While it recovers, it stores new updates, but answers no queries. The recovery has two
+//! steps:
 //!
-//! 1. Every other replica stops counting the recovering replica's earlier acknowledgements. From then on, every acknowledged
-//!    update is also stored on another replica, unless the write quorum is 1.
+//! 1. Every other replica stops counting the recovering replica's earlier acknowledgements. From
+//!    then on, every acknowledged update is also stored on another replica, unless the write quorum
+//!    is 1.
 //! 2. The recovering replica copies the data of all other replicas, one range of keys at a time.
 
 use super::agreement::rank;
@@ -14,12 +17,12 @@ use crate::{Durable, Leaderless, Message, Pending, Piece, Recovery, Safeguard, S
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet, Version};
 
 impl Leaderless {
-    /// Returns the durable state with which to start a recovery, or `None` if no recovery is needed. See
-    /// [`holdfast_contract::protocol::Protocol::doubting`].
+    /// Returns the durable state with which to start a recovery, or `None` if no recovery is
+    /// needed. See [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostRegistersRecovered);
-        // The restart counter (`incarnation`) on the disk may be outdated. Raise it above all its earlier values, so that answers
-        // to messages from before the data loss are ignored.
+        // The restart counter (`incarnation`) on the disk may be outdated. Raise it above all its
+        // earlier values, so that answers to messages from before the data loss are ignored.
         let incarnation = durable.incarnation.saturating_add(1).max(nonce);
         doubts.then(|| Durable { doubt: Some(nonce), incarnation, ..durable.clone() })
     }
@@ -30,13 +33,15 @@ impl Turn<'_> {
         ReplicaSet::first(self.policy.replicas).without(self.me)
     }
 
-    /// If this replica is recovering, sends its current request, `Disregard` or `Recover`, to the replicas that have not answered
-    /// it.
+    /// If this replica is recovering, sends its current request, `Disregard` or `Recover`, to the
+    /// replicas that have not answered it.
     ///
     /// # Rule 3.1: *Recover*
-    /// 1. Send `Disregard` with the nonce to each other replica that has not yet answered `Disregarded`.
-    /// 2. Once all have answered, send `Recover` to each other replica that has not yet sent the current range. The message has
-    ///    the nonce and `recovery.after`, which is empty for the first range.
+    /// 1. Send `Disregard` with the nonce to each other replica that has not yet answered
+    ///    `Disregarded`.
+    /// 2. Once all have answered, send `Recover` to each other replica that has not yet sent the
+    ///    current range. The message has the nonce and `recovery.after`, which is empty for the
+    ///    first range.
     /// 3. Arm `Resend`. While the replica is recovering, that timer runs this rule again.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
@@ -53,19 +58,21 @@ impl Turn<'_> {
         self.effects.arm.push(Timer::Resend);
     }
 
-    /// Stops relying on the acknowledgements and Paxos promises of a replica that may have lost them.
+    /// Stops relying on the acknowledgements and Paxos promises of a replica that may have lost
+    /// them.
     ///
     /// # Rule 3.2: On message `Disregard`
-    /// 1. In every entry of `pending` and `reaping`, remove the sender from the sets of replicas that have stored, promised or
-    ///    accepted. Also stop counting the request's hints (clear `hinted`), because any of them may have been on the sender's
-    ///    disk. An `Answer` from the sender still counts, because it was correct when it was sent.
+    /// 1. In every entry of `pending` and `reaping`, remove the sender from the sets of replicas
+    ///    that have stored, promised or accepted. Also stop counting the request's hints (clear
+    ///    `hinted`), because any of them may have been on the sender's disk. An `Answer` from the
+    ///    sender still counts, because it was correct when it was sent.
     /// 2. Answer `Disregarded` with the same nonce.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for Pending { stage, .. } in self.replica.pending.values_mut() {
             match stage {
                 Stage::Storing { holders, hinted, .. } => {
-                    // Stop counting all hints. `hinted` does not record where each hint is kept, so any of them may have been on
-                    // the lost disk.
+                    // Stop counting all hints. `hinted` does not record where each hint is kept, so
+                    // any of them may have been on the lost disk.
                     (*holders, *hinted) = (holders.without(from), ReplicaSet::EMPTY);
                 }
                 Stage::Preparing { promises, .. } => drop(promises.remove(&from)),
@@ -82,7 +89,8 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.3: On message `Disregarded`, with the nonce of the current recovery
-    /// 1. Add the sender to `recovery.disregarding`. If all other replicas have now answered, *recover*.
+    /// 1. Add the sender to `recovery.disregarding`. If all other replicas have now answered,
+    ///    *recover*.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
@@ -97,10 +105,11 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.4: On message `Recover`
-    /// 1. Collect a batch of up to `batch` keys that follow `m.after`, in key order. Set the batch's `last` to the last of these
-    ///    keys, or leave `last` empty if this replica has no further key.
-    /// 2. Answer `Recovered` with the batch, `m.nonce` and `m.after`. Include the ballots in `promised` for the keys in the
-    ///    batch's range.
+    /// 1. Collect a batch of up to `batch` keys that follow `m.after`, in key order. Set the
+    ///    batch's `last` to the last of these keys, or leave `last` empty if this replica has no
+    ///    further key.
+    /// 2. Answer `Recovered` with the batch, `m.nonce` and `m.after`. Include the ballots in
+    ///    `promised` for the keys in the batch's range.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, after: Option<Key>) {
         let piece = self.piece(after.as_ref());
         let promised = self.replica.durable.promised.after(after.as_ref());
@@ -110,17 +119,18 @@ impl Turn<'_> {
         self.send(from, Message::Recovered { nonce, after, piece, promised });
     }
 
-    /// Handles the data that another replica has sent for the key range that is being recovered. Once all other replicas have
-    /// answered, the recovery moves to the next range.
+    /// Handles the data that another replica has sent for the key range that is being recovered.
+    /// Once all other replicas have answered, the recovery moves to the next range.
     ///
     /// # Rule 3.5: On message `Recovered`, with the nonce and the range of the current recovery
     /// 1. Record the sender's batch in `recovery.pieces`. For each ballot in `m.promised`, set
-    ///    `promised[key] := max(promised[key], ballot)`. Persist. Stop unless all other replicas have sent a batch.
-    /// 2. Let `end` be the smallest `last` of the batches, or the end of the key space if every `last` is empty. *Hold* each
-    ///    received register up to and including the key `end`, but skip keys that this replica is not a replica of. Clear
-    ///    `recovery.pieces`.
-    /// 3. If every `last` is empty, the recovery is complete: clear `doubt`, and persist. Otherwise set `recovery.after := end`,
-    ///    and *recover*.
+    ///    `promised[key] := max(promised[key], ballot)`. Persist. Stop unless all other replicas
+    ///    have sent a batch.
+    /// 2. Let `end` be the smallest `last` of the batches, or the end of the key space if every
+    ///    `last` is empty. *Hold* each received register up to and including the key `end`, but
+    ///    skip keys that this replica is not a replica of. Clear `recovery.pieces`.
+    /// 3. If every `last` is empty, the recovery is complete: clear `doubt`, and persist. Otherwise
+    ///    set `recovery.after := end`, and *recover*.
     pub(crate) fn on_recovered(
         &mut self,
         from: ReplicaId,

@@ -1,13 +1,16 @@
-//! Changes the membership, by adding or removing one replica at a time (Lynch & Shvartsman 2002, RAMBO). If the membership can
-//! change, every member stores every key. Identifiers call the members `homes`.
+//! Changes the membership, by adding or removing one replica at a time (Lynch & Shvartsman 2002,
+//! RAMBO). If the membership can change, every member stores every key. Identifiers call the
+//! members `homes`.
 //!
-//! Coordinators learn of a new membership at different times. That is safe for one change, because any majority of the old
-//! members overlaps any majority of the new members if the two sets differ by one replica. After two changes, the majorities may
-//! be disjoint. The next change therefore waits until the current change is *settled*: no coordinator can reach a quorum with the
-//! old membership, and a majority of the new members has the old members' data.
+//! Coordinators learn of a new membership at different times. That is safe for one change, because
+//! any majority of the old members overlaps any majority of the new members if the two sets differ
+//! by one replica. After two changes, the majorities may be disjoint. The next change therefore
+//! waits until the current change is *settled*: no coordinator can reach a quorum with the old
+//! membership, and a majority of the new members has the old members' data.
 //!
-//! RAMBO agrees on each change by Paxos. Here one fixed replica manages the membership, like Riak's claimant. While that replica
-//! is down, reads and writes continue, and only membership changes have to wait.
+//! RAMBO agrees on each change by Paxos. Here one fixed replica manages the membership, like Riak's
+//! claimant. While that replica is down, reads and writes continue, and only membership changes
+//! have to wait.
 
 use super::step::Turn;
 use crate::{
@@ -17,12 +20,13 @@ use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Request, majority,
 };
 
-/// The replica that manages the membership, whether or not it is a member itself. Operators send their membership changes to it.
+/// The replica that manages the membership, whether or not it is a member itself. Operators send
+/// their membership changes to it.
 pub const KEEPER: ReplicaId = ReplicaId(0);
 
 impl Leaderless {
-    /// The initial members. The set is empty if the membership is fixed, because consistent hashing then decides which replicas
-    /// store each key.
+    /// The initial members. The set is empty if the membership is fixed, because consistent hashing
+    /// then decides which replicas store each key.
     pub(crate) const fn first_homes(&self) -> ReplicaSet {
         match self.membership {
             Membership::Configured => ReplicaSet::EMPTY,
@@ -30,7 +34,8 @@ impl Leaderless {
         }
     }
 
-    /// The size of a quorum: `configured` if the membership is fixed, and otherwise a majority of the members `homes`.
+    /// The size of a quorum: `configured` if the membership is fixed, and otherwise a majority of
+    /// the members `homes`.
     pub(crate) fn enough(&self, configured: u8, homes: ReplicaSet) -> u8 {
         match self.membership {
             Membership::Configured => configured,
@@ -42,8 +47,8 @@ impl Leaderless {
 }
 
 impl Durable {
-    /// Whether the membership `homes` is valid, and newer than the one that this replica knows. A valid membership is not empty,
-    /// and contains only replicas that exist.
+    /// Whether the membership `homes` is valid, and newer than the one that this replica knows. A
+    /// valid membership is not empty, and contains only replicas that exist.
     pub(crate) fn is_news(&self, policy: &Leaderless, homes: Homes) -> bool {
         let exist = homes.members.is_subset(ReplicaSet::first(policy.replicas));
         policy.membership == Membership::OneByOne
@@ -62,31 +67,34 @@ impl Turn<'_> {
         }
     }
 
-    /// The size of a quorum: `configured` if the membership is fixed, and otherwise a majority of the current members.
+    /// The size of a quorum: `configured` if the membership is fixed, and otherwise a majority of
+    /// the current members.
     pub(crate) fn enough(&self, configured: u8) -> u8 {
         self.policy.enough(configured, self.replica.durable.homes.members)
     }
 
-    /// Handles an operator's request to add or remove a member. Repeating the request resumes a change whose data transfer is
-    /// unfinished.
+    /// Handles an operator's request to add or remove a member. Repeating the request resumes a
+    /// change whose data transfer is unfinished.
     ///
     /// # Rule 7.1: Change the membership
-    /// 1. Refuse with `ChangeImpossible` if the replica to add is not in the configuration, or if no member would be left. Only
-    ///    replica 0 manages the membership, so any other replica refuses the remaining requests with `NotLeader`.
-    /// 2. If the members are already the requested ones, skip the later steps. Reply `Done` if the data transfer to these
-    ///    members has finished (`unsettled` is empty). Otherwise restart the transfer: send `Gather` for the first range of keys to
-    ///    the old and the new members.
+    /// 1. Refuse with `ChangeImpossible` if the replica to add is not in the configuration, or if
+    ///    no member would be left. Only replica 0 manages the membership, so any other replica
+    ///    refuses the remaining requests with `NotLeader`.
+    /// 2. If the members are already the requested ones, skip the later steps. Reply `Done` if the
+    ///    data transfer to these members has finished (`unsettled` is empty). Otherwise restart the
+    ///    transfer: send `Gather` for the first range of keys to the old and the new members.
     /// 3. If `unsettled` is set, refuse with `ChangeUnderWay`.
-    /// 4. Remember the old members in `unsettled`. Switch to the new members (rule 7.6), and increment the membership's number
-    ///    (`changes := changes + 1`). Start the data transfer: send `Gather` for the first range of keys to both the old and the
-    ///    new members.
+    /// 4. Remember the old members in `unsettled`. Switch to the new members (rule 7.6), and
+    ///    increment the membership's number (`changes := changes + 1`). Start the data transfer:
+    ///    send `Gather` for the first range of keys to both the old and the new members.
     ///
     /// # Other settings
-    /// - `membership one-by-one`: members can be added and removed one at a time. The members (`homes`) store every key, and are
-    ///   initially the first n replicas. Both quorums are majorities of the members. A request to change the membership is executed
-    ///   (rule 7.1) instead of refused (rule 2.1). Each `Ask`, `Store`, `Gather` and `Settle` carries the sender's membership in
-    ///   its tag. If that membership is newer, the receiver adopts it (rule 7.6) before it handles the message. If it is older, the
-    ///   receiver only answers `Outdated`.
+    /// - `membership one-by-one`: members can be added and removed one at a time. The members
+    ///   (`homes`) store every key, and are initially the first n replicas. Both quorums are
+    ///   majorities of the members. A request to change the membership is executed (rule 7.1)
+    ///   instead of refused (rule 2.1). Each `Ask`, `Store`, `Gather` and `Settle` carries the
+    ///   sender's membership in its tag. If that membership is newer, the receiver adopts it (rule
+    ///   7.6) before it handles the message. If it is older, the receiver only answers `Outdated`.
     pub(crate) fn on_change(&mut self, author: Author, request: &Request) {
         let wanted = match self.wanted_homes(&request.operation) {
             Ok(wanted) => wanted,
@@ -150,7 +158,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Restarts the current phase of a request with the new members. Answers under the old membership no longer count.
+    /// Restarts the current phase of a request with the new members. Answers under the old
+    /// membership no longer count.
     fn start_again(&mut self, author: Author) {
         let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author).cloned()
         else {
@@ -165,15 +174,17 @@ impl Turn<'_> {
             (Stage::Gathering { .. } | Stage::Settling { .. }, _) => {
                 self.gather(author, operation, None);
             }
-            // The Paxos stages cannot occur here, because a configuration with Paxos has a fixed membership.
+            // The Paxos stages cannot occur here, because a configuration with Paxos has a fixed
+            // membership.
             (Stage::Preparing { .. } | Stage::Accepting { .. }, _)
             | (Stage::Asking { .. } | Stage::Storing { .. }, None) => {}
         }
     }
 
-    /// Compares the sender's membership in `tag` with this replica's, and returns whether the message may be handled. A newer
-    /// membership is adopted. If the sender's membership is older, this replica only answers `Outdated`, because a normal answer
-    /// might complete a quorum of the old members.
+    /// Compares the sender's membership in `tag` with this replica's, and returns whether the
+    /// message may be handled. A newer membership is adopted. If the sender's membership is older,
+    /// this replica only answers `Outdated`, because a normal answer might complete a quorum of the
+    /// old members.
     pub(crate) fn is_current(&mut self, from: ReplicaId, tag: Tag) -> bool {
         let durable = &self.replica.durable;
         let homes = durable.homes;
@@ -191,8 +202,9 @@ impl Turn<'_> {
     /// Adopts a newer membership that another replica has reported.
     ///
     /// # Rule 7.6: On message `Outdated`, with a newer membership
-    /// 1. Adopt the membership: set `homes := m.homes`, and persist. Restart the current stage of each pending request with the
-    ///    new members, and discard the answers that the stage has collected.
+    /// 1. Adopt the membership: set `homes := m.homes`, and persist. Restart the current stage of
+    ///    each pending request with the new members, and discard the answers that the stage has
+    ///    collected.
     pub(crate) fn on_outdated(&mut self, homes: Homes) {
         if self.replica.durable.is_news(self.policy, homes) {
             self.adopt(homes);

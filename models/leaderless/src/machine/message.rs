@@ -1,7 +1,8 @@
-//! Defines the messages between replicas. A *register* in these messages is a key's value with its version.
+//! Defines the messages between replicas. A *register* in these messages is a key's value with its
+//! version.
 //!
-//! In this overview, "replica" is a replica of the key, "fallback" is a replica that keeps hints, and "manager" is the replica
-//! that manages the membership (`KEEPER`).
+//! In this overview, "replica" is a replica of the key, "fallback" is a replica that keeps hints,
+//! and "manager" is the replica that manages the membership (`KEEPER`).
 //!
 //! ```text
 //! query phase   coordinator --Ask-->         replica      send me your register for this key
@@ -56,7 +57,8 @@ pub enum Message {
     Answer {
         /// The request's id (tag), copied from the `Ask`.
         tag: Tag,
-        /// The sender's value and version. The register is empty if the sender stores nothing for the key.
+        /// The sender's value and version. The register is empty if the sender stores nothing for
+        /// the key.
         register: Register,
     },
     /// The coordinator asks a replica to store a register, unless the replica has a newer version.
@@ -75,14 +77,16 @@ pub enum Message {
         /// The versions that this message acknowledges, copied from the `Store`.
         versions: Vec<Version>,
     },
-    /// Read repair or anti-entropy sends a register to a replica that may be stale. Unlike `Store`, it is not acknowledged.
+    /// Read repair or anti-entropy sends a register to a replica that may be stale. Unlike `Store`,
+    /// it is not acknowledged.
     Repair {
         /// The key to repair.
         key: Key,
         /// The value to store, with its version.
         register: Register,
     },
-    /// The coordinator asks a fallback replica to keep an update as a hint for `owner`, which has not answered.
+    /// The coordinator asks a fallback replica to keep an update as a hint for `owner`, which has
+    /// not answered.
     Keep {
         /// Identifies the client's request. The answer repeats this tag.
         tag: Tag,
@@ -116,14 +120,16 @@ pub enum Message {
         /// The versions that this message acknowledges, copied from the `HandOver`.
         versions: Vec<Version>,
     },
-    /// The coordinator of a deletion announces that all replicas of the key have stored the tombstone, so they can drop it.
+    /// The coordinator of a deletion announces that all replicas of the key have stored the
+    /// tombstone, so they can drop it.
     Reap {
         /// The deleted key.
         key: Key,
         /// The version of the tombstone.
         version: Version,
     },
-    /// Anti-entropy: a replica sends digests of consecutive key ranges, which the receiver compares with its own.
+    /// Anti-entropy: a replica sends digests of consecutive key ranges, which the receiver compares
+    /// with its own.
     Compare {
         /// The first range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
@@ -139,7 +145,8 @@ pub enum Message {
         /// The sender's keys in the range, each with its versions.
         versions: Vec<(Key, Vec<Version>)>,
     },
-    /// Anti-entropy: a replica asks for the receiver's values and versions of these keys, which come back as `Repair`.
+    /// Anti-entropy: a replica asks for the receiver's values and versions of these keys, which
+    /// come back as `Repair`.
     Fetch {
         /// The keys whose versions differ.
         keys: Vec<Key>,
@@ -153,7 +160,8 @@ pub enum Message {
         /// The coordinator's ballot.
         ballot: Version,
     },
-    /// A replica answers `Prepare` with its promise, and with the value that it has accepted before.
+    /// A replica answers `Prepare` with its promise, and with the value that it has accepted
+    /// before.
     Promise {
         /// The request's id (tag), copied from the `Prepare`.
         tag: Tag,
@@ -162,7 +170,8 @@ pub enum Message {
         /// The value that the sender has accepted before, with its version.
         register: Register,
     },
-    /// Paxos phase 2: the coordinator asks a replica to accept a value, unless the replica has promised a higher ballot.
+    /// Paxos phase 2: the coordinator asks a replica to accept a value, unless the replica has
+    /// promised a higher ballot.
     Propose {
         /// Identifies the client's request. The answer repeats this tag.
         tag: Tag,
@@ -187,8 +196,9 @@ pub enum Message {
         /// The higher ballot that the sender has promised.
         promised: Version,
     },
-    /// During a membership change, replica 0, which manages the membership, asks the old and the new members for their data in a
-    /// range of keys. The message's `tag` announces the new membership.
+    /// During a membership change, replica 0, which manages the membership, asks the old and the
+    /// new members for their data in a range of keys. The message's `tag` announces the new
+    /// membership.
     Gather {
         /// Identifies the membership change, and carries the new membership.
         tag: Tag,
@@ -204,7 +214,8 @@ pub enum Message {
         /// A batch of the sender's keys, with their values and versions.
         piece: Piece,
     },
-    /// During a membership change, replica 0 asks a member of the new membership to store data that was read from the old members.
+    /// During a membership change, replica 0 asks a member of the new membership to store data that
+    /// was read from the old members.
     Settle {
         /// Identifies the membership change.
         tag: Tag,
@@ -218,26 +229,28 @@ pub enum Message {
         /// The last key of the stored range, or `None` if the range extends to the end.
         last: Option<Key>,
     },
-    /// A replica rejects a message whose tag has an outdated membership, and sends the newer membership to the coordinator.
+    /// A replica rejects a message whose tag has an outdated membership, and sends the newer
+    /// membership to the coordinator.
     Outdated {
         /// The newest membership that the sender knows.
         homes: Homes,
     },
-    /// A recovering replica asks another replica to stop counting its earlier acknowledgements. The number is the nonce of the
-    /// recovery.
+    /// A recovering replica asks another replica to stop counting its earlier acknowledgements. The
+    /// number is the nonce of the recovery.
     Disregard(u64),
-    /// A replica confirms that it no longer counts a recovering replica's earlier acknowledgements. The number is the nonce from
-    /// `Disregard`.
+    /// A replica confirms that it no longer counts a recovering replica's earlier acknowledgements.
+    /// The number is the nonce from `Disregard`.
     Disregarded(u64),
-    /// A recovering replica asks for the receiver's data in a range of keys. It does so only after all other replicas have
-    /// confirmed `Disregard`.
+    /// A recovering replica asks for the receiver's data in a range of keys. It does so only after
+    /// all other replicas have confirmed `Disregard`.
     Recover {
         /// The nonce of the sender's recovery.
         nonce: u64,
         /// The range starts after this key, or at the first key if this is `None`.
         after: Option<Key>,
     },
-    /// A replica answers `Recover` with its data and its promised Paxos ballots in the requested range of keys.
+    /// A replica answers `Recover` with its data and its promised Paxos ballots in the requested
+    /// range of keys.
     Recovered {
         /// The number that identifies the recovery, copied from the `Recover`.
         nonce: u64,
@@ -253,9 +266,11 @@ pub enum Message {
 /// One range of keys in a `Compare` message, with a digest of the sender's versions in that range.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Part {
-    /// The last key of the range, or `None` if the range extends to the end. The range starts where the previous part ends.
+    /// The last key of the range, or `None` if the range extends to the end. The range starts where
+    /// the previous part ends.
     pub last: Option<Key>,
-    /// The number of keys that the sender has in the range, counting only keys that the receiver is a replica of, too.
+    /// The number of keys that the sender has in the range, counting only keys that the receiver is
+    /// a replica of, too.
     pub keys: u64,
     /// A hash of the sender's keys in the range and of their versions.
     pub digest: u64,

@@ -1,5 +1,5 @@
-//! Defines the state machine: its state, its messages, and a handler for each input. Nodes compile only this module and the
-//! configuration.
+//! Defines the state machine: its state, its messages, and a handler for each input. Nodes compile
+//! only this module and the configuration.
 
 pub(crate) mod state;
 pub(crate) mod message;

@@ -1,12 +1,13 @@
-//! Detects obsolete messages, which their receiver will never act on. The model checker need not distinguish states that differ
-//! only in such messages, so it has fewer states to explore.
+//! Detects obsolete messages, which their receiver will never act on. The model checker need not
+//! distinguish states that differ only in such messages, so it has fewer states to explore.
 
 use crate::{
     Deletion, Leaderless, Message, Pending, Register, Replica, Safeguard, Stage, Tag, TieBreak,
 };
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
-/// Whether `receiver` will ignore `message` in every possible future. See [`holdfast_contract::protocol::Protocol::is_obsolete`].
+/// Whether `receiver` will ignore `message` in every possible future. See
+/// [`holdfast_contract::protocol::Protocol::is_obsolete`].
 pub(crate) fn is_obsolete(
     policy: &Leaderless,
     message: &Message,
@@ -22,8 +23,9 @@ pub(crate) fn is_obsolete(
             | Stage::Gathering { .. }
             | Stage::Settling { .. } => true,
         }),
-        // A coordinator still counts `Stored` after it has replied to the client in two cases: it waits to garbage-collect a
-        // tombstone, or it may still have to send hints for the update (`owed`).
+        // A coordinator still counts `Stored` after it has replied to the client in two cases: it
+        // waits to garbage-collect a tombstone, or it may still have to send hints for the update
+        // (`owed`).
         Message::Stored { tag, .. } => {
             policy.deletion != Deletion::ReapedEverywhere
                 && !receiver.owed.contains_key(&tag.author)
@@ -65,13 +67,15 @@ pub(crate) fn is_obsolete(
         Message::Disregarded(nonce) | Message::Recovered { nonce, .. } => {
             receiver.durable.doubt != Some(*nonce)
         }
-        // Other messages are never treated as obsolete. That is always safe, so a new kind of message needs no arm here.
+        // Other messages are never treated as obsolete. That is always safe, so a new kind of
+        // message needs no arm here.
         _ => false,
     }
 }
 
-/// Whether `receiver` will never need an answer with the correlation id `tag`. That is so if the tag is from before a restart or a
-/// membership change, if the request has ended, or if `is_counted` finds that the request's stage has already counted this answer.
+/// Whether `receiver` will never need an answer with the correlation id `tag`. That is so if the
+/// tag is from before a restart or a membership change, if the request has ended, or if
+/// `is_counted` finds that the request's stage has already counted this answer.
 fn is_past(
     policy: &Leaderless,
     tag: Tag,
@@ -95,7 +99,8 @@ fn is_past(
     }
 }
 
-/// Whether replica `from`'s Paxos promise for `ballot` has already been counted, or is no longer needed.
+/// Whether replica `from`'s Paxos promise for `ballot` has already been counted, or is no longer
+/// needed.
 fn has_promised(stage: &Stage, from: ReplicaId, ballot: Version) -> bool {
     match stage {
         Stage::Preparing { promises, ballot: own } => {
@@ -109,8 +114,9 @@ fn has_promised(stage: &Stage, from: ReplicaId, ballot: Version) -> bool {
     }
 }
 
-/// Whether a membership change needs no more data. While it still gathers, even a repeated answer can complete its quorum, because a
-/// concurrent request may settle the change, and the new members then count instead of the old ones.
+/// Whether a membership change needs no more data. While it still gathers, even a repeated answer
+/// can complete its quorum, because a concurrent request may settle the change, and the new members
+/// then count instead of the old ones.
 const fn has_gathered(stage: &Stage) -> bool {
     match stage {
         Stage::Settling { piece, .. } => piece.last.is_none(),
@@ -122,7 +128,8 @@ const fn has_gathered(stage: &Stage) -> bool {
     }
 }
 
-/// Whether a membership change has already counted that replica `from` stored the key range that ends at `last`.
+/// Whether a membership change has already counted that replica `from` stored the key range that
+/// ends at `last`.
 fn has_settled(stage: &Stage, from: ReplicaId, last: &Option<Key>) -> bool {
     match stage {
         Stage::Settling { piece, holders } => piece.last == *last && holders.contains(from),
@@ -134,12 +141,14 @@ fn has_settled(stage: &Stage, from: ReplicaId, last: &Option<Key>) -> bool {
     }
 }
 
-/// Whether `receiver` already stores the version in `register` or a newer one, and will never drop it or go back to an older one.
+/// Whether `receiver` already stores the version in `register` or a newer one, and will never drop
+/// it or go back to an older one.
 fn is_known(policy: &Leaderless, key: &Key, register: &Register, receiver: &Replica) -> bool {
     let keeps =
         policy.deletion == Deletion::Tombstone && policy.has(Safeguard::OlderContentsIgnored);
     let held = receiver.durable.registers.get(key);
-    // If the later arrival wins a tie, a rival can replace the version, and the version can then replace that rival.
+    // If the later arrival wins a tie, a rival can replace the version, and the version can then
+    // replace that rival.
     keeps
         && policy.ties != TieBreak::Arrival
         && held.is_some_and(|held| policy.merge(held, register) == *held)

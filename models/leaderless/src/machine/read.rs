@@ -1,4 +1,5 @@
-//! Implements the query phase of reads and updates: the coordinator asks all replicas of the key, and waits for a read quorum.
+//! Implements the query phase of reads and updates: the coordinator asks all replicas of the key,
+//! and waits for a read quorum.
 
 use std::collections::BTreeMap;
 
@@ -34,7 +35,8 @@ impl Turn<'_> {
     /// Answers a coordinator's query.
     ///
     /// # Core rule 2.2: On message `Ask`
-    /// 1. Send `Answer` back, with `m.tag` and this replica's register of the key, which may be empty.
+    /// 1. Send `Answer` back, with `m.tag` and this replica's register of the key, which may be
+    ///    empty.
     pub(crate) fn on_ask(&mut self, from: ReplicaId, tag: Tag, key: &Key) {
         if !self.is_current(from, tag) {
             return;
@@ -46,20 +48,23 @@ impl Turn<'_> {
     /// Handles a replica's answer in the query phase.
     ///
     /// # Core rule 2.3: On message `Answer`, while the request is `Asking`
-    /// 1. Record the answer, unless this sender has answered before. Stop if fewer than r replicas of the key have answered.
-    ///    Otherwise let `found` be the newest register among the answers, and take the first of the following steps that applies.
-    /// 2. If the request is a read, the outcome is `Found` with the value of `found`, or without a value if `found` is empty or a
-    ///    tombstone. If `found` is empty, reply at once, since there is nothing to write back. Otherwise *store* `found`, even if
-    ///    all answers agree.
-    /// 3. If `found` has this request's id as its `author`, an earlier attempt of the request has already written the update.
-    ///    *Store* `found` unchanged, so that the update does not get a second version. The outcome is `Done`. For `Take` it is
-    ///    `Indeterminate`, because the value that was taken is no longer known.
+    /// 1. Record the answer, unless this sender has answered before. Stop if fewer than r replicas
+    ///    of the key have answered. Otherwise let `found` be the newest register among the answers,
+    ///    and take the first of the following steps that applies.
+    /// 2. If the request is a read, the outcome is `Found` with the value of `found`, or without a
+    ///    value if `found` is empty or a tombstone. If `found` is empty, reply at once, since there
+    ///    is nothing to write back. Otherwise *store* `found`, even if all answers agree.
+    /// 3. If `found` has this request's id as its `author`, an earlier attempt of the request has
+    ///    already written the update. *Store* `found` unchanged, so that the update does not get a
+    ///    second version. The outcome is `Done`. For `Take` it is `Indeterminate`, because the
+    ///    value that was taken is no longer known.
     /// 4. If the request is a `Take` and `found` has no value, reply at once with an empty `Found`.
-    /// 5. Otherwise *store* a new version. `Write` stores its value, and `Delete` and `Take` store a tombstone. The outcome is
-    ///    `Done`, except that `Take` returns `Found` with the value of `found`. The new version has `time := found.time + 1`,
-    ///    where an empty register has the time 0. It also has `tick := incarnation`, this request as `author`, and the
-    ///    coordinator as `origin`. Unlike in ABD, the version includes the incarnation, so that a restarted coordinator never
-    ///    issues the same version again.
+    /// 5. Otherwise *store* a new version. `Write` stores its value, and `Delete` and `Take` store
+    ///    a tombstone. The outcome is `Done`, except that `Take` returns `Found` with the value of
+    ///    `found`. The new version has `time := found.time + 1`, where an empty register has the
+    ///    time 0. It also has `tick := incarnation`, this request as `author`, and the coordinator
+    ///    as `origin`. Unlike in ABD, the version includes the incarnation, so that a restarted
+    ///    coordinator never issues the same version again.
     pub(crate) fn on_answer(&mut self, from: ReplicaId, tag: Tag, register: Register) {
         let Some(Pending { stage: Stage::Asking { answers }, .. }) = self.pending_for(tag) else {
             // ignored: this answer is late, because the request's query phase is already over.
@@ -69,7 +74,8 @@ impl Turn<'_> {
         self.consider(tag.author);
     }
 
-    /// Ends the query phase if a read quorum has answered, and continues with the read or the update.
+    /// Ends the query phase if a read quorum has answered, and continues with the read or the
+    /// update.
     fn consider(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Asking { answers }, .. }) =
             self.replica.pending.get(&author)
@@ -79,8 +85,8 @@ impl Turn<'_> {
         let Some(key) = operation.key() else { return };
         let homes = self.homes(key);
         let counts = |id: &&ReplicaId| self.policy.reads_from_stand_ins() || homes.contains(**id);
-        // An update waits for at least the configured read quorum. With fewer answers it could get too low a version, and be
-        // lost.
+        // An update waits for at least the configured read quorum. With fewer answers it could get
+        // too low a version, and be lost.
         let quorum = if operation.is_update() {
             self.read_quorum(author).max(self.enough(self.policy.read_quorum))
         } else {
@@ -104,14 +110,15 @@ impl Turn<'_> {
         }
     }
 
-    /// Merges the answers of several replicas for one key. The result has the newest version, or all concurrent versions if
-    /// siblings are kept.
+    /// Merges the answers of several replicas for one key. The result has the newest version, or
+    /// all concurrent versions if siblings are kept.
     pub(crate) fn merged(&self, registers: &BTreeMap<ReplicaId, Register>) -> Register {
         let nothing = Register::default();
         registers.values().fold(nothing, |all, register| self.policy.merge(&all, register))
     }
 
-    /// Continues an update after its query phase, in which `found` was the newest value and version.
+    /// Continues an update after its query phase, in which `found` was the newest value and
+    /// version.
     fn update(&mut self, author: Author, operation: Operation, key: &Key, found: &Register) {
         let wanted = Wanted::Homes(self.write_quorum(author));
         if let Some(outcome) = self.earlier_outcome(author, &operation, found) {
@@ -127,8 +134,9 @@ impl Turn<'_> {
         }
     }
 
-    /// The outcome of a repeated update, if `found` shows that an earlier attempt has already applied it. Once another update has
-    /// overwritten the key, the earlier attempt can no longer be detected, and the result is `None`.
+    /// The outcome of a repeated update, if `found` shows that an earlier attempt has already
+    /// applied it. Once another update has overwritten the key, the earlier attempt can no longer
+    /// be detected, and the result is `None`.
     pub(crate) fn earlier_outcome(
         &self,
         author: Author,
@@ -145,11 +153,13 @@ impl Turn<'_> {
             Operation::Add { .. } => {
                 cell.value.as_ref().and_then(Value::as_number).map(Outcome::Counted)
             }
-            // If the earlier attempt stored no value, it failed on an absent key and changed nothing, so the request can run again.
+            // If the earlier attempt stored no value, it failed on an absent key and changed
+            // nothing, so the request can run again.
             Operation::CompareAndSet { .. } => {
                 cell.value.is_some().then_some(Outcome::Swapped(true))
             }
-            // The earlier attempt left only a tombstone, so the value that it took is no longer known.
+            // The earlier attempt left only a tombstone, so the value that it took is no longer
+            // known.
             Operation::Take { .. } => Some(Outcome::Indeterminate),
             Operation::Read { .. }
             | Operation::AddReplica(_)
@@ -162,7 +172,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Computes what `operation` writes and returns if the key's current value and version are `found`.
+    /// Computes what `operation` writes and returns if the key's current value and version are
+    /// `found`.
     pub(crate) fn change(&self, operation: &Operation, found: &Register) -> Change {
         let values = found.values();
         match operation {

@@ -1,5 +1,6 @@
-//! Transfers the data after a membership change. Replica 0, which manages the membership, reads the data of the old members and
-//! writes it to the new members. It does so one range of keys at a time, so that messages have a bounded size.
+//! Transfers the data after a membership change. Replica 0, which manages the membership, reads the
+//! data of the old members and writes it to the new members. It does so one range of keys at a
+//! time, so that messages have a bounded size.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +11,8 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Durable {
-    /// Returns the old members, whose data the unfinished membership change transfers. If no change is in progress, returns the
-    /// current members.
+    /// Returns the old members, whose data the unfinished membership change transfers. If no change
+    /// is in progress, returns the current members.
     fn before(&self) -> ReplicaSet {
         self.unsettled.unwrap_or(self.homes.members)
     }
@@ -27,9 +28,9 @@ impl Piece {
 }
 
 impl Turn<'_> {
-    /// Asks the old and the new members for their data in the key range that starts after `after`. A member that answers has
-    /// adopted the new membership. So once a majority of the old members has answered, no coordinator can reach a quorum with the
-    /// old membership.
+    /// Asks the old and the new members for their data in the key range that starts after `after`.
+    /// A member that answers has adopted the new membership. So once a majority of the old members
+    /// has answered, no coordinator can reach a quorum with the old membership.
     pub(crate) fn gather(&mut self, author: Author, operation: Operation, after: Option<Key>) {
         let asked = self.replica.durable.before().union(self.replica.durable.homes.members);
         let mut pieces = BTreeMap::new();
@@ -44,8 +45,8 @@ impl Turn<'_> {
         self.spread_if_gathered(author);
     }
 
-    /// Returns the next batch of this replica's data, starting after the key `after`. It has up to `batch` keys, so that it fits
-    /// into one message.
+    /// Returns the next batch of this replica's data, starting after the key `after`. It has up to
+    /// `batch` keys, so that it fits into one message.
     pub(crate) fn piece(&self, after: Option<&Key>) -> Piece {
         let range = (after.cloned(), self.last_of(usize::from(self.policy.batch), after));
         let within = self.within(&range);
@@ -53,11 +54,12 @@ impl Turn<'_> {
         Piece { registers, last: range.1 }
     }
 
-    /// Whether a data transfer message may be handled. The configuration must allow membership changes, and the sender's
-    /// membership, which `tag` carries, must not be outdated.
+    /// Whether a data transfer message may be handled. The configuration must allow membership
+    /// changes, and the sender's membership, which `tag` carries, must not be outdated.
     fn accepts_transfer(&mut self, from: ReplicaId, tag: Tag) -> bool {
         match self.policy.membership {
-            // ignored: the membership is fixed here, so the sender must have a different configuration.
+            // ignored: the membership is fixed here, so the sender must have a different
+            // configuration.
             Membership::Configured => false,
             Membership::OneByOne => self.is_current(from, tag),
         }
@@ -77,11 +79,13 @@ impl Turn<'_> {
     /// Handles the data that a member has sent for the current key range of a membership change.
     ///
     /// # Rule 7.3: On message `Gathered`, for the current range
-    /// 1. Record the sender's batch. Once a majority of the old members has answered, merge all batches. The batches may end at
-    ///    different keys, so the merged batch ends at the smallest of their last keys (`last`, if it is not empty).
-    /// 2. A new member whose own batch already equals the merged batch counts as having stored it. If this replica is a new
-    ///    member, it *holds* each merged register, and counts itself, too. Send the merged batch as `Settle` to the remaining new
-    ///    members. Then check whether a majority has stored the range (rule 7.5).
+    /// 1. Record the sender's batch. Once a majority of the old members has answered, merge all
+    ///    batches. The batches may end at different keys, so the merged batch ends at the smallest
+    ///    of their last keys (`last`, if it is not empty).
+    /// 2. A new member whose own batch already equals the merged batch counts as having stored it.
+    ///    If this replica is a new member, it *holds* each merged register, and counts itself, too.
+    ///    Send the merged batch as `Settle` to the remaining new members. Then check whether a
+    ///    majority has stored the range (rule 7.5).
     pub(crate) fn on_gathered(
         &mut self,
         from: ReplicaId,
@@ -94,7 +98,8 @@ impl Turn<'_> {
                 pieces.entry(from).or_insert(piece);
                 self.spread_if_gathered(tag.author);
             }
-            // ignored: this batch is late, because the membership change no longer waits for data of its key range.
+            // ignored: this batch is late, because the membership change no longer waits for data
+            // of its key range.
             Some(
                 Stage::Gathering { .. }
                 | Stage::Settling { .. }
@@ -107,7 +112,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Once a majority of the old members has answered, sends their merged data to the new members that may lack some of it.
+    /// Once a majority of the old members has answered, sends their merged data to the new members
+    /// that may lack some of it.
     fn spread_if_gathered(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Gathering { pieces, .. }, .. }) =
             self.replica.pending.get(&author)
@@ -139,8 +145,8 @@ impl Turn<'_> {
         self.next_range_if_stored(author);
     }
 
-    /// Merges the batches of keys that several replicas have sent. The batches may end at different keys, so the result ends where
-    /// the shortest one ends.
+    /// Merges the batches of keys that several replicas have sent. The batches may end at different
+    /// keys, so the result ends where the shortest one ends.
     pub(crate) fn together(&self, pieces: &BTreeMap<ReplicaId, Piece>) -> Piece {
         let last = pieces.values().filter_map(|piece| piece.last.clone()).min();
         let told = pieces.values().flat_map(|piece| piece.up_to(last.as_ref()).registers);
@@ -169,20 +175,22 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles a new member's acknowledgement during a membership change. The member has stored the current range of keys.
+    /// Handles a new member's acknowledgement during a membership change. The member has stored the
+    /// current range of keys.
     ///
     /// # Rule 7.5: On message `Settled`, for the current range
-    /// 1. Record that the sender has stored the current key range. Once a majority of the new members has done so, send `Gather`
-    ///    for the next range.
-    /// 2. If that was the last key range, the membership change is complete: clear `unsettled`, persist, and reply `Done` to the
-    ///    operator.
+    /// 1. Record that the sender has stored the current key range. Once a majority of the new
+    ///    members has done so, send `Gather` for the next range.
+    /// 2. If that was the last key range, the membership change is complete: clear `unsettled`,
+    ///    persist, and reply `Done` to the operator.
     pub(crate) fn on_settled(&mut self, from: ReplicaId, tag: Tag, until: &Option<Key>) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Settling { piece, holders }) if piece.last == *until => {
                 *holders = holders.with(from);
                 self.next_range_if_stored(tag.author);
             }
-            // ignored: this acknowledgement is late, because the membership change no longer waits for its key range.
+            // ignored: this acknowledgement is late, because the membership change no longer waits
+            // for its key range.
             Some(
                 Stage::Settling { .. }
                 | Stage::Gathering { .. }
@@ -195,8 +203,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Moves the data transfer to the next key range once a majority of the new members has stored the current one. After the last
-    /// range, completes the membership change.
+    /// Moves the data transfer to the next key range once a majority of the new members has stored
+    /// the current one. After the last range, completes the membership change.
     fn next_range_if_stored(&mut self, author: Author) {
         let Some(Pending { operation, stage: Stage::Settling { piece, holders }, .. }) =
             self.replica.pending.get(&author)
@@ -222,7 +230,8 @@ impl Turn<'_> {
         self.finish(author, Outcome::Done);
     }
 
-    /// Resends the `Gather` or `Settle` of a membership change to the members that have not answered it.
+    /// Resends the `Gather` or `Settle` of a membership change to the members that have not
+    /// answered it.
     pub(crate) fn resend_transfer(&mut self, author: Author, stage: &Stage) {
         let durable = &self.replica.durable;
         let members = durable.homes.members;
@@ -237,7 +246,8 @@ impl Turn<'_> {
                 let (tag, piece) = (self.tag(author), piece.clone());
                 (members.difference(*holders), Message::Settle { tag, piece })
             }
-            // These stages belong to requests for a single key. The function `ask_again` resends their messages.
+            // These stages belong to requests for a single key. The function `ask_again` resends
+            // their messages.
             Stage::Asking { .. }
             | Stage::Storing { .. }
             | Stage::Preparing { .. }

@@ -1,7 +1,8 @@
-//! Defines the state of a replica: its data, the requests that it coordinates, and the part that it persists.
+//! Defines the state of a replica: its data, the requests that it coordinates, and the part that it
+//! persists.
 //!
-//! In identifiers, the *homes* of a key are the n replicas that store the key, and `doubt` is the recovery from a loss of synced
-//! data.
+//! In identifiers, the *homes* of a key are the n replicas that store the key, and `doubt` is the
+//! recovery from a loss of synced data.
 
 use std::collections::BTreeMap;
 
@@ -22,20 +23,23 @@ pub struct Cell {
     pub value: Option<Value>,
 }
 
-/// What a replica stores for one key: the newest version with its value (a cell), or all concurrent cells if siblings are kept.
+/// What a replica stores for one key: the newest version with its value (a cell), or all concurrent
+/// cells if siblings are kept.
 ///
-/// With siblings, each update has an id (a dot), which consists of its coordinator and a counter. `seen` contains the ids of all
-/// current cells, and of the cells that have been replaced.
+/// With siblings, each update has an id (a dot), which consists of its coordinator and a counter.
+/// `seen` contains the ids of all current cells, and of the cells that have been replaced.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Register {
-    /// The key's versions with their values, sorted by version. There is at most one, unless siblings are kept.
-    pub cells: Vec<Cell>,
-    /// The causal context: the ids (dots) of the updates in `cells`, and of all updates that they replaced. It is empty unless
+    /// The key's versions with their values, sorted by version. There is at most one, unless
     /// siblings are kept.
+    pub cells: Vec<Cell>,
+    /// The causal context: the ids (dots) of the updates in `cells`, and of all updates that they
+    /// replaced. It is empty unless siblings are kept.
     pub seen: Context,
 }
 
-/// Identifies a hint, which is an update that a fallback replica keeps for an unreachable replica of the key.
+/// Identifies a hint, which is an update that a fallback replica keeps for an unreachable replica
+/// of the key.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Hint {
     /// The replica that the update is meant for.
@@ -44,19 +48,21 @@ pub struct Hint {
     pub key: Key,
 }
 
-/// The cluster's members, with a version number. With the setting `membership one-by-one`, each member stores all keys.
+/// The cluster's members, with a version number. With the setting `membership one-by-one`, each
+/// member stores all keys.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct Homes {
-    /// The number of membership changes so far. Of two memberships, the one with the higher number is newer.
+    /// The number of membership changes so far. Of two memberships, the one with the higher number
+    /// is newer.
     pub changes: u64,
     /// The members. The set is empty if the configuration fixes the replicas of each key.
     pub members: ReplicaSet,
 }
 
-/// A batch of consecutive keys with their values and versions. Replicas transfer data in such batches during a recovery or a
-/// membership change.
+/// A batch of consecutive keys with their values and versions. Replicas transfer data in such
+/// batches during a recovery or a membership change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Piece {
     /// The keys in ascending order, each with its value and version.
@@ -70,24 +76,26 @@ pub struct Piece {
 pub struct Durable {
     /// The register of each key that this replica stores.
     pub registers: Map<Key, Register>,
-    /// The updates that this replica keeps, as a fallback replica, for replicas that did not answer (hinted handoff).
+    /// The updates that this replica keeps, as a fallback replica, for replicas that did not answer
+    /// (hinted handoff).
     pub hints: Map<Hint, Register>,
-    /// For each key, the counter of the last dot that this replica has issued. Used only with siblings.
+    /// For each key, the counter of the last dot that this replica has issued. Used only with
+    /// siblings.
     pub issued: Map<Key, u64>,
     /// For each key, the highest Paxos ballot that this replica has promised.
     pub promised: Map<Key, Version>,
-    /// The highest (time, counter) of the hybrid logical clock that this replica has issued or seen. Paxos uses the time to
-    /// choose ballots.
+    /// The highest (time, counter) of the hybrid logical clock that this replica has issued or
+    /// seen. Paxos uses the time to choose ballots.
     pub clock: (u64, u64),
     /// A counter that grows with each restart of this replica.
     pub incarnation: u64,
     /// The newest membership that this replica knows.
     pub homes: Homes,
-    /// The previous members, while the data transfer of a membership change is unfinished. Only replica 0, which manages the
-    /// membership, sets this field.
+    /// The previous members, while the data transfer of a membership change is unfinished. Only
+    /// replica 0, which manages the membership, sets this field.
     pub unsettled: Option<ReplicaSet>,
-    /// The nonce of the current recovery, or none if the replica is not recovering. A replica recovers if its disk may have lost
-    /// data or Paxos promises.
+    /// The nonce of the current recovery, or none if the replica is not recovering. A replica
+    /// recovers if its disk may have lost data or Paxos promises.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
@@ -101,16 +109,17 @@ pub struct Replica {
     pub pending: BTreeMap<Author, Pending>,
     /// The last reply to each client, which is sent again if the client repeats its request.
     pub answered: BTreeMap<ClientId, Reply>,
-    /// For each client and key, the causal context of the values that the client has read or written here. Used only with
-    /// siblings.
+    /// For each client and key, the causal context of the values that the client has read or
+    /// written here. Used only with siblings.
     pub shown: BTreeMap<(ClientId, Key), Context>,
-    /// The deletions that this replica coordinated, and whose tombstones some replicas have yet to store. Used only with the
-    /// setting `deletion reaped-everywhere`.
+    /// The deletions that this replica coordinated, and whose tombstones some replicas have yet to
+    /// store. Used only with the setting `deletion reaped-everywhere`.
     pub reaping: BTreeMap<Key, Reaping>,
-    /// The acknowledged updates that some replicas of the key have yet to store. If those replicas do not answer in time, the
-    /// coordinator sends hints to fallback replicas.
+    /// The acknowledged updates that some replicas of the key have yet to store. If those replicas
+    /// do not answer in time, the coordinator sends hints to fallback replicas.
     pub owed: BTreeMap<Author, Owed>,
-    /// The last key of the previous anti-entropy round. The next round starts after it, or at the first key if it is empty.
+    /// The last key of the previous anti-entropy round. The next round starts after it, or at the
+    /// first key if it is empty.
     pub compared: Option<Key>,
     /// How far the current recovery has come.
     pub recovery: Recovery,
@@ -119,7 +128,8 @@ pub struct Replica {
 /// The progress of a replica that is recovering from a loss of synced data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// The replicas that have confirmed that they no longer count this replica's earlier acknowledgements.
+    /// The replicas that have confirmed that they no longer count this replica's earlier
+    /// acknowledgements.
     pub disregarding: ReplicaSet,
     /// The range that is being copied starts after this key, or at the first key if this is `None`.
     pub after: Option<Key>,
@@ -132,10 +142,12 @@ pub struct Recovery {
 pub struct Pending {
     /// The client's operation.
     pub operation: Operation,
-    /// The request's options: any quorum sizes that override the configured ones, and its causal context. The coordinator extends
-    /// this context with the versions that the client reads or writes, and returns it in the reply.
+    /// The request's options: any quorum sizes that override the configured ones, and its causal
+    /// context. The coordinator extends this context with the versions that the client reads or
+    /// writes, and returns it in the reply.
     pub terms: Terms,
-    /// The time at which the request arrived. It is `None` if the configuration has no timeouts per request (`patience`).
+    /// The time at which the request arrived. It is `None` if the configuration has no timeouts per
+    /// request (`patience`).
     pub since: Option<Timestamp>,
     /// The phase that the request is in.
     pub stage: Stage,
@@ -194,7 +206,8 @@ pub enum Stage {
     },
 }
 
-/// How many replicas, or which ones, must store a value before the coordinator replies to the client.
+/// How many replicas, or which ones, must store a value before the coordinator replies to the
+/// client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Wanted {
     /// At least this many replicas of the key, no matter which ones.
@@ -203,7 +216,8 @@ pub enum Wanted {
     All(ReplicaSet),
 }
 
-/// An acknowledged update that some replicas of the key have yet to store, so that they may need hints.
+/// An acknowledged update that some replicas of the key have yet to store, so that they may need
+/// hints.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Owed {
     /// The key that was updated.
@@ -212,7 +226,8 @@ pub struct Owed {
     pub register: Register,
     /// The replicas of the key that have not acknowledged the update.
     pub homes: ReplicaSet,
-    /// The time at which the request arrived. It is `None` if the configuration has no timeouts per request (`patience`).
+    /// The time at which the request arrived. It is `None` if the configuration has no timeouts per
+    /// request (`patience`).
     pub since: Option<Timestamp>,
 }
 
@@ -221,14 +236,15 @@ pub struct Owed {
 pub struct Reaping {
     /// The tombstone's version.
     pub version: Version,
-    /// What the replicas have to store: the tombstone, with the causal context of the values that it replaces.
+    /// What the replicas have to store: the tombstone, with the causal context of the values that
+    /// it replaces.
     pub register: Register,
     /// The replicas that have stored the tombstone.
     pub holders: ReplicaSet,
 }
 
-/// The correlation id that matches answers to a coordinator's messages. It includes the coordinator's incarnation, so no tag is
-/// reused after a restart.
+/// The correlation id that matches answers to a coordinator's messages. It includes the
+/// coordinator's incarnation, so no tag is reused after a restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Tag {
     /// The id of the client's request.
@@ -245,12 +261,13 @@ pub struct Tag {
 pub enum Timer {
     /// The coordinator resends its messages to the replicas that have not answered.
     Resend,
-    /// The coordinator turns to fallback replicas in place of the key's replicas that have not answered in time.
+    /// The coordinator turns to fallback replicas in place of the key's replicas that have not
+    /// answered in time.
     Fallback,
     /// The coordinator ends the requests that have timed out.
     Deadline,
-    /// The coordinator checks whether it can reply to writes whose replies it has delayed. Such a *commit wait* lasts until every
-    /// clock has passed the write's timestamp.
+    /// The coordinator checks whether it can reply to writes whose replies it has delayed. Such a
+    /// *commit wait* lasts until every clock has passed the write's timestamp.
     CommitWait,
     /// A fallback replica sends its hints to the replicas that they are meant for.
     Handoff,

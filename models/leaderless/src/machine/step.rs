@@ -1,4 +1,5 @@
-//! Contains the entry points of the state machine, which start a replica and dispatch each input to its handler.
+//! Contains the entry points of the state machine, which start a replica and dispatch each input to
+//! its handler.
 
 use std::collections::BTreeMap;
 
@@ -32,16 +33,19 @@ impl Protocol for Leaderless {
     }
 
     /// # Core rule 1.1: On start
-    /// 1. If this is a restart, set `incarnation := incarnation + 1`. Persist the durable state, also at the very first start.
-    /// 2. With the default settings, arm no timer. Other settings arm the timers for hints, tombstones and anti-entropy here.
+    /// 1. If this is a restart, set `incarnation := incarnation + 1`. Persist the durable state,
+    ///    also at the very first start.
+    /// 2. With the default settings, arm no timer. Other settings arm the timers for hints,
+    ///    tombstones and anti-entropy here.
     ///
     /// # Rule 3.6: Begin a recovery, at a start
-    /// 1. If synced data is missing from the disk and the cluster has other replicas, set `doubt` to a new nonce. The incarnation
-    ///    on the disk may be outdated, so set `incarnation := max(incarnation + 1, nonce)`. Rule 1.1 then increments it once
-    ///    more.
-    /// 2. Whenever the replica starts with `doubt` set, *recover*. A restart thus does not end the recovery.
-    /// 3. While recovering, drop every `Ask`, and refuse every client request with `Behind` instead of running rule 2.1. Like any
-    ///    other reply, the refusal is saved in `answered`.
+    /// 1. If synced data is missing from the disk and the cluster has other replicas, set `doubt`
+    ///    to a new nonce. The incarnation on the disk may be outdated, so set
+    ///    `incarnation := max(incarnation + 1, nonce)`. Rule 1.1 then increments it once more.
+    /// 2. Whenever the replica starts with `doubt` set, *recover*. A restart thus does not end the
+    ///    recovery.
+    /// 3. While recovering, drop every `Ask`, and refuse every client request with `Behind` instead
+    ///    of running rule 2.1. Like any other reply, the refusal is saved in `answered`.
     fn start(
         &self,
         me: ReplicaId,
@@ -107,7 +111,8 @@ impl Protocol for Leaderless {
     }
 }
 
-/// The context in which one replica handles one input: its configuration, state and clock, and the effects that it produces.
+/// The context in which one replica handles one input: its configuration, state and clock, and the
+/// effects that it produces.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Leaderless,
     pub(crate) me: ReplicaId,
@@ -144,7 +149,8 @@ impl Turn<'_> {
             | Message::Gather { .. }
                 if self.replica.durable.doubt.is_some() =>
             {
-                // ignored: a recovering replica drops this message, because its answer could omit data that it has lost.
+                // ignored: a recovering replica drops this message, because its answer could omit
+                // data that it has lost.
             }
             Message::Ask { tag, key } => self.on_ask(from, tag, &key),
             Message::Answer { tag, register } => self.on_answer(from, tag, register),
@@ -204,7 +210,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Requests that the durable state be synced to disk before any message or reply of this step is sent.
+    /// Requests that the durable state be synced to disk before any message or reply of this step
+    /// is sent.
     pub(crate) fn persist(&mut self) {
         let mut durable = self.replica.durable.clone();
         if !self.policy.has(Safeguard::LatestTimeKept) {

@@ -5,8 +5,8 @@ use crate::{Cell, Deletion, Message, Reaping, Register, Timer};
 use holdfast_contract::vocabulary::{Author, Key, ReplicaId, ReplicaSet, Version};
 
 impl Turn<'_> {
-    /// Starts to track which replicas have stored the tombstone of an acknowledged deletion, so that it can be dropped once all
-    /// have.
+    /// Starts to track which replicas have stored the tombstone of an acknowledged deletion, so
+    /// that it can be dropped once all have.
     pub(crate) fn begin_reaping(
         &mut self,
         author: Author,
@@ -14,8 +14,8 @@ impl Turn<'_> {
         register: Register,
         holders: ReplicaSet,
     ) {
-        // If the deletion is a retry, the key may have siblings beside the tombstone. So find the tombstone by the deletion's
-        // request id.
+        // If the deletion is a retry, the key may have siblings beside the tombstone. So find the
+        // tombstone by the deletion's request id.
         let mut versions = register.cells.iter().map(|cell| cell.version);
         let Some(version) = versions.find(|version| version.author == author) else { return };
         match self.policy.deletion {
@@ -28,7 +28,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles a replica's acknowledgement of a tombstone that arrives after the client got its reply.
+    /// Handles a replica's acknowledgement of a tombstone that arrives after the client got its
+    /// reply.
     pub(crate) fn note_tombstone(&mut self, from: ReplicaId, versions: &[Version]) {
         let mut reaping = self.replica.reaping.iter_mut();
         let found = reaping.find(|(_, of)| of.register.versions() == versions);
@@ -65,15 +66,17 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops a tombstone that all replicas of the key have stored. Siblings that are concurrent with the deletion are kept.
+    /// Drops a tombstone that all replicas of the key have stored. Siblings that are concurrent
+    /// with the deletion are kept.
     ///
     /// # Rule 4.10: On message `Reap`
-    /// 1. If this replica stores a tombstone for the key with the version `m.version`, drop that tombstone, and persist.
+    /// 1. If this replica stores a tombstone for the key with the version `m.version`, drop that
+    ///    tombstone, and persist.
     ///
     /// # Other settings
-    /// - `deletion reaped-everywhere`: the coordinator of a deletion keeps resending `Store` after it has replied to the client
-    ///   (rule 2.7). Once every replica of the key has acknowledged the tombstone, the coordinator sends them `Reap`, and they drop
-    ///   the tombstone (rule 4.10).
+    /// - `deletion reaped-everywhere`: the coordinator of a deletion keeps resending `Store` after
+    ///   it has replied to the client (rule 2.7). Once every replica of the key has acknowledged
+    ///   the tombstone, the coordinator sends them `Reap`, and they drop the tombstone (rule 4.10).
     pub(crate) fn on_reap(&mut self, key: &Key, version: Version) {
         let registers = &mut self.replica.durable.registers;
         let Some(mut register) = registers.get(key).cloned() else { return };
@@ -108,15 +111,16 @@ impl Turn<'_> {
         registers.filter(move |(_, register)| is_dead(register)).map(|(key, _)| key)
     }
 
-    /// Drops this replica's tombstones when their grace period ends, whether or not the other replicas have stored them.
+    /// Drops this replica's tombstones when their grace period ends, whether or not the other
+    /// replicas have stored them.
     ///
     /// # Rule 4.11: On timer `Reap`
     /// 1. Drop every key for which this replica stores only tombstones, and persist.
     ///
     /// # Other settings
-    /// - `deletion reaped-after-a-while`: tombstones are dropped after a grace period. A replica that has any tombstones arms the
-    ///   timer `Reap` whenever it stores a change to a key (rule 1.2). When that timer fires, the replica drops its tombstones
-    ///   (rule 4.11).
+    /// - `deletion reaped-after-a-while`: tombstones are dropped after a grace period. A replica
+    ///   that has any tombstones arms the timer `Reap` whenever it stores a change to a key (rule
+    ///   1.2). When that timer fires, the replica drops its tombstones (rule 4.11).
     pub(crate) fn on_reap_timer(&mut self) {
         if self.policy.deletion != Deletion::ReapedAfterAWhile {
             return;

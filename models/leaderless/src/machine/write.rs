@@ -1,4 +1,5 @@
-//! Implements the store phase: the coordinator sends a versioned value to all replicas of the key, and waits for a write quorum.
+//! Implements the store phase: the coordinator sends a versioned value to all replicas of the key,
+//! and waits for a write quorum.
 
 use super::step::Turn;
 use crate::{
@@ -7,7 +8,8 @@ use crate::{
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, ReplicaId, Value, Version};
 
 impl Turn<'_> {
-    /// Starts an update without a query phase. This is possible if versions come from a clock or a counter, for example.
+    /// Starts an update without a query phase. This is possible if versions come from a clock or a
+    /// counter, for example.
     pub(crate) fn write(
         &mut self,
         author: Author,
@@ -31,8 +33,8 @@ impl Turn<'_> {
         let version = self.issue(author, key, found);
         let mut register = Register::of(Cell { version, value });
         if self.policy.keeps_siblings() {
-            // The update replaces only the versions that its client has seen or its query phase has found. Others stay as
-            // siblings.
+            // The update replaces only the versions that its client has seen or its query phase has
+            // found. Others stay as siblings.
             register.seen = self.known(author, key);
             register.seen.merge(&found.seen);
             if !self.policy.has(Safeguard::DotsTellUpdatesApart) {
@@ -44,13 +46,14 @@ impl Turn<'_> {
         register
     }
 
-    /// Starts the store phase: sends `register` to the key's replicas. The client gets `outcome` once enough of them have stored
-    /// it.
+    /// Starts the store phase: sends `register` to the key's replicas. The client gets `outcome`
+    /// once enough of them have stored it.
     ///
     /// # Core rule 2.4: *Store* a register on the key's replicas (the store phase)
-    /// 1. Set the request's `stage := Storing`. Remember the register and the outcome for the client. Send `Store` to the other
-    ///    replicas of the key, and arm `Resend` and `Deadline`.
-    /// 2. If the coordinator is itself a replica of the key, *hold* the register, and count that as its own `Stored`.
+    /// 1. Set the request's `stage := Storing`. Remember the register and the outcome for the
+    ///    client. Send `Store` to the other replicas of the key, and arm `Resend` and `Deadline`.
+    /// 2. If the coordinator is itself a replica of the key, *hold* the register, and count that as
+    ///    its own `Stored`.
     pub(crate) fn store(
         &mut self,
         author: Author,
@@ -84,14 +87,16 @@ impl Turn<'_> {
     ///
     /// # Core rule 2.5: On message `Store`, at a replica of the key
     /// 1. *Hold* `m.register`.
-    /// 2. Send `Stored` back, with `m.tag` and the versions of `m.register`. Do so even if this replica has kept a higher
-    ///    version, since the coordinator only needs to know that the replica has nothing older.
+    /// 2. Send `Stored` back, with `m.tag` and the versions of `m.register`. Do so even if this
+    ///    replica has kept a higher version, since the coordinator only needs to know that the
+    ///    replica has nothing older.
     pub(crate) fn on_store(&mut self, from: ReplicaId, tag: Tag, key: &Key, register: &Register) {
         if !self.is_current(from, tag) {
             return;
         }
         if !self.is_home(key) {
-            // ignored: the message is for a key that this replica does not store, so the sender must have a different configuration.
+            // ignored: the message is for a key that this replica does not store, so the sender
+            // must have a different configuration.
             return;
         }
         self.hold(key, register);
@@ -102,8 +107,9 @@ impl Turn<'_> {
     ///
     /// # Core rule 2.6: On message `Stored`, while the request is `Storing` the versions that the message names
     /// 1. Add the sender to the request's `holders`.
-    /// 2. Once `holders` has w replicas, reply to the client with the outcome that was chosen when the store phase began. Remove
-    ///    the request from `pending`, and save the reply in `answered`.
+    /// 2. Once `holders` has w replicas, reply to the client with the outcome that was chosen when
+    ///    the store phase began. Remove the request from `pending`, and save the reply in
+    ///    `answered`.
     pub(crate) fn on_stored(&mut self, from: ReplicaId, tag: Tag, versions: &[Version]) {
         match self.pending_for(tag).map(|pending| &mut pending.stage) {
             Some(Stage::Storing { register, holders, .. })
@@ -127,7 +133,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Replies to the client if enough replicas have stored the value, and the reply need not wait for clocks (commit wait).
+    /// Replies to the client if enough replicas have stored the value, and the reply need not wait
+    /// for clocks (commit wait).
     pub(crate) fn conclude(&mut self, author: Author) {
         let Some(Pending { operation, stage, .. }) = self.replica.pending.get(&author) else {
             return;
@@ -163,7 +170,8 @@ impl Turn<'_> {
         self.finish(author, outcome);
     }
 
-    /// Whether commit wait must delay the reply, because some replica's clock may not have passed the write's timestamp yet.
+    /// Whether commit wait must delay the reply, because some replica's clock may not have passed
+    /// the write's timestamp yet.
     fn is_future(&self, register: &Register) -> bool {
         match self.policy.versions {
             Versions::CommitWait { uncertainty } => register.latest().is_some_and(|cell| {
@@ -181,8 +189,8 @@ impl Turn<'_> {
     /// Replies to the requests whose commit wait is over.
     ///
     /// # Rule 4.2: On timer `CommitWait`
-    /// 1. For each request in its store phase, reply to the client if enough replicas have stored the value, and every clock has
-    ///    passed the write's timestamp (rule 2.6).
+    /// 1. For each request in its store phase, reply to the client if enough replicas have stored
+    ///    the value, and every clock has passed the write's timestamp (rule 2.6).
     pub(crate) fn on_commit_wait(&mut self) {
         for author in self.authors() {
             self.conclude(author);

@@ -1,4 +1,5 @@
-//! Implements write-back, or read repair: a read sends the newest value that it has found to replicas that may be stale.
+//! Implements write-back, or read repair: a read sends the newest value that it has found to
+//! replicas that may be stale.
 
 use super::read::shown;
 use super::step::Turn;
@@ -6,18 +7,21 @@ use crate::{Message, Register, Wanted, WriteBack};
 use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaSet};
 
 impl Turn<'_> {
-    /// Continues a read after its query phase: writes the newest value, `found`, back as the configuration demands, and replies.
-    /// `behind` lists the stale replicas, whose answers differed from `found`.
+    /// Continues a read after its query phase: writes the newest value, `found`, back as the
+    /// configuration demands, and replies. `behind` lists the stale replicas, whose answers
+    /// differed from `found`.
     ///
     /// # Other settings
-    /// - `write-back nobody`: the coordinator replies to a read as soon as the query phase ends (rule 2.3), and writes nothing
-    ///   back.
-    /// - `write-back asynchronous`: the coordinator replies to a read as soon as the query phase ends (rule 2.3). It sends the
-    ///   newest value as `Repair` to the replicas that answered with a different version.
-    /// - `write-back contacted`: a read writes the newest value back only to the replicas that answered with a different version,
-    ///   and waits for all of those replicas.
-    /// - `write-back unless-unanimous`: a read writes the newest value back only if the replicas' answers differed. If they all
-    ///   agreed, the coordinator replies as soon as the query phase ends (rule 2.3).
+    /// - `write-back nobody`: the coordinator replies to a read as soon as the query phase ends
+    ///   (rule 2.3), and writes nothing back.
+    /// - `write-back asynchronous`: the coordinator replies to a read as soon as the query phase
+    ///   ends (rule 2.3). It sends the newest value as `Repair` to the replicas that answered with
+    ///   a different version.
+    /// - `write-back contacted`: a read writes the newest value back only to the replicas that
+    ///   answered with a different version, and waits for all of those replicas.
+    /// - `write-back unless-unanimous`: a read writes the newest value back only if the replicas'
+    ///   answers differed. If they all agreed, the coordinator replies as soon as the query phase
+    ///   ends (rule 2.3).
     pub(crate) fn answer(
         &mut self,
         author: Author,

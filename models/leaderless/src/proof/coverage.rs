@@ -12,7 +12,8 @@ use crate::proof::{QUORUM_READS, QUORUM_REGISTER};
 use crate::{Fallback, Leaderless, WriteBack};
 
 impl Leaderless {
-    /// The theorem from which `property` follows with this configuration in `environment`, for any number of replicas.
+    /// The theorem from which `property` follows with this configuration in `environment`, for any
+    /// number of replicas.
     #[must_use]
     pub fn proved(
         &self,
@@ -27,7 +28,8 @@ impl Leaderless {
         if !is_covered {
             return None;
         }
-        // The theorem is about what disks have held. Those of replicas that are lost for good are gone.
+        // The theorem is about what disks have held. Those of replicas that are lost for good are
+        // gone.
         let lost = environment.faults.permanent_crashes;
         // That quorums intersect is an assumption of the theorem, and not one of its conclusions.
         let about_disks =
@@ -59,8 +61,8 @@ impl Leaderless {
         }
     }
 
-    /// Whether versions, storing and answering are those of the theorems. Hints, read repair and anti-entropy only store
-    /// what was issued, and timeouts only give up.
+    /// Whether versions, storing and answering are those of the theorems. Hints, read repair and
+    /// anti-entropy only store what was issued, and timeouts only give up.
     pub(crate) fn steps_as_proved(&self, clients: &[Client]) -> bool {
         let usual = Self {
             copies: self.copies,
@@ -79,7 +81,8 @@ impl Leaderless {
             && !choose_quorums(clients)
     }
 
-    /// Whether a write quorum holds what a read returns. Answers that agree show that only if they are w.
+    /// Whether a write quorum holds what a read returns. Answers that agree show that only if they
+    /// are w.
     pub(super) const fn completes_reads(&self) -> bool {
         match self.write_back {
             WriteBack::WriteQuorum => true,
@@ -89,7 +92,8 @@ impl Leaderless {
     }
 }
 
-/// Whether no request is carried out twice. A coordinator that restarts may take a late copy for a new request.
+/// Whether no request is carried out twice. A coordinator that restarts may take a late copy for a
+/// new request.
 fn happens_once(environment: &Environment) -> bool {
     let faults = environment.faults;
     let restarts = faults.crashes > 0 || faults.unclean_crashes > 0;

@@ -1,4 +1,5 @@
-//! Scenarios about availability: which operations still complete when some replicas are down or unreachable?
+//! Scenarios about availability: which operations still complete when some replicas are down or
+//! unreachable?
 
 use super::*;
 use crate::Fallback;
@@ -22,7 +23,8 @@ const ONE_SIDE_THEN_THE_OTHER: &[Client] =
 /// A partition that appears, and heals.
 const HEALING: Environment = ONCE.with_partitions(1).splitting(&[(0, 1), (1, 0), (0, 2), (2, 0)]);
 
-/// The first three of four replicas are homes of `z`. Reads can see the hints that the last keeps for them.
+/// The first three of four replicas are homes of `z`. Reads can see the hints that the last keeps
+/// for them.
 const STANDING_IN: Leaderless =
     Leaderless { replicas: 4, fallback: Fallback::CountsForReads, ..quorums(2, 2, 3) };
 

@@ -1,4 +1,5 @@
-//! Scenarios about Paxos ballots: proposers compete, and each may or may not have seen the ballots of the others.
+//! Scenarios about Paxos ballots: proposers compete, and each may or may not have seen the ballots
+//! of the others.
 
 use super::*;
 

@@ -1,4 +1,5 @@
-//! Scenarios with additions and compare-and-sets, which are executed either as a read followed by a write, or through Paxos.
+//! Scenarios with additions and compare-and-sets, which are executed either as a read followed by a
+//! write, or through Paxos.
 
 use super::*;
 
@@ -28,7 +29,8 @@ const CHANGE_BACK: &[Client] = &[
 const COUNT: &[Client] =
     &[client(&[add_anywhere("n", 1)]), client(&[add("n", 2, 1), read("n", 1)])];
 
-/// One client gives up a read and then adds, at a replica that is no home; another adds to that and reads.
+/// One client gives up a read and then adds, at a replica that is no home; another adds to that and
+/// reads.
 const GIVE_UP_AND_COUNT: &[Client] =
     &[client(&[read("n", 0), add("n", 1, 0)]), client(&[add("n", 2, 1), read("n", 1)])];
 

@@ -4,7 +4,8 @@ use super::membership::{add_home, changing};
 use super::*;
 use crate::{AntiEntropy, TieBreak};
 
-/// A network that loses this many messages for good; timers that repeat lost messages fire without end.
+/// A network that loses this many messages for good; timers that repeat lost messages fire without
+/// end.
 const fn losing(losses: u8) -> Environment {
     Environment::CALM.with_losses(losses).repeating()
 }

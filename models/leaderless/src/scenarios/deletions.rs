@@ -1,4 +1,5 @@
-//! Scenarios about deletions: how long must tombstones be kept so that deleted values do not return?
+//! Scenarios about deletions: how long must tombstones be kept so that deleted values do not
+//! return?
 
 use super::*;
 use crate::{AntiEntropy, Deletion, Fallback};

@@ -12,7 +12,8 @@ const PARTIAL: Leaderless = Leaderless { write_quorum: 1, read_quorum: 1, ..STRI
 const SLOPPY: Leaderless =
     Leaderless { replicas: 4, fallback: Fallback::CountsForWrites, ..STRICT };
 
-/// Anti-entropy among three homes takes millions of states. With w = 1, only anti-entropy can repair the other home.
+/// Anti-entropy among three homes takes millions of states. With w = 1, only anti-entropy can
+/// repair the other home.
 const fn with_two_copies(design: Leaderless) -> Leaderless {
     Leaderless { replicas: design.replicas - 1, copies: 2, write_quorum: 1, ..design }
 }

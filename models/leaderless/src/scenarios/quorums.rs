@@ -1,4 +1,5 @@
-//! Scenarios with strict quorums, one writer and no repair: what does w + r > n guarantee by itself?
+//! Scenarios with strict quorums, one writer and no repair: what does w + r > n guarantee by
+//! itself?
 
 use super::*;
 use holdfast_cluster::Verdict;

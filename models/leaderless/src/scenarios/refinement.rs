@@ -1,5 +1,5 @@
-//! Scenarios that compare the code with the abstract protocol that was proved correct. Each runs a weaker configuration, and finds
-//! the first step that the abstract protocol does not allow.
+//! Scenarios that compare the code with the abstract protocol that was proved correct. Each runs a
+//! weaker configuration, and finds the first step that the abstract protocol does not allow.
 
 use super::*;
 use crate::{Fallback, PartialWrite};

@@ -19,7 +19,8 @@ const MIDDLE_OF_A_STEP: Environment = Environment {
     ..ONCE.in_order().with_crashes(1).with_unclean_crashes(1)
 };
 
-/// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
+/// A disk returns to an older copy. Messages from before do not arrive after those that follow the
+/// restart.
 const FORGETFUL: Environment = ONCE.in_order().with_older_copies(1);
 
 /// Only the disk of the second replica does.

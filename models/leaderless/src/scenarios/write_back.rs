@@ -1,4 +1,5 @@
-//! Scenarios about read repair: where must a read write its value back, and what does each choice guarantee?
+//! Scenarios about read repair: where must a read write its value back, and what does each choice
+//! guarantee?
 
 use super::*;
 

@@ -1,4 +1,5 @@
-//! Scenarios with several writers: how do their updates get distinct and correctly ordered versions?
+//! Scenarios with several writers: how do their updates get distinct and correctly ordered
+//! versions?
 
 use super::*;
 use crate::{Fallback, TieBreak};

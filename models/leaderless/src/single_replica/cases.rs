@@ -1,5 +1,5 @@
-//! Lists the cases in which one replica is checked in isolation: each role of the replica, combined with each cluster size and each
-//! setting.
+//! Lists the cases in which one replica is checked in isolation: each role of the replica, combined
+//! with each cluster size and each setting.
 
 use std::slice;
 
@@ -46,7 +46,8 @@ properties! { for Leaderless;
     });
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one, with their names.
+/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, Leaderless)>) -> Vec<Case> {
     let three = nodes(3);
@@ -91,7 +92,8 @@ pub fn cases(settings: Vec<(String, Leaderless)>) -> Vec<Case> {
     all
 }
 
-/// Generated requests: each pair at an only replica, each one among three, and longer random runs. Also a recovery of all their keys.
+/// Generated requests: each pair at an only replica, each one among three, and longer random runs.
+/// Also a recovery of all their keys.
 fn with_any_requests() -> Vec<Case> {
     let recovers = Cast::new(home(nodes(3)), 2, &[Helpers]).at(&KEYS);
     let mut all = vec![

@@ -1,8 +1,10 @@
-//! Implements the single-replica check, which runs one leaderless replica against every message that its peers could send.
+//! Implements the single-replica check, which runs one leaderless replica against every message
+//! that its peers could send.
 //!
-//! `peers` models the versions that other coordinators have issued, and derives from them the messages that the replica may
-//! receive. `cases` lists the cases that are explored. A step is correct if it meets three conditions: the abstract protocol in
-//! `proof` allows it, it omits no required action, and it satisfies the `postconditions`.
+//! `peers` models the versions that other coordinators have issued, and derives from them the
+//! messages that the replica may receive. `cases` lists the cases that are explored. A step is
+//! correct if it meets three conditions: the abstract protocol in `proof` allows it, it omits no
+//! required action, and it satisfies the `postconditions`.
 
 mod postconditions;
 mod peers;
@@ -15,11 +17,13 @@ pub use cases::cases;
 use crate::proof::refinement::results;
 use crate::{Leaderless, Message};
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
+/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// rules demand.
 pub const STEPS_ARE_RIGHT: Property<Leaderless> =
     Property::right_steps(|view| view.every_step(is_right));
 
-/// With settings that have no theorem, a step has only its duties. So has one that recovers registers.
+/// With settings that have no theorem, a step has only its duties. So has one that recovers
+/// registers.
 fn is_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
     let recovers = matches!(step.message(), Some((_, Message::Recovered { .. })));
     let is_in_doubt = step.after.disk.synced.as_ref().is_some_and(|disk| disk.doubt.is_some());

@@ -1,4 +1,5 @@
-//! Generates the messages and requests that other replicas and clients may send to the replica under test.
+//! Generates the messages and requests that other replicas and clients may send to the replica
+//! under test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;
@@ -17,7 +18,8 @@ use crate::{
 pub(super) enum Part {
     /// Coordinators ask, store, propose and leave hints; homes repair and compare.
     Coordinators,
-    /// Homes and stand-ins answer the replica's requests, none before those with lower ids: they are alike.
+    /// Homes and stand-ins answer the replica's requests, none before those with lower ids: they
+    /// are alike.
     Homes,
     /// One of them recovers.
     Recovering,
@@ -42,8 +44,8 @@ type Sent = Vec<(ReplicaId, Message)>;
 /// The nonce of another replica's recovery.
 const FOREIGN_NONCE: u64 = 7;
 
-/// The writes of the past, in the order of their versions: the time, whether the second coordinator has issued it, and the value.
-/// Two have one time, two have one value, and one deletes.
+/// The writes of the past, in the order of their versions: the time, whether the second coordinator
+/// has issued it, and the value. Two have one time, two have one value, and one deletes.
 const WRITES: [(u64, bool, Option<&str>); 4] =
     [(1, false, Some("1")), (1, true, Some("2")), (2, false, None), (3, true, Some("1"))];
 
@@ -169,7 +171,8 @@ impl Cast {
         }
     }
 
-    /// What another home can hold: nothing, a register of the past, or what this replica has stored.
+    /// What another home can hold: nothing, a register of the past, or what this replica has
+    /// stored.
     fn holdings(&self, replica: &Replica, key: &Key) -> Vec<Register> {
         let own = replica.durable.registers.get(key).filter(|own| !self.registers.contains(own));
         [Register::default()].iter().chain(&self.registers).chain(own).cloned().collect()
@@ -274,7 +277,8 @@ impl Cast {
         }
     }
 
-    /// Each other replica has one of the registers at all keys, or none, and sends them in one piece or key by key.
+    /// Each other replica has one of the registers at all keys, or none, and sends them in one
+    /// piece or key by key.
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
         let Some(nonce) = replica.durable.doubt else { return };
         let has_asked = replica.recovery.disregarding == self.others();

@@ -1,5 +1,5 @@
-//! Defines the actions of the abstract protocol, which is the simplified model that the theorems are about. The first argument of
-//! each action is the replica that takes it.
+//! Defines the actions of the abstract protocol, which is the simplified model that the theorems
+//! are about. The first argument of each action is the replica that takes it.
 
 use holdfast_prove::prelude::*;
 

@@ -1,12 +1,15 @@
-//! A proof that this protocol's quorum reads and writes are linearizable, for any number of replicas, requests and versions.
+//! A proof that this protocol's quorum reads and writes are linearizable, for any number of
+//! replicas, requests and versions.
 //!
-//! The proof follows Attiya, Bar-Noy & Dolev (*Sharing memory robustly in message-passing systems*, 1995), and Lynch & Shvartsman
-//! (1997) for several writers. Versions are totally ordered, and no two writes have the same version. If every read and write
-//! respects the versions of the operations that ended before it began, the order of versions is a valid linearization.
+//! The proof follows Attiya, Bar-Noy & Dolev (*Sharing memory robustly in message-passing systems*,
+//! 1995), and Lynch & Shvartsman (1997) for several writers. Versions are totally ordered, and no
+//! two writes have the same version. If every read and write respects the versions of the
+//! operations that ended before it began, the order of versions is a valid linearization.
 //!
-//! The theorems are about one key. `actions` defines the steps of the abstract protocol, and `statements` the invariants that these
-//! steps preserve. The protocol's `proof/refinement/` checks each step of the real state machine against the actions. `progress`
-//! proves that a request is answered if replicas take their required actions.
+//! The theorems are about one key. `actions` defines the steps of the abstract protocol, and
+//! `statements` the invariants that these steps preserve. The protocol's `proof/refinement/` checks
+//! each step of the real state machine against the actions. `progress` proves that a request is
+//! answered if replicas take their required actions.
 
 mod actions;
 #[doc(hidden)]

@@ -1,7 +1,8 @@
-//! Proves progress for any number of replicas. From every state of the abstract protocol (theorem `quorum-register`), a new request
-//! is answered if replicas take their required actions.
+//! Proves progress for any number of replicas. From every state of the abstract protocol (theorem
+//! `quorum-register`), a new request is answered if replicas take their required actions.
 //!
-//! The proof assumes that the coordinator, a read quorum and a write quorum are up, and that the request does not time out.
+//! The proof assumes that the coordinator, a read quorum and a write quorum are up, and that the
+//! request does not time out.
 
 use holdfast_prove::prelude::*;
 use holdfast_prove::progress::{Run, Stage, stage};

@@ -1,15 +1,17 @@
-//! Proves that a replica recovers correctly after it has lost synced data. First every coordinator stops counting the replica's
-//! earlier acknowledgements, and then the replica copies the data of all other replicas.
+//! Proves that a replica recovers correctly after it has lost synced data. First every coordinator
+//! stops counting the replica's earlier acknowledgements, and then the replica copies the data of
+//! all other replicas.
 //!
-//! After the recovery, each acknowledged version is again stored on a whole write quorum, which overlaps every read quorum. The
-//! replica answers no queries until then.
+//! After the recovery, each acknowledged version is again stored on a whole write quorum, which
+//! overlaps every read quorum. The replica answers no queries until then.
 
 use holdfast_prove::prelude::*;
 
 use super::{Replica, Version, WriteQuorum, stores};
 
 state! {
-    /// One register, and the last recovery. Answers with an earlier nonce are ignored, so a new doubt clears them.
+    /// One register, and the last recovery. Answers with an earlier nonce are ignored, so a new
+    /// doubt clears them.
     pub struct Recovering {
         /// {replica} holds {version} or a newer one
         holds(replica: Replica, version: Version),

@@ -1,4 +1,5 @@
-//! Defines the state of the abstract protocol: the logical predicates (relations) that its actions change.
+//! Defines the state of the abstract protocol: the logical predicates (relations) that its actions
+//! change.
 
 use holdfast_prove::prelude::*;
 

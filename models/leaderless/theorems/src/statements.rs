@@ -1,4 +1,5 @@
-//! States the invariants that are proved: the guarantees to clients, and the auxiliary invariants that these depend on.
+//! States the invariants that are proved: the guarantees to clients, and the auxiliary invariants
+//! that these depend on.
 
 use holdfast_prove::prelude::*;
 

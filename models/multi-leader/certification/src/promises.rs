@@ -1,5 +1,5 @@
-//! States the settings and faults under which each property is guaranteed, and defines when a cluster counts as recovered after
-//! the faults have stopped.
+//! States the settings and faults under which each property is guaranteed, and defines when a
+//! cluster counts as recovered after the faults have stopped.
 
 use crate::check::predicates::Moment;
 use crate::check::properties::*;

@@ -1,33 +1,38 @@
-//! Convergent multi-leader replication: every replica accepts updates, and answers without waiting for the others.
+//! Convergent multi-leader replication: every replica accepts updates, and answers without waiting
+//! for the others.
 //!
-//! Because replicas do not coordinate, two of them can update the same key concurrently. All replicas resolve such conflicts by
-//! the same configurable rule, which may use the order of arrival, timestamps, replica ids, causal context or the data type. With
-//! some rules the replicas converge and keep every acknowledged update, and with others they do not (Shapiro et al. 2011,
+//! Because replicas do not coordinate, two of them can update the same key concurrently. All
+//! replicas resolve such conflicts by the same configurable rule, which may use the order of
+//! arrival, timestamps, replica ids, causal context or the data type. With some rules the replicas
+//! converge and keep every acknowledged update, and with others they do not (Shapiro et al. 2011,
 //! *Conflict-free replicated data types*). The guide for users is `spec-docs/multi-leader.md`.
 //!
-//! The following tour assumes the default settings of nodes, under which replicas exchange single updates and apply them in
-//! causal order. File names are relative to `machine/`.
+//! The following tour assumes the default settings of nodes, under which replicas exchange single
+//! updates and apply them in causal order. File names are relative to `machine/`.
 //!
 //! # A write
 //!
-//! 1. `on_update` (`update.rs`) turns the client's request into an *event*, which has a new unique id (its *dot*) and lists the
-//!    updates that the replica has seen (its *causal past*). The paper calls this step *prepare*. The replica applies the event,
-//!    syncs its disk and answers the client.
-//! 2. `tell` (`delivery.rs`) sends the event to the other replicas. There, `on_events` holds it back until its causal past has
-//!    been applied.
-//! 3. `apply` passes the event to the key's data type: `register.rs`, `counter.rs`, `set.rs` or `text.rs`. The paper calls this
-//!    step *effect*.
+//! 1. `on_update` (`update.rs`) turns the client's request into an *event*, which has a new unique
+//!    id (its *dot*) and lists the updates that the replica has seen (its *causal past*). The paper
+//!    calls this step *prepare*. The replica applies the event, syncs its disk and answers the
+//!    client.
+//! 2. `tell` (`delivery.rs`) sends the event to the other replicas. There, `on_events` holds it
+//!    back until its causal past has been applied.
+//! 3. `apply` passes the event to the key's data type: `register.rs`, `counter.rs`, `set.rs` or
+//!    `text.rs`. The paper calls this step *effect*.
 //!
 //! # A failure
 //!
-//! A failed replica does not block the others, because no replica waits for another. Lost messages are repaired by gossip
-//! (`gossip.rs`): each replica periodically reports which updates it has, and its peers send the missing ones in `on_have`. A
-//! replica whose disk has lost synced data merges the states of all other replicas before it serves clients again (`lost_disk.rs`).
+//! A failed replica does not block the others, because no replica waits for another. Lost messages
+//! are repaired by gossip (`gossip.rs`): each replica periodically reports which updates it has,
+//! and its peers send the missing ones in `on_have`. A replica whose disk has lost synced data
+//! merges the states of all other replicas before it serves clients again (`lost_disk.rs`).
 //!
 //! # A read
 //!
-//! `on_read` (`update.rs`) answers from the replica's own state. The reply can include a causal context. If the client sends that
-//! context with its next write, the write replaces only the versions that the client has read.
+//! `on_read` (`update.rs`) answers from the replica's own state. The reply can include a causal
+//! context. If the client sends that context with its next write, the write replaces only the
+//! versions that the client has read.
 //!
 //! # Folders
 //!

@@ -1,5 +1,5 @@
-//! The guarantees of this protocol: the settings and faults under which each property must hold, and what the regions must
-//! achieve once the faults have ended.
+//! The guarantees of this protocol: the settings and faults under which each property must hold,
+//! and what the regions must achieve once the faults have ended.
 
 use crate::check::predicates::Moment;
 use crate::check::properties::*;

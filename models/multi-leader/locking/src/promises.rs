@@ -1,5 +1,5 @@
-//! States the settings and faults under which each property is guaranteed, and defines when a cluster counts as recovered after
-//! the faults have stopped.
+//! States the settings and faults under which each property is guaranteed, and defines when a
+//! cluster counts as recovered after the faults have stopped.
 
 use crate::check::predicates::{Moment, is_free};
 use crate::check::properties::*;
@@ -27,12 +27,14 @@ pub const PROMISES: &[Promise<Locking>] = &[
                 && (policy.conflict != Conflict::Wait || policy.life != LockLife::UntilReleased)
         },
     ),
-    // A restored disk may still be prepared for a finished transaction, and so may a replica that an abort has not reached.
+    // A restored disk may still be prepared for a finished transaction, and so may a replica that
+    // an abort has not reached.
     Promise::new(
         &[ONE_PROMISE_A_KEY],
         "where locks do not expire, no disk loses synced data, and at most one timeout or crash releases locks",
         |policy, under| {
-            // Two transactions that have each lost a lock may both be prepared, until the replica that released it refuses.
+            // Two transactions that have each lost a lock may both be prepared, until the replica
+            // that released it refuses.
             let FaultBudget { suspicions, crashes, unclean_crashes, .. } = under.faults();
             policy.remembers(under)
                 && suspicions.saturating_add(crashes).saturating_add(unclean_crashes) <= 1
@@ -112,7 +114,8 @@ impl Locking {
     }
 
     fn remembers(&self, under: &Conditions) -> bool {
-        // Of two replicas, the one that a recovery copies from has applied what the coordinator has committed.
+        // Of two replicas, the one that a recovery copies from has applied what the coordinator has
+        // committed.
         let is_fenced = under.fences_forgotten_messages() || self.replicas < 3;
         self.safeguards == Safeguards::ALL && under.notices_forgetting() && is_fenced
     }

@@ -50,7 +50,8 @@ fn writes(view: &View<'_, Sharded>, author: Author) -> Vec<(Key, Option<Value>)>
     asked.and_then(|record| Part::of(&record.operation)).unwrap_or_default().writes
 }
 
-/// Whether a write of `author` is applied or prepared. An equal write of another client does not count.
+/// Whether a write of `author` is applied or prepared. An equal write of another client does not
+/// count.
 fn holds(durable: &Durable, author: Author, write: &(Key, Option<Value>)) -> bool {
     let (key, value) = write;
     let is_decided = durable.decided.get(&author.client) >= Some(&author.request);

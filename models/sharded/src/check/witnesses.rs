@@ -1,5 +1,5 @@
-//! Defines the witnesses, which are events that a scenario must reach. They show that a property does not hold merely because
-//! nothing happened.
+//! Defines the witnesses, which are events that a scenario must reach. They show that a property
+//! does not hold merely because nothing happened.
 
 use super::properties::is_free;
 use crate::{Sharded, Stamp};

@@ -1,12 +1,13 @@
-//! Defines the configuration, with one field for each design decision. A scenario can change a single field to show what that
-//! decision is for.
+//! Defines the configuration, with one field for each design decision. A scenario can change a
+//! single field to show what that decision is for.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::{Key, ReplicaId};
 use serde::Serialize;
 
-/// The configuration of the sharded protocol, in which transactions span several shards and each shard is a single replica.
+/// The configuration of the sharded protocol, in which transactions span several shards and each
+/// shard is a single replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Sharded {
     /// The number of shards.
@@ -22,8 +23,9 @@ pub struct Sharded {
 }
 
 impl Sharded {
-    /// The correct configuration, from which scenarios deviate: all shards commit at the same timestamp, reads wait for prepared
-    /// transactions, and clocks are assumed to differ by at most one tick.
+    /// The correct configuration, from which scenarios deviate: all shards commit at the same
+    /// timestamp, reads wait for prepared transactions, and clocks are assumed to differ by at most
+    /// one tick.
     #[must_use]
     pub const fn one_time(replicas: u8) -> Self {
         Self {
@@ -35,8 +37,8 @@ impl Sharded {
         }
     }
 
-    /// The shard that stores `key`, chosen by the key's last byte. With several shards, `x` and `y` are therefore on different
-    /// ones.
+    /// The shard that stores `key`, chosen by the key's last byte. With several shards, `x` and `y`
+    /// are therefore on different ones.
     #[must_use]
     pub fn shard(&self, key: &Key) -> ReplicaId {
         ReplicaId(key.as_bytes().last().map_or(0, |last| last % self.replicas))
@@ -54,14 +56,16 @@ impl Sharded {
 pub enum CommitRule {
     /// The highest timestamp that any shard of the transaction has proposed.
     Latest,
-    /// The timestamp that the shard itself has proposed. A reader may then see only part of a transaction.
+    /// The timestamp that the shard itself has proposed. A reader may then see only part of a
+    /// transaction.
     Own,
 }
 
 /// Whether reads wait for prepared transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum ReadRule {
-    /// A read waits for every prepared transaction that may commit early enough to be visible to it.
+    /// A read waits for every prepared transaction that may commit early enough to be visible to
+    /// it.
     Waits,
     /// A read ignores prepared transactions, and returns what the shard has committed so far.
     Heedless,

@@ -1,4 +1,5 @@
-//! Defines the names and help texts of the sharded protocol's settings, for the command line and for reports.
+//! Defines the names and help texts of the sharded protocol's settings, for the command line and
+//! for reports.
 
 use crate::Sharded;
 use holdfast_contract::settings;
@@ -9,8 +10,8 @@ impl Configured for Sharded {
         let settings = settings![
             /// The number of shards, each with one replica.
             replicas: "replicas <N>" in 1..=16,
-            /// The timestamp at which a shard commits its part of a transaction: the latest that any shard has proposed, or its
-            /// own proposal.
+            /// The timestamp at which a shard commits its part of a transaction: the latest that
+            /// any shard has proposed, or its own proposal.
             commit: "commit <RULE>",
             /// Whether reads wait for prepared transactions.
             read: "read <RULE>",

@@ -1,5 +1,5 @@
-//! Implements two-phase commit. Each shard of a transaction locks its keys and proposes a timestamp, and the transaction commits at
-//! the highest proposed timestamp.
+//! Implements two-phase commit. Each shard of a transaction locks its keys and proposes a
+//! timestamp, and the transaction commits at the highest proposed timestamp.
 
 use std::collections::BTreeMap;
 
@@ -9,8 +9,8 @@ use crate::{CommitRule, Coordinated, Found, Message, Part, Prepared, Stamp, Tran
 use holdfast_contract::vocabulary::{Author, Operation, Outcome, Refusal, ReplicaId};
 
 impl Turn<'_> {
-    /// On the coordinator: starts two-phase commit for a client's update. If the update is already decided, repeats the reply
-    /// instead.
+    /// On the coordinator: starts two-phase commit for a client's update. If the update is already
+    /// decided, repeats the reply instead.
     pub(crate) fn begin_update(&mut self, author: Author, operation: Operation) {
         match self.replica.durable.coordinated.get(&author) {
             Some(Coordinated::Preparing { .. }) => {
@@ -28,7 +28,8 @@ impl Turn<'_> {
         }
     }
 
-    /// On the coordinator: sends `Prepare` to each shard of the transaction that has not proposed a timestamp yet.
+    /// On the coordinator: sends `Prepare` to each shard of the transaction that has not proposed a
+    /// timestamp yet.
     pub(crate) fn ask_to_prepare(&mut self, author: Author) {
         let Some(Coordinated::Preparing { operation, proposed, .. }) =
             self.replica.durable.coordinated.get(&author)
@@ -42,17 +43,17 @@ impl Turn<'_> {
         }
     }
 
-    /// On a shard: locks the transaction's keys and proposes a commit timestamp. The shard refuses if another transaction holds one
-    /// of the locks. It also refuses a request that it has already prepared for another coordinator, or whose decision it has
-    /// already received.
+    /// On a shard: locks the transaction's keys and proposes a commit timestamp. The shard refuses
+    /// if another transaction holds one of the locks. It also refuses a request that it has already
+    /// prepared for another coordinator, or whose decision it has already received.
     pub(crate) fn on_prepare(&mut self, coordinator: ReplicaId, author: Author, part: Part) {
         let transaction = Transaction { author, coordinator };
         let prepared = &self.replica.durable.prepared;
         if prepared.get(&transaction).is_none() {
             let is_late = self.replica.durable.decided.get(&author.client) >= Some(&author.request);
             if is_late || prepared.iter().any(|(other, _)| other.author == author) {
-                // The client may have sent this request to another coordinator, too. The other coordinator may commit the request,
-                // so the outcome is unknown.
+                // The client may have sent this request to another coordinator, too. The other
+                // coordinator may commit the request, so the outcome is unknown.
                 return self.send(coordinator, Message::Refused(author, Outcome::Indeterminate));
             }
             if prepared.iter().any(|(_, other)| other.part.meets(&part)) {
@@ -65,8 +66,9 @@ impl Turn<'_> {
         self.send_prepared(transaction);
     }
 
-    /// On a shard: sends the coordinator the proposed timestamp, and the values that the transaction reads on this shard. The
-    /// locks keep these values unchanged until the decision, so the message can safely be repeated.
+    /// On a shard: sends the coordinator the proposed timestamp, and the values that the
+    /// transaction reads on this shard. The locks keep these values unchanged until the decision,
+    /// so the message can safely be repeated.
     pub(crate) fn send_prepared(&mut self, transaction: Transaction) {
         let durable = &self.replica.durable;
         let Some(Prepared { stamp, part }) = durable.prepared.get(&transaction) else { return };
@@ -75,8 +77,8 @@ impl Turn<'_> {
         self.send(transaction.coordinator, message);
     }
 
-    /// On the coordinator: records a shard's proposal, and commits once all shards are prepared. If the transaction is already
-    /// decided, sends the decision to that shard again.
+    /// On the coordinator: records a shard's proposal, and commits once all shards are prepared. If
+    /// the transaction is already decided, sends the decision to that shard again.
     pub(crate) fn on_prepared(
         &mut self,
         from: ReplicaId,
@@ -91,8 +93,8 @@ impl Turn<'_> {
                 return self.conclude(author, operation, proposed, found);
             }
             Some(Coordinated::Committed { at, .. }) => Some(at),
-            // The coordinator persists every commit, so a transaction that it does not know cannot have committed (presumed
-            // abort).
+            // The coordinator persists every commit, so a transaction that it does not know cannot
+            // have committed (presumed abort).
             Some(Coordinated::Aborted(_)) | None => None,
         };
         self.send(from, Message::Decided(author, at));
@@ -135,12 +137,13 @@ impl Turn<'_> {
         }
     }
 
-    /// On a shard: releases the transaction's locks. Applies its writes at the commit timestamp `at`, or discards them if `at` is
-    /// `None`.
+    /// On a shard: releases the transaction's locks. Applies its writes at the commit timestamp
+    /// `at`, or discards them if `at` is `None`.
     pub(crate) fn on_decided(&mut self, coordinator: ReplicaId, author: Author, at: Option<Stamp>) {
         let durable = &mut self.replica.durable;
         let Some(prepared) = durable.prepared.take(&Transaction { author, coordinator }) else {
-            // ignored: this decision is for a transaction that is not prepared here. For example, the decision may be a duplicate.
+            // ignored: this decision is for a transaction that is not prepared here. For example,
+            // the decision may be a duplicate.
             return;
         };
         let last = durable.decided.get(&author.client).copied().max(Some(author.request));

@@ -1,4 +1,5 @@
-//! Defines the messages between shards. A coordinator is itself a shard, so it also sends these messages to itself.
+//! Defines the messages between shards. A coordinator is itself a shard, so it also sends these
+//! messages to itself.
 //!
 //! ```text
 //! coordinator --Prepare-->  shard         lock these keys, and propose a commit timestamp
@@ -29,8 +30,8 @@ pub enum Message {
         /// The values that the transaction reads on this shard.
         found: Found,
     },
-    /// A shard votes to abort, because a key is locked or another coordinator has the same request. The outcome is the reply for
-    /// the client.
+    /// A shard votes to abort, because a key is locked or another coordinator has the same request.
+    /// The outcome is the reply for the client.
     Refused(Author, Outcome),
     /// The coordinator's decision: commit at this timestamp, or abort if there is none.
     Decided(Author, Option<Stamp>),
@@ -40,7 +41,8 @@ pub enum Message {
     Found {
         /// The id of the read-only transaction that this message answers.
         author: Author,
-        /// The timestamp of the values: the requested one, or that of a later write that the read has to see.
+        /// The timestamp of the values: the requested one, or that of a later write that the read
+        /// has to see.
         at: Stamp,
         /// The value of each requested key.
         found: Found,

@@ -20,7 +20,8 @@ pub struct Part {
 }
 
 impl Part {
-    /// All reads and writes of a client's operation, or `None` if this protocol does not support the operation.
+    /// All reads and writes of a client's operation, or `None` if this protocol does not support
+    /// the operation.
     pub(crate) fn of(operation: &Operation) -> Option<Self> {
         let (reads, writes) = match operation {
             Operation::Read { key } => (vec![key.clone()], Vec::new()),
@@ -62,8 +63,8 @@ impl Part {
         self.reads.iter().chain(self.writes.iter().map(|(key, _)| key))
     }
 
-    /// Whether two transactions conflict, because their reads and writes have a key in common. Reads lock their keys just as writes
-    /// do.
+    /// Whether two transactions conflict, because their reads and writes have a key in common.
+    /// Reads lock their keys just as writes do.
     pub(crate) fn meets(&self, other: &Self) -> bool {
         self.keys().any(|key| other.keys().any(|locked| locked == key))
     }

@@ -1,4 +1,5 @@
-//! Implements read-only transactions, which read all their shards at the same timestamp and take no locks.
+//! Implements read-only transactions, which read all their shards at the same timestamp and take no
+//! locks.
 
 use std::cmp::Ordering;
 
@@ -8,8 +9,9 @@ use crate::{Found, Message, Part, Read, ReadRule, Reading, Safeguard, Stamp};
 use holdfast_contract::vocabulary::{Author, Operation, ReplicaId};
 
 impl Turn<'_> {
-    /// On the coordinator: starts a client's read, with the current clock reading as the timestamp of its snapshot. Other clocks
-    /// may be up to `uncertainty` ahead, so the read must also see writes with timestamps up to that much later.
+    /// On the coordinator: starts a client's read, with the current clock reading as the timestamp
+    /// of its snapshot. Other clocks may be up to `uncertainty` ahead, so the read must also see
+    /// writes with timestamps up to that much later.
     pub(crate) fn begin_read(&mut self, author: Author, operation: Operation) {
         if self.replica.reading.contains_key(&author) {
             // ignored: this is a duplicate of a read that is still in progress.
@@ -23,7 +25,8 @@ impl Turn<'_> {
         self.answer_read(author);
     }
 
-    /// On the coordinator: builds a `Read` request for each shard that has not yet answered at the current snapshot timestamp.
+    /// On the coordinator: builds a `Read` request for each shard that has not yet answered at the
+    /// current snapshot timestamp.
     fn missing(&self, author: Author) -> Vec<(ReplicaId, Read)> {
         let Some(reading) = self.replica.reading.get(&author) else { return Vec::new() };
         let Reading { operation, at, until, found } = reading;
@@ -34,14 +37,16 @@ impl Turn<'_> {
         unread.map(|(shard, part)| (shard, read(part))).collect()
     }
 
-    /// On the coordinator: sends `Read` to each shard that has not yet answered at the current snapshot.
+    /// On the coordinator: sends `Read` to each shard that has not yet answered at the current
+    /// snapshot.
     pub(crate) fn ask_to_read(&mut self, author: Author) {
         for (shard, read) in self.missing(author) {
             self.send(shard, Message::Read(read));
         }
     }
 
-    /// On the coordinator: replies to the client once all shards have answered at the same timestamp.
+    /// On the coordinator: replies to the client once all shards have answered at the same
+    /// timestamp.
     fn answer_read(&mut self, author: Author) {
         if self.missing(author).is_empty()
             && let Some(Reading { operation, found, .. }) = self.replica.reading.remove(&author)
@@ -50,13 +55,14 @@ impl Turn<'_> {
         }
     }
 
-    /// On the coordinator: records the values from one shard. If the shard has answered at a later timestamp, the snapshot moves
-    /// to that timestamp, and the other shards are read again.
+    /// On the coordinator: records the values from one shard. If the shard has answered at a later
+    /// timestamp, the snapshot moves to that timestamp, and the other shards are read again.
     pub(crate) fn on_found(&mut self, author: Author, at: Stamp, found: Found) {
         let Some(reading) = self.replica.reading.get_mut(&author) else { return };
         match at.cmp(&reading.at) {
             Ordering::Less => {
-                // ignored: this answer is outdated, because the snapshot has moved to a later timestamp since the shard was asked.
+                // ignored: this answer is outdated, because the snapshot has moved to a later
+                // timestamp since the shard was asked.
             }
             Ordering::Equal => reading.found.extend(found),
             Ordering::Greater => {
@@ -83,8 +89,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether `read` must wait for a transaction that is prepared on this shard. It must if the transaction writes one of the
-    /// read's keys, and may commit at a timestamp that the read has to see.
+    /// Whether `read` must wait for a transaction that is prepared on this shard. It must if the
+    /// transaction writes one of the read's keys, and may commit at a timestamp that the read has
+    /// to see.
     fn is_blocked(&self, read: &Read) -> bool {
         let mut prepared = self.replica.durable.prepared.iter().map(|(_, prepared)| prepared);
         match self.policy.read {

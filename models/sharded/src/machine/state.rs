@@ -17,29 +17,31 @@ pub struct Replica {
     pub durable: Durable,
     /// The unfinished read-only transactions that this shard coordinates.
     pub reading: BTreeMap<Author, Reading>,
-    /// The reads that wait on this shard until a prepared transaction is decided, each with its coordinator.
+    /// The reads that wait on this shard until a prepared transaction is decided, each with its
+    /// coordinator.
     pub waiting: BTreeSet<(ReplicaId, Read)>,
 }
 
 /// The part of a shard's state that is on disk and survives a crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The highest timestamp at which this shard has committed a transaction or served a read. It proposes only higher
-    /// timestamps, so that a snapshot never changes after it was read.
+    /// The highest timestamp at which this shard has committed a transaction or served a read. It
+    /// proposes only higher timestamps, so that a snapshot never changes after it was read.
     pub latest: Stamp,
     /// The multi-version store: the values of each key, by commit timestamp. `None` is a deletion.
     pub versions: Map<Key, BTreeMap<Stamp, Option<Value>>>,
     /// The transactions that are prepared but not yet decided. Their keys are locked.
     pub prepared: Map<Transaction, Prepared>,
-    /// For each client, the latest request whose transaction was decided on this shard. A late `Prepare` for that request or an
-    /// earlier one is refused, so that no transaction is applied twice.
+    /// For each client, the latest request whose transaction was decided on this shard. A late
+    /// `Prepare` for that request or an earlier one is refused, so that no transaction is applied
+    /// twice.
     pub decided: Map<ClientId, RequestId>,
     /// The updates that this shard coordinates, including those that it has already decided.
     pub coordinated: Map<Author, Coordinated>,
 }
 
-/// A timestamp of a hybrid logical clock: a clock reading, and a counter that orders events with the same reading (Kulkarni et
-/// al. 2014).
+/// A timestamp of a hybrid logical clock: a clock reading, and a counter that orders events with
+/// the same reading (Kulkarni et al. 2014).
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -50,7 +52,8 @@ pub struct Stamp {
     pub count: u64,
 }
 
-/// The id of an update transaction. It includes the coordinator, because a client may send the same request to two coordinators.
+/// The id of an update transaction. It includes the coordinator, because a client may send the same
+/// request to two coordinators.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transaction {
     /// The id of the client's request.
@@ -59,7 +62,8 @@ pub struct Transaction {
     pub coordinator: ReplicaId,
 }
 
-/// A prepared transaction. The shard must be able to commit it, at the proposed timestamp or any later one.
+/// A prepared transaction. The shard must be able to commit it, at the proposed timestamp or any
+/// later one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Prepared {
     /// The commit timestamp that this shard has proposed.
@@ -98,8 +102,8 @@ pub struct Reading {
     pub operation: Operation,
     /// The timestamp of the snapshot, at which all shards are read.
     pub at: Stamp,
-    /// The end of the uncertainty interval. A write whose timestamp is at most this clock reading may have been acknowledged before
-    /// the read began, so the read has to see it.
+    /// The end of the uncertainty interval. A write whose timestamp is at most this clock reading
+    /// may have been acknowledged before the read began, so the read has to see it.
     pub until: Timestamp,
     /// The values that shards have returned for the snapshot so far.
     pub found: Found,
@@ -136,7 +140,8 @@ impl Stamp {
         Self { time, count: u64::MAX }
     }
 
-    /// The next timestamp to issue: it is higher than `self`, and not before the clock reading `now`.
+    /// The next timestamp to issue: it is higher than `self`, and not before the clock reading
+    /// `now`.
     pub(crate) fn next(self, now: Timestamp) -> Self {
         let Self { time, count } = self;
         if now > time {
@@ -154,8 +159,8 @@ impl Durable {
         keys.iter().map(|key| (key.clone(), value(key))).collect()
     }
 
-    /// The highest commit timestamp among the versions of `keys`, ignoring those after `until`. It is zero if there is no such
-    /// version.
+    /// The highest commit timestamp among the versions of `keys`, ignoring those after `until`. It
+    /// is zero if there is no such version.
     pub(crate) fn newest(&self, keys: &[Key], until: Stamp) -> Stamp {
         let versions = keys.iter().filter_map(|key| self.versions.get(key));
         let newest = versions.filter_map(|versions| versions.range(..=until).next_back());

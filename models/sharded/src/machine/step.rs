@@ -1,4 +1,5 @@
-//! Contains the entry points of the state machine, which start a shard and dispatch each input to its handler.
+//! Contains the entry points of the state machine, which start a shard and dispatch each input to
+//! its handler.
 
 use std::collections::VecDeque;
 
@@ -47,14 +48,16 @@ impl Protocol for Sharded {
     }
 }
 
-/// The context in which one shard handles one input: its configuration, state and clock, and the effects that it produces.
+/// The context in which one shard handles one input: its configuration, state and clock, and the
+/// effects that it produces.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Sharded,
     pub(crate) me: ReplicaId,
     pub(crate) now: Timestamp,
     pub(crate) replica: &'a mut Replica,
     effects: &'a mut Effects<Sharded>,
-    /// The messages that the shard has sent to itself. They bypass the network, and are handled before the step ends.
+    /// The messages that the shard has sent to itself. They bypass the network, and are handled
+    /// before the step ends.
     own: VecDeque<Message>,
 }
 
@@ -106,8 +109,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Resends each `Prepare`, `Prepared` and `Read` that is still unanswered, because the message or its answer may have been
-    /// lost.
+    /// Resends each `Prepare`, `Prepared` and `Read` that is still unanswered, because the message
+    /// or its answer may have been lost.
     fn on_repeat(&mut self) {
         self.effects.arm.push(Timer::Repeat);
         let coordinated = self.replica.durable.coordinated.clone();

@@ -1,11 +1,13 @@
-//! Scenarios with clock skew: does a reader see every write that was acknowledged before the read began?
+//! Scenarios with clock skew: does a reader see every write that was acknowledged before the read
+//! began?
 
 use super::*;
 
 /// Clocks that differ by a tick.
 const APART: Environment = TICKING.with_skew(1);
 
-/// A client writes through one shard, and tells another client, which reads through the other shard.
+/// A client writes through one shard, and tells another client, which reads through the other
+/// shard.
 const TOLD: &[Client] =
     &[client(&[write("x", "1", 0), Step::Tell(1)]), client(&[Step::HearFrom(0), read("x", 1)])];
 

@@ -1,4 +1,5 @@
-//! Scenarios about atomic snapshots: does a reader see a transaction either on all of its shards or on none?
+//! Scenarios about atomic snapshots: does a reader see a transaction either on all of its shards or
+//! on none?
 
 use super::*;
 

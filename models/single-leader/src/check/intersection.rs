@@ -1,7 +1,8 @@
-//! Defines `quorums-intersect` for a replicated log: every set of replicas that can elect a leader includes one that has each
-//! acknowledged write.
+//! Defines `quorums-intersect` for a replicated log: every set of replicas that can elect a leader
+//! includes one that has each acknowledged write.
 //!
-//! Unlike `leaders-are-complete`, this does not wait for the election. It fails as soon as a write is acknowledged too early.
+//! Unlike `leaders-are-complete`, this does not wait for the election. It fails as soon as a write
+//! is acknowledged too early.
 
 use super::predicates::{log_holds, voter};
 use crate::{Durable, Election, FIRST_LEADER, Participant, Registry, Remembered, SingleLeader};
@@ -11,19 +12,22 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 properties! { for SingleLeader;
-    /// Every set of replicas that can now elect a leader includes one that holds each acknowledged write.
+    /// Every set of replicas that can now elect a leader includes one that holds each acknowledged
+    /// write.
     pub const QUORUMS_INTERSECT =
         invariant("quorums-intersect", |view| quorums_intersect(view.protocol(), view, |it| it));
 }
 
-/// A replica that can take part in an election. One that is down can do so with what is on its disk.
+/// A replica that can take part in an election. One that is down can do so with what is on its
+/// disk.
 struct Voter<'a> {
     id: ReplicaId,
     durable: &'a Durable,
     leader: Option<ReplicaId>,
 }
 
-/// Checks `quorums-intersect` for any protocol that is built on this `log`. `participant` selects the log's part of a replica.
+/// Checks `quorums-intersect` for any protocol that is built on this `log`. `participant` selects
+/// the log's part of a replica.
 #[doc(hidden)]
 pub fn quorums_intersect<P: Protocol<Durable = Remembered>>(
     log: &SingleLeader,

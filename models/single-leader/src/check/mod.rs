@@ -1,5 +1,5 @@
-//! Provides what the model checker needs from this protocol: the properties to check, the events that scenarios must reach
-//! (*witnesses*), and the text that describes a trace.
+//! Provides what the model checker needs from this protocol: the properties to check, the events
+//! that scenarios must reach (*witnesses*), and the text that describes a trace.
 
 pub mod properties;
 mod rewriting;

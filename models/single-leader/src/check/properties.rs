@@ -1,4 +1,5 @@
-//! Defines the properties that the model checker verifies: invariants of states, invariants of transitions, and liveness.
+//! Defines the properties that the model checker verifies: invariants of states, invariants of
+//! transitions, and liveness.
 
 use super::predicates::{
     agree_up_to, appointed, authorities, both, epoch_of, has_converged, holds, is_anywhere,
@@ -24,7 +25,8 @@ pub use super::succession::*;
 
 common_properties! { for SingleLeader; ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXPIRED_KEYS_STAY_GONE EXTENDED_KEYS_STAY KEYS_LAST_THEIR_TTL }
 
-/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem about its quorums.
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem
+/// about its quorums.
 pub const REFINES_THE_PROOF: Property<SingleLeader> =
     Property::refinement(|view| view.every_step(SingleLeader::proof_allows));
 
@@ -34,7 +36,8 @@ pub const STEPS_ARE_PROVED: Property<SingleLeader> =
 
 properties! { for SingleLeader;
 
-    /// Every acknowledged write is in the current leader's log, and in some replica's while there is no leader.
+    /// Every acknowledged write is in the current leader's log, and in some replica's while there
+    /// is no leader.
     pub const NO_ACKNOWLEDGED_UPDATE_IS_LOST = invariant("no-acknowledged-update-is-lost", |view| {
         let is_somewhere = || no_lost_acknowledged_write(view.history(), |id| is_anywhere(view, id));
         let mut leaders = authorities(view).peekable();
@@ -89,7 +92,8 @@ properties! { for SingleLeader;
         view.every_running(|_, _, participant| replica(participant).is_none_or(requests_are_unique))
     });
 
-    /// The parts of a replica's state are consistent, and no step is pending that it could take at once.
+    /// The parts of a replica's state are consistent, and no step is pending that it could take at
+    /// once.
     pub const REPLICAS_ARE_WELL_FORMED = invariant("replicas-are-well-formed", |view| {
         view.every_running(is_well_formed)
     });
@@ -132,7 +136,8 @@ properties! { for SingleLeader;
         })
     });
 
-    /// A leader sends entries exactly as its log has them, also when a node merges or splits messages.
+    /// A leader sends entries exactly as its log has them, also when a node merges or splits
+    /// messages.
     pub const MESSAGES_COPY_THE_LOG = invariant("messages-copy-the-log", |view| {
         view.every_running(|view, id, participant| {
             replica(participant)
@@ -276,12 +281,14 @@ properties! { for SingleLeader;
         })
     });
 
-    /// All running members eventually hold and show the same and follow one leader, if the latest epoch has one.
+    /// All running members eventually hold and show the same and follow one leader, if the latest
+    /// epoch has one.
     pub const CONVERGES = eventually("converges", |view| {
         has_converged(view) || authorities(view).next().is_none()
     });
 
-    /// A state stays reachable in which every client is answered and all running members hold the same.
+    /// A state stays reachable in which every client is answered and all running members hold the
+    /// same.
     pub const CAN_ALWAYS_RECOVER = recoverable("can-always-recover", |view| {
         view.clients_are_done() && has_converged(view)
     });
@@ -298,7 +305,8 @@ properties! { for SingleLeader;
         before.ids().all(|id| epoch_of(before, id) <= epoch_of(after, id))
     });
 
-    /// A disk that stores only what each step has changed holds the same as one that stores everything.
+    /// A disk that stores only what each step has changed holds the same as one that stores
+    /// everything.
     pub const DISKS_CAN_KEEP_DIFFERENCES = transition(
         "disks-can-keep-differences",
         |before, after| {

@@ -1,4 +1,5 @@
-//! Lists the properties that only restate this protocol's own rules or data structures. See `Narrate::RESTATEMENTS`.
+//! Lists the properties that only restate this protocol's own rules or data structures. See
+//! `Narrate::RESTATEMENTS`.
 
 use super::{properties, witnesses};
 use crate::SingleLeader;

@@ -1,5 +1,5 @@
-//! Checks that a node may safely split and merge messages, and compact the log earlier or later. Each such change is tried in every
-//! explored state.
+//! Checks that a node may safely split and merge messages, and compact the log earlier or later.
+//! Each such change is tried in every explored state.
 
 use super::predicates::{replica, state_at};
 use crate::machine::turn::Turn;
@@ -10,7 +10,8 @@ use holdfast_contract::vocabulary::{LogPosition, Timestamp};
 
 properties! { for SingleLeader;
 
-    /// At every pace of a node, compaction replaces only committed entries, by the store that they give.
+    /// At every pace of a node, compaction replaces only committed entries, by the store that they
+    /// give.
     pub const EVERY_PACE_COMPACTS_ALIKE = invariant("every-pace-compacts-alike", |view| {
         view.every_running(|view, me, participant| {
             let (policy, Some(before)) = (view.protocol(), replica(participant)) else { return true };
@@ -33,8 +34,9 @@ fn is_compacted(before: &Replica, after: &Replica) -> bool {
             && new.after(base, usize::MAX) == old.after(base, usize::MAX)
 }
 
-/// Whether a node merges two messages only into one that says no more than they do. For example, an acknowledgement of position 2 in
-/// one epoch and of position 1 in the next must not become one of position 2 in the next.
+/// Whether a node merges two messages only into one that says no more than they do. For example, an
+/// acknowledgement of position 2 in one epoch and of position 1 in the next must not become one of
+/// position 2 in the next.
 pub(super) fn merges_faithfully(policy: &SingleLeader, replica: &Replica) -> bool {
     let (log, epochs) =
         (&replica.durable.log, [replica.durable.epoch, replica.durable.epoch.next()]);
@@ -87,7 +89,8 @@ fn is_of_one_sender(one: &Message, other: &Message) -> bool {
     one == other
 }
 
-/// Whether all that a node may send in place of a leader's whole log, or of its snapshot, is a part of that log.
+/// Whether all that a node may send in place of a leader's whole log, or of its snapshot, is a part
+/// of that log.
 pub(super) fn are_parts_of_the_log(replica: &Replica) -> bool {
     let (durable, log, commit) = (&replica.durable, &replica.durable.log, replica.commit_position);
     let (epoch, entries) = (durable.epoch, log.after(log.base().position, usize::MAX));

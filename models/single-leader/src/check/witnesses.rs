@@ -1,5 +1,6 @@
-//! Defines the events that a scenario must reach (*witnesses*), such as an acknowledged update. They show that a property does not
-//! hold merely because nothing happens. They are unrelated to witness replicas.
+//! Defines the events that a scenario must reach (*witnesses*), such as an acknowledged update.
+//! They show that a property does not hold merely because nothing happens. They are unrelated to
+//! witness replicas.
 
 use super::predicates::{
     has_converged, is_on_disk, leaders, leads, registry, replica_of, replicas, written,

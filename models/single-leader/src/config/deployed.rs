@@ -1,5 +1,5 @@
-//! Defines the settings of single-leader nodes: their defaults, the combinations that nodes refuse, and the guarantees that weaker
-//! settings give up.
+//! Defines the settings of single-leader nodes: their defaults, the combinations that nodes refuse,
+//! and the guarantees that weaker settings give up.
 
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
@@ -8,16 +8,18 @@ use crate::{
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 use holdfast_contract::vocabulary::{ReplicaSet, majority};
 
-/// The default number of applied entries after which a node takes a snapshot. Nodes always compact, because a log on disk must not
-/// grow for ever.
+/// The default number of applied entries after which a node takes a snapshot. Nodes always compact,
+/// because a log on disk must not grow for ever.
 const COMPACT_AFTER: u64 = 16_384;
 
-/// The default number of entries that compaction leaves in the log. A follower that lags by less than this needs no snapshot.
+/// The default number of entries that compaction leaves in the log. A follower that lags by less
+/// than this needs no snapshot.
 const COMPACT_KEEPING: u64 = 8_192;
 
 impl Deployed for SingleLeader {
     const PROTOCOL: &'static str = "single-leader";
-    // A cluster file cannot set these. It lists the replicas itself, and nodes support only one value of each other setting here.
+    // A cluster file cannot set these. It lists the replicas itself, and nodes support only one
+    // value of each other setting here.
     const ABSENT: &'static [&'static str] =
         &["replicas", "notice", "changing", "monitors", "accepting"];
 
@@ -51,17 +53,19 @@ impl Deployed for SingleLeader {
                 "without compaction, the log on disk would grow for ever",
             );
         }
-        // Use pre-vote and check-quorum by default. A leader that cannot reach a majority commits nothing, and would only block an
-        // election.
+        // Use pre-vote and check-quorum by default. A leader that cannot reach a majority commits
+        // nothing, and would only block an election.
         let needs_majority = self.election == Election::Majority && self.ack == AckRule::Majority;
         if needs_majority && !chosen.contains(&"election") {
             self.election = Election::PreVote;
         }
-        // By default, a leader sends entries while its disk syncs them, if the other settings make that safe.
+        // By default, a leader sends entries while its disk syncs them, if the other settings make
+        // that safe.
         if self.can_send_first() && !chosen.contains(&"persistence") {
             self.persistence = Persistence::InParallel;
         }
-        // By default, a node whose disk has lost data recovers first, if the other replicas can commit without it.
+        // By default, a node whose disk has lost data recovers first, if the other replicas can
+        // commit without it.
         if self.can_doubt() && !chosen.contains(&"rejoin") {
             self.rejoin = Rejoin::InDoubt;
         }
@@ -80,7 +84,8 @@ impl Deployed for SingleLeader {
             batch: self.batch.min(2),
             lag_limit: self.lag_limit.map(|entries| entries.min(2)),
             read: match self.read {
-                // Shrink both times, but keep which one is longer: safety depends on whether the promise outlasts the lease.
+                // Shrink both times, but keep which one is longer: safety depends on whether the
+                // promise outlasts the lease.
                 ReadRule::Lease { duration, promise } => {
                     let shorter = duration.min(promise);
                     let scaled = |ticks: u64| shorter.min(1) + u64::from(ticks > shorter);
@@ -103,8 +108,8 @@ impl Deployed for SingleLeader {
 }
 
 impl SingleLeader {
-    /// The setting, if any, because of which an acknowledged update can be lost in a failover, in a power failure, or with one
-    /// replica or disk.
+    /// The setting, if any, because of which an acknowledged update can be lost in a failover, in a
+    /// power failure, or with one replica or disk.
     #[must_use]
     pub fn loses_updates(&self) -> Option<GivenUp> {
         let members = self.members.len();

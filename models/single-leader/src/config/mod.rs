@@ -1,4 +1,5 @@
-//! Defines the configuration: the settings, their names on command lines and in cluster files, and the defaults of nodes.
+//! Defines the configuration: the settings, their names on command lines and in cluster files, and
+//! the defaults of nodes.
 
 pub(crate) mod policy;
 pub(crate) mod validity;

@@ -1,5 +1,5 @@
-//! Renames the replicas in a configuration, for the model checker's symmetry reduction. For states and messages, a derive macro
-//! generates the renaming.
+//! Renames the replicas in a configuration, for the model checker's symmetry reduction. For states
+//! and messages, a derive macro generates the renaming.
 
 use crate::SingleLeader;
 use holdfast_contract::renaming::{Rename, Renaming};

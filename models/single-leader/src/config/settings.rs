@@ -1,4 +1,5 @@
-//! Defines the names and help texts of the single-leader settings, as used on command lines, in cluster files and in reports.
+//! Defines the names and help texts of the single-leader settings, as used on command lines, in
+//! cluster files and in reports.
 
 use super::spelling::{ELECTIONS, ack_rule, ack_rule_spelt, read_rule, read_rule_spelt};
 use crate::{
@@ -21,23 +22,26 @@ impl Configured for SingleLeader {
 }
 
 impl SingleLeader {
-    /// The settings of the log itself. They also apply when another protocol, such as certification, is built on this log.
+    /// The settings of the log itself. They also apply when another protocol, such as
+    /// certification, is built on this log.
     #[must_use]
     pub fn policies_of_a_log() -> Vec<Setting<Self>> {
         settings![
             /// The initial members, such as 0,1,2. By default, all replicas are members.
             members: "members <REPLICAS>",
-            /// Which replicas must acknowledge an update: async (no follower), k=N (any N followers), all, in-sync=N (the in-sync
-            /// set, of at least N replicas) or majority.
+            /// Which replicas must acknowledge an update: async (no follower), k=N (any N
+            /// followers), all, in-sync=N (the in-sync set, of at least N replicas) or majority.
             ack: "ack <RULE>",
-            /// What a follower has done with an entry when it acknowledges it: received, flushed or applied.
+            /// What a follower has done with an entry when it acknowledges it: received, flushed or
+            /// applied.
             ack_means: "ack-means <WHAT>",
             /// What the leader does when acknowledgements time out.
             ack_timeout: "ack-timeout <WHAT>",
             /// Which updates a read may see.
             visibility: "visibility <WHICH>",
-            /// How reads are answered: leader (without a check), lease=DURATION/PROMISE (both in ticks), read-index, follower (by
-            /// any replica) or token (by any replica that has caught up with the client).
+            /// How reads are answered: leader (without a check), lease=DURATION/PROMISE (both in
+            /// ticks), read-index, follower (by any replica) or token (by any replica that has
+            /// caught up with the client).
             read: "read <RULE>",
             /// How a new leader is elected.
             election: "election <HOW>",
@@ -47,23 +51,27 @@ impl SingleLeader {
             truncation: "truncation <HOW>",
             /// Which state a replica saves to disk, and when it syncs that state.
             persistence: "persistence <WHAT>",
-            /// When a restarted replica assumes that its disk has lost data. It then recovers ("in doubt"): it neither votes nor
-            /// acknowledges until the others have committed a new entry without it.
+            /// When a restarted replica assumes that its disk has lost data. It then recovers ("in
+            /// doubt"): it neither votes nor acknowledges until the others have committed a new
+            /// entry without it.
             rejoin: "rejoin <HOW>",
             /// Whether members change one at a time, or any number at once by joint consensus.
             changing: "changing <HOW>",
-            /// Whether a new replica counts as a member at once, or first copies the log as a learner.
+            /// Whether a new replica counts as a member at once, or first copies the log as a
+            /// learner.
             joining: "joining <HOW>",
             /// Whether a leader transfers leadership before it shuts down.
             leaving: "leaving <WHAT>",
-            /// The lag of a follower, in entries, at which the leader refuses updates. By default there is no limit.
+            /// The lag of a follower, in entries, at which the leader refuses updates. By default
+            /// there is no limit.
             lag_limit: "lag-limit <N>",
             /// The largest number of entries in one message.
             batch: "batch <N>" in 1..=65_535,
-            /// The number of applied entries after which the log is compacted. Without this setting, a model never compacts its
-            /// log.
+            /// The number of applied entries after which the log is compacted. Without this
+            /// setting, a model never compacts its log.
             compact_after: "compact-after <N>" in 1..=i64::MAX,
-            /// The number of applied entries that compaction leaves in the log, for followers that lag a little.
+            /// The number of applied entries that compaction leaves in the log, for followers that
+            /// lag a little.
             compact_keeping: "compact-keeping <N>",
         ]
     }
@@ -72,14 +80,16 @@ impl SingleLeader {
         settings![
             /// When followers learn that an entry is committed.
             notice: "notice <WHEN>",
-            /// The ids of members that vote and acknowledge, but store only the epoch and position of the latest entry, such as 2.
+            /// The ids of members that vote and acknowledge, but store only the epoch and position
+            /// of the latest entry, such as 2.
             witnesses: "witnesses <REPLICAS>",
-            /// The ids of members that only vote, and neither acknowledge nor store data, such as 2.
+            /// The ids of members that only vote, and neither acknowledge nor store data, such
+            /// as 2.
             arbiters: "arbiters <REPLICAS>",
             /// How many participants can appoint a leader, if leaders are appointed.
             monitors: "monitors <HOW-MANY>",
-            /// Whether a leader accepts updates only while its lease is valid, so that it stops before another replica can become
-            /// leader.
+            /// Whether a leader accepts updates only while its lease is valid, so that it stops
+            /// before another replica can become leader.
             accepting: "accepting <WHEN>",
         ]
     }

@@ -1,12 +1,13 @@
-//! Checks that a configuration can commit updates at all. Callers use it for configurations that come from users.
+//! Checks that a configuration can commit updates at all. Callers use it for configurations that
+//! come from users.
 
 use std::fmt;
 
 use crate::{AckRule, SingleLeader};
 use holdfast_contract::vocabulary::{ReplicaSet, majority};
 
-/// The error for a configuration that could never commit an update, because its acknowledgement rule needs more replicas than it
-/// has.
+/// The error for a configuration that could never commit an update, because its acknowledgement
+/// rule needs more replicas than it has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NeverAcknowledged {
     /// The rule waits for more followers than the cluster has.
@@ -19,8 +20,8 @@ pub enum NeverAcknowledged {
         /// The number of members, the leader included.
         members: usize,
     },
-    /// Too many members are witnesses or arbiters: either no member can be the leader, or too few can acknowledge to form a
-    /// majority.
+    /// Too many members are witnesses or arbiters: either no member can be the leader, or too few
+    /// can acknowledge to form a majority.
     TooFewWithData {
         /// The number of members.
         members: usize,

@@ -51,7 +51,8 @@ pub fn of_log<P>(failover: fn(&P, Roles) -> Failover) -> Repertoire<P> {
     let mut repertoire = Repertoire::new(3, EVENTS);
     repertoire.values = VALUES.to_vec();
     repertoire.needs = NEEDS.to_vec();
-    // The larger scenarios have two thirds of the states, and the other stages detect all their mutants.
+    // The larger scenarios have two thirds of the states, and the other stages detect all their
+    // mutants.
     repertoire.has_small_quick_tier = true;
     repertoire.weights = vec![
         ("election=appointed", 3),

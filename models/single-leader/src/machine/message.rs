@@ -19,13 +19,15 @@
 //!              controller --Announce-->         replica     the current leader and in-sync set
 //! ```
 //!
-//! The first field of every message between replicas is the sender's epoch. A message of a later epoch makes its receiver a
-//! follower in that epoch. There are two main exceptions: with `election best-reachable` a vote request changes nothing at the
-//! voter, and a replica ignores candidates for a fixed time after it has confirmed a leader's lease.
+//! The first field of every message between replicas is the sender's epoch. A message of a later
+//! epoch makes its receiver a follower in that epoch. There are two main exceptions: with
+//! `election best-reachable` a vote request changes nothing at the voter, and a replica ignores
+//! candidates for a fixed time after it has confirmed a leader's lease.
 //!
-//! A message of an earlier epoch is dropped without an answer. Raft answers such a message, so that its sender steps down sooner
-//! (§5.1). Here the sender instead hears from the new leader, or its followers time out. The benefit is that a stale message has no
-//! effect, even if it arrives a week late.
+//! A message of an earlier epoch is dropped without an answer. Raft answers such a message, so that
+//! its sender steps down sooner (§5.1). Here the sender instead hears from the new leader, or its
+//! followers time out. The benefit is that a stale message has no effect, even if it arrives a week
+//! late.
 
 use serde::{Deserialize, Serialize};
 
@@ -39,8 +41,8 @@ use holdfast_contract::vocabulary::{
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Message {
-    /// The leader sends a follower the `entries` that come after `previous`, and its commit index (Raft's `AppendEntries`). Without
-    /// entries, the message is a heartbeat.
+    /// The leader sends a follower the `entries` that come after `previous`, and its commit index
+    /// (Raft's `AppendEntries`). Without entries, the message is a heartbeat.
     #[doc(alias("AppendEntries"))]
     Append {
         /// The leader's epoch.
@@ -49,39 +51,45 @@ pub enum Message {
         previous: LogMark,
         /// The entries to append.
         entries: Vec<LogEntry>,
-        /// The position up to which the follower may apply the log, normally the leader's commit index.
+        /// The position up to which the follower may apply the log, normally the leader's commit
+        /// index.
         commit: LogPosition,
     },
-    /// A follower acknowledges that its log matches the leader's up to `position`. [`crate::AckMeans`] decides whether the follower
-    /// has synced those entries by then.
+    /// A follower acknowledges that its log matches the leader's up to `position`.
+    /// [`crate::AckMeans`] decides whether the follower has synced those entries by then.
     Appended {
         /// The leader's epoch.
         epoch: Epoch,
         /// The position up to which the two logs match.
         position: LogPosition,
-        /// A counter that grows whenever the follower may have lost entries. The leader discards acknowledgements that carry an older
-        /// value.
+        /// A counter that grows whenever the follower may have lost entries. The leader discards
+        /// acknowledgements that carry an older value.
         incarnation: u64,
     },
-    /// A follower rejects an `Append` that does not continue its log, and asks for the entries after `resume`.
+    /// A follower rejects an `Append` that does not continue its log, and asks for the entries
+    /// after `resume`.
     NotAppended {
         /// The leader's epoch.
         epoch: Epoch,
         /// The position after which the leader should resend entries. `None` asks for a snapshot.
         resume: Option<LogPosition>,
-        /// The follower's incarnation, a counter that grows whenever the follower may have lost entries.
+        /// The follower's incarnation, a counter that grows whenever the follower may have lost
+        /// entries.
         incarnation: u64,
     },
-    /// The leader sends a follower its snapshot and all entries after it (Raft's `InstallSnapshot`).
+    /// The leader sends a follower its snapshot and all entries after it (Raft's
+    /// `InstallSnapshot`).
     #[doc(alias("InstallSnapshot"))]
     Snapshot {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The leader's snapshot, which is the key-value state that results from all compacted entries.
+        /// The leader's snapshot, which is the key-value state that results from all compacted
+        /// entries.
         snapshot: StateMachine,
         /// All entries of the leader's log after the snapshot.
         entries: Sequence<LogEntry>,
-        /// The position up to which the follower may apply the log, normally the leader's commit index.
+        /// The position up to which the follower may apply the log, normally the leader's commit
+        /// index.
         commit: LogPosition,
     },
     /// A candidate asks a member for its vote, and gives its last log id in `last`.
@@ -91,22 +99,25 @@ pub enum Message {
         /// The epoch and position of the candidate's last log entry.
         last: LogMark,
     },
-    /// A member answers a candidate's request for a vote. If elections need only a majority, a refusal is not sent. A `Vote` with
-    /// `granted = false` also serves to inform a replica of a later epoch.
+    /// A member answers a candidate's request for a vote. If elections need only a majority, a
+    /// refusal is not sent. A `Vote` with `granted = false` also serves to inform a replica of a
+    /// later epoch.
     Vote {
         /// The epoch of the election.
         epoch: Epoch,
         /// Whether the member votes for the candidate.
         granted: bool,
     },
-    /// Before it answers reads, the leader asks a member to confirm that no later leader exists (Raft's read index).
+    /// Before it answers reads, the leader asks a member to confirm that no later leader exists
+    /// (Raft's read index).
     Confirm {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The sequence number of this leadership check. The leader sends the same number to all members, and their answers repeat it.
+        /// The sequence number of this leadership check. The leader sends the same number to all
+        /// members, and their answers repeat it.
         round: u64,
-        /// The leader's clock when it sent this message, or 0 without leases. The answer repeats it, and a lease is counted from
-        /// this time.
+        /// The leader's clock when it sent this message, or 0 without leases. The answer repeats
+        /// it, and a lease is counted from this time.
         asked_at: Timestamp,
     },
     /// A member confirms that it knows of no later epoch than the leader's.
@@ -115,13 +126,14 @@ pub enum Message {
         epoch: Epoch,
         /// The sequence number of the leadership check (`Confirm`) that this message answers.
         round: u64,
-        /// The time at which the leader sent the `Confirm` that this message answers, by the leader's clock.
+        /// The time at which the leader sent the `Confirm` that this message answers, by the
+        /// leader's clock.
         asked_at: Timestamp,
     },
     /// The leader asks the controller to replace the in-sync set.
     Propose {
-        /// The version of the controller's state that the proposal is based on. Appointing a leader raises the version, so a deposed
-        /// leader's proposal has an old version and is rejected.
+        /// The version of the controller's state that the proposal is based on. Appointing a leader
+        /// raises the version, so a deposed leader's proposal has an old version and is rejected.
         version: u64,
         /// The proposed in-sync set.
         in_sync: ReplicaSet,
@@ -133,26 +145,31 @@ pub enum Message {
         /// Whether the replica may have lost entries that it had acknowledged.
         unclean: bool,
     },
-    /// The controller sends a replica its registry, which names the current epoch, leader and in-sync set.
+    /// The controller sends a replica its registry, which names the current epoch, leader and
+    /// in-sync set.
     Announce(Registry),
-    /// A recovering follower reports that its log matches up to `position`. The report does not count as an acknowledgement. If
-    /// `nonce` is 0, the message instead goes from the leader to a follower, as a *reminder*.
+    /// A recovering follower reports that its log matches up to `position`. The report does not
+    /// count as an acknowledgement. If `nonce` is 0, the message instead goes from the leader to a
+    /// follower, as a *reminder*.
     ///
-    /// A reminder says that the follower has earlier acknowledged `position`, in `incarnation`. A follower whose log is shorter learns
-    /// from it that its disk has lost data.
+    /// A reminder says that the follower has earlier acknowledged `position`, in `incarnation`. A
+    /// follower whose log is shorter learns from it that its disk has lost data.
     AppendedInDoubt {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The position up to which the two logs match. If the leader sends this message so that a follower can detect lost data, it is
-        /// the position that the follower acknowledged earlier.
+        /// The position up to which the two logs match. If the leader sends this message so that a
+        /// follower can detect lost data, it is the position that the follower acknowledged
+        /// earlier.
         position: LogPosition,
-        /// The follower's incarnation, a counter that grows whenever the follower may have lost entries.
+        /// The follower's incarnation, a counter that grows whenever the follower may have lost
+        /// entries.
         incarnation: u64,
-        /// The number that identifies the follower's recovery from data loss. The leader has to write this number to the log. It is 0
-        /// if the leader is the sender.
+        /// The number that identifies the follower's recovery from data loss. The leader has to
+        /// write this number to the log. It is 0 if the leader is the sender.
         nonce: u64,
     },
-    /// A follower whose election timeout has fired asks a member whether it would vote for that follower.
+    /// A follower whose election timeout has fired asks a member whether it would vote for that
+    /// follower.
     PreVote {
         /// The sender's current epoch. A pre-vote does not increment it.
         epoch: Epoch,
@@ -164,12 +181,13 @@ pub enum Message {
         /// The epoch of the `PreVote` that this message answers.
         epoch: Epoch,
     },
-    /// A leader that is about to shut down asks a follower to start an election at once (Raft's `TimeoutNow`).
+    /// A leader that is about to shut down asks a follower to start an election at once (Raft's
+    /// `TimeoutNow`).
     TakeOver {
         /// The leader's epoch.
         epoch: Epoch,
-        /// The epoch and position of the leader's last log entry. A follower whose log is less up to date ignores the message, and
-        /// waits for its election timeout.
+        /// The epoch and position of the leader's last log entry. A follower whose log is less up
+        /// to date ignores the message, and waits for its election timeout.
         last: LogMark,
     },
 }

@@ -1,5 +1,5 @@
-//! Defines the protocol's state machine: its state, its messages, and a handler for each input. A node needs only this module and
-//! the configuration.
+//! Defines the protocol's state machine: its state, its messages, and a handler for each input. A
+//! node needs only this module and the configuration.
 
 pub(crate) mod state;
 pub(crate) mod message;

@@ -1,5 +1,6 @@
-//! Replays the log when a replica restarts, before the replica takes part in the cluster. Otherwise it would have to replay the log
-//! in its first step as leader. With a long log, that could take longer than the election timeout of the other replicas.
+//! Replays the log when a replica restarts, before the replica takes part in the cluster. Otherwise
+//! it would have to replay the log in its first step as leader. With a long log, that could take
+//! longer than the election timeout of the other replicas.
 
 use std::hash::{Hash, Hasher};
 
@@ -8,8 +9,9 @@ use holdfast_contract::vocabulary::{Command, Log, LogEntry, LogPosition, StateMa
 /// Values that a replica has derived from its log since it started. They are not saved to disk.
 #[derive(Clone, Debug, Default)]
 pub struct Replayed {
-    /// The key-value state that resulted from replaying the log at the restart. It is kept until the applied state has caught up
-    /// with it. It is only a cache, so comparing and hashing states ignores it.
+    /// The key-value state that resulted from replaying the log at the restart. It is kept until
+    /// the applied state has caught up with it. It is only a cache, so comparing and hashing states
+    /// ignores it.
     store: Option<StateMachine>,
     /// The offset between the replica's clock and the cluster's shared clock for TTLs.
     pub(crate) anchor: Option<Anchor>,
@@ -17,13 +19,15 @@ pub struct Replayed {
     pub(crate) stamped_by: Option<Timestamp>,
 }
 
-/// The offset between a replica's own clock and the cluster time, and the log entry from which it was computed.
+/// The offset between a replica's own clock and the cluster time, and the log entry from which it
+/// was computed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Anchor {
-    /// The position of the log entry with the latest timestamp that the replica has seen. Leaders log timestamps to keep TTLs in step.
+    /// The position of the log entry with the latest timestamp that the replica has seen. Leaders
+    /// log timestamps to keep TTLs in step.
     pub(crate) position: LogPosition,
-    /// The replica's own clock minus the latest timestamp in the log, in milliseconds, measured when the replica first saw the
-    /// timestamp.
+    /// The replica's own clock minus the latest timestamp in the log, in milliseconds, measured
+    /// when the replica first saw the timestamp.
     pub(crate) offset: i64,
 }
 
@@ -75,21 +79,23 @@ impl Replayed {
         }
     }
 
-    /// The key-value state that was replayed at the restart, if its position is after `from` and at most `target`. The caller can then
-    /// start from it instead of applying those entries again.
+    /// The key-value state that was replayed at the restart, if its position is after `from` and at
+    /// most `target`. The caller can then start from it instead of applying those entries again.
     #[doc(hidden)]
     pub fn between(&self, from: LogPosition, target: LogPosition) -> Option<&StateMachine> {
         let store = self.store.as_ref();
         store.filter(|store| from < store.applied.position && store.applied.position <= target)
     }
 
-    /// Discards the values that depend on entries after `position`, because those entries are being truncated.
+    /// Discards the values that depend on entries after `position`, because those entries are being
+    /// truncated.
     pub(crate) fn truncate_after(&mut self, position: LogPosition) {
         self.store.take_if(|store| store.applied.position > position);
         self.anchor.take_if(|anchor| anchor.position > position);
     }
 
-    /// Discards the key-value state that was replayed at the restart, once the applied state (`exposed`) has caught up with it.
+    /// Discards the key-value state that was replayed at the restart, once the applied state
+    /// (`exposed`) has caught up with it.
     pub(crate) fn drop_store(&mut self) {
         self.store = None;
     }

@@ -4,8 +4,9 @@ use crate::{Accepting, AckRule, AckTimeout, Leader, ReadRule, Replica, Role, Sin
 use holdfast_contract::vocabulary::ReplicaSet;
 
 impl SingleLeader {
-    /// Whether `replica` could commit updates and answer reads if only the members in `heard`, which include `replica`, can
-    /// communicate. Always true if `replica` is not a leader, because only the leader can decide that.
+    /// Whether `replica` could commit updates and answer reads if only the members in `heard`,
+    /// which include `replica`, can communicate. Always true if `replica` is not a leader, because
+    /// only the leader can decide that.
     #[must_use]
     pub fn can_serve(&self, replica: &Replica, heard: ReplicaSet) -> bool {
         let Role::Leader(leader) = &replica.role else { return true };

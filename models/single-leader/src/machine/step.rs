@@ -1,4 +1,5 @@
-//! The entry points of the state machine. They start a participant, and pass each input to its handler.
+//! The entry points of the state machine. They start a participant, and pass each input to its
+//! handler.
 
 use super::recovery::lost_disk::REMINDER;
 use super::state::{Controller, Durable, Replica, Role};
@@ -60,8 +61,9 @@ impl Protocol for SingleLeader {
         let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
         let mut replica = Replica::from_durable(durable, now);
         replica.doubt = remembered.and_then(Remembered::doubt);
-        // The replica may have been recovering from data loss before the restart. It abandons that recovery if an operator has switched
-        // recovery off, or if the cluster is too small to finish it.
+        // The replica may have been recovering from data loss before the restart. It abandons that
+        // recovery if an operator has switched recovery off, or if the cluster is too small to
+        // finish it.
         let is_trusted =
             self.rejoin == Rejoin::Trusted || self.is_indispensable(me, replica.members);
         let doubt_ends = replica.doubt.take_if(|_| is_trusted).is_some();

@@ -1,5 +1,6 @@
-//! Translates a state of the real state machine into the logical relations that the [`proof`] uses. With that translation,
-//! `check prove NAME --try` can test a theorem's invariants on the states that the model checker explores.
+//! Translates a state of the real state machine into the logical relations that the [`proof`] uses.
+//! With that translation, `check prove NAME --try` can test a theorem's invariants on the states
+//! that the model checker explores.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! Determines which configurations each theorem covers, and which properties follow from the theorem.
+//! Determines which configurations each theorem covers, and which properties follow from the
+//! theorem.
 
 use holdfast_cluster::{Ask, Client, Conditions, Environment, FaultBudget};
 use holdfast_contract::consistency::Guarantee;
@@ -30,7 +31,8 @@ const ABOUT_LOGS: &[&str] = &[
 ];
 
 impl SingleLeader {
-    /// The theorem from which `property` follows with this configuration in `environment`, for any number of replicas.
+    /// The theorem from which `property` follows with this configuration in `environment`, for any
+    /// number of replicas.
     #[must_use]
     pub fn proved(
         &self,
@@ -42,7 +44,8 @@ impl SingleLeader {
         let is_about_reads = Guarantee::ALL.iter().any(|guarantee| {
             guarantee.name() == property && Guarantee::Linearizable.implies(*guarantee)
         });
-        // The theorems say that every later leader has a write, and nothing where every copy of it is gone.
+        // The theorems say that every later leader has a write, and nothing where every copy of it
+        // is gone.
         let FaultBudget { permanent_crashes, forgets, .. } = environment.faults;
         let may_vanish =
             usize::from(permanent_crashes) + usize::from(forgets) >= self.fewest_copies(clients);
@@ -90,8 +93,8 @@ impl SingleLeader {
         is_covered && remembers && !under.expires_keys() && !self.skips_recovery(under)
     }
 
-    /// Whether a restart may begin a recovery and end it at once, which no theorem has. A replica does that as one of fewer than
-    /// three members in a cluster that began so small (rule 6.1).
+    /// Whether a restart may begin a recovery and end it at once, which no theorem has. A replica
+    /// does that as one of fewer than three members in a cluster that began so small (rule 6.1).
     fn skips_recovery(&self, under: &Conditions) -> bool {
         self.rejoin == Rejoin::AlwaysInDoubt
             && self.can_doubt()
@@ -114,8 +117,9 @@ impl SingleLeader {
             && self.needs_no_binding(forgets)
     }
 
-    /// Whether it makes no difference that the model's networks let an answer reach a later start, which nodes do not. A
-    /// candidate and its voter have to forget, and among three that leaves no majority.
+    /// Whether it makes no difference that the model's networks let an answer reach a later start,
+    /// which nodes do not. A candidate and its voter have to forget, and among three that leaves no
+    /// majority.
     pub(crate) const fn needs_no_binding(&self, forgets: u8) -> bool {
         forgets <= 1 || self.replicas <= 3
     }
@@ -133,7 +137,8 @@ impl SingleLeader {
             && self.quorums_meet()
     }
 
-    /// Whether a registry appoints leaders, and keeps the in-sync set, as in the theorem about in-sync sets.
+    /// Whether a registry appoints leaders, and keeps the in-sync set, as in the theorem about
+    /// in-sync sets.
     fn appoints_as_proved(&self) -> bool {
         let Self { eviction, .. } = Self::majority(self.replicas);
         matches!(self.ack, AckRule::InSync { .. })
@@ -147,8 +152,8 @@ impl SingleLeader {
         self.changing == Changing::Jointly && self.changes_jointly() && self.keeps_logs_as_proved()
     }
 
-    /// Whether only its quorums set its logs apart from those that the theorems share. Policies about reads, and about what
-    /// is refused, do not matter to logs.
+    /// Whether only its quorums set its logs apart from those that the theorems share. Policies
+    /// about reads, and about what is refused, do not matter to logs.
     fn keeps_logs_as_proved(&self) -> bool {
         let usual = Self {
             members: self.members,
@@ -193,7 +198,8 @@ impl SingleLeader {
         }
     }
 
-    /// How many replicas hold what is acknowledged at least, also after `clients` have changed the members.
+    /// How many replicas hold what is acknowledged at least, also after `clients` have changed the
+    /// members.
     fn fewest_copies(&self, clients: &[Client]) -> usize {
         match (self.ack, changes(clients)) {
             (AckRule::InSync { at_least }, _) => at_least.into(),

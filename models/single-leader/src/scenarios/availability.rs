@@ -1,4 +1,5 @@
-//! These scenarios cover availability: which operations still complete when some replicas are down or unreachable.
+//! These scenarios cover availability: which operations still complete when some replicas are down
+//! or unreachable.
 
 use super::*;
 

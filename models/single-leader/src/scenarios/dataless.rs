@@ -1,4 +1,5 @@
-//! These scenarios have members that store no data: witnesses, which acknowledge and vote, and arbiters, which only vote.
+//! These scenarios have members that store no data: witnesses, which acknowledge and vote, and
+//! arbiters, which only vote.
 
 use super::availability::{NO_WRITES, WRITES, down};
 use super::membership::remove;

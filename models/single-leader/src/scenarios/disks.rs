@@ -1,4 +1,5 @@
-//! In these scenarios, a disk loses synced data: the end of its log is missing, or it was restored from an older copy.
+//! In these scenarios, a disk loses synced data: the end of its log is missing, or it was restored
+//! from an older copy.
 
 use super::*;
 use crate::{Notice, Rejoin};
@@ -45,7 +46,8 @@ const A_VOTE_IS_FORGOTTEN: &[Client] = &[client(&[call(
     0,
 )])];
 
-/// Replicas 1 and 4 stand for election. The first reaches only replica 3, and the second only 0 and 2.
+/// Replicas 1 and 4 stand for election. The first reaches only replica 3, and the second only 0
+/// and 2.
 const TWO_STAND: Environment = CALM.with_suspicions(2).suspected_by(&[1, 4]).cutting(&[
     (1, 0),
     (1, 2),

@@ -25,7 +25,8 @@ const EXTEND_AND_READ: &[Client] = &[client(&[SET, EXTEND, read("x", 0)]), clien
 /// A lock for two ticks.
 const LOCK: Limited = Limited { key: "x", value: Some("1"), ticks: 2 };
 
-/// The clock of replica 1 is ahead from the beginning. A client takes the lock, and reads it at both replicas.
+/// The clock of replica 1 is ahead from the beginning. A client takes the lock, and reads it at
+/// both replicas.
 const NEXT_CLOCK_IS_AHEAD: &[Client] = &[client(&[
     call(&Directive::Prepare(&[Stage::SetClock(1, 5)]), 0),
     call(&LOCK, 0),
@@ -33,7 +34,8 @@ const NEXT_CLOCK_IS_AHEAD: &[Client] = &[client(&[
     read("x", 0),
 ])];
 
-/// The leader restarts with a clock that was set ahead while the lock was held. Long before, it has logged another timestamp.
+/// The leader restarts with a clock that was set ahead while the lock was held. Long before, it has
+/// logged another timestamp.
 const CLOCK_IS_SET_IN_A_RESTART: &[Client] = &[client(&[
     call(
         &Directive::Prepare(&[

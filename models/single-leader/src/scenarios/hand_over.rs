@@ -1,4 +1,5 @@
-//! These scenarios cover leadership transfer, in which a leader that is about to shut down asks a follower to take over.
+//! These scenarios cover leadership transfer, in which a leader that is about to shut down asks a
+//! follower to take over.
 
 use super::*;
 use crate::Leaving;

@@ -1,5 +1,5 @@
-//! These scenarios have an in-sync set, as in Kafka. The leader waits for every replica in the set, and a controller records the set and
-//! appoints leaders from it.
+//! These scenarios have an in-sync set, as in Kafka. The leader waits for every replica in the set,
+//! and a controller records the set and appoints leaders from it.
 
 use super::*;
 use crate::{Eviction, Persistence};
@@ -25,7 +25,8 @@ pub(super) const fn controlled(replicas: u8) -> Environment {
     CALM.sparing(&[replicas])
 }
 
-/// The leader evicts a follower, and restarts. Links keep their order, which leaves less to explore.
+/// The leader evicts a follower, and restarts. Links keep their order, which leaves less to
+/// explore.
 const REJOINING: Environment = failures(1, 1).suspected_by(&[0]).in_order().sparing(&[1, 2, 3]);
 
 /// The leader of three suspects its followers, twice.

@@ -26,8 +26,8 @@ const GROWS: SingleLeader =
 /// Replicas 0 and 2 reach each other through 1 alone, which restarts.
 const ONE_BETWEEN_RESTARTS: Environment = ONE_BETWEEN.with_crashes(1).sparing(&[0, 2]);
 
-/// The leader does not reach replica 2, and replica 1 may restart: then it misses what is on its way. The client does
-/// not wait for answers.
+/// The leader does not reach replica 2, and replica 1 may restart: then it misses what is on its
+/// way. The client does not wait for answers.
 const ONE_MISSES_ENTRIES: Environment =
     CALM.in_order().with_crashes(1).with_give_ups(2).sparing(&[0, 2, 3]).cutting(&[(0, 2), (2, 0)]);
 

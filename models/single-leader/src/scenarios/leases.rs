@@ -1,4 +1,5 @@
-//! These scenarios cover leases with faulty clocks: a clock jumps, or stops while its machine is suspended.
+//! These scenarios cover leases with faulty clocks: a clock jumps, or stops while its machine is
+//! suspended.
 
 use super::reads::{lease, reading, skewed};
 use super::*;

@@ -1,4 +1,5 @@
-//! These scenarios cover liveness: what eventually holds once faults have stopped, if every enabled step is eventually taken.
+//! These scenarios cover liveness: what eventually holds once faults have stopped, if every enabled
+//! step is eventually taken.
 
 use super::in_sync::{controlled, in_sync};
 use super::*;

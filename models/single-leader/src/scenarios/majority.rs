@@ -1,4 +1,5 @@
-//! These scenarios cover majority replication, as in Raft: a majority commits entries and elects the leader.
+//! These scenarios cover majority replication, as in Raft: a majority commits entries and elects
+//! the leader.
 
 use super::*;
 use crate::Persistence;

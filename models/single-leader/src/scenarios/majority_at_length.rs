@@ -1,4 +1,5 @@
-//! These scenarios cover majority replication with the largest bounds that can still be explored in acceptable time.
+//! These scenarios cover majority replication with the largest bounds that can still be explored in
+//! acceptable time.
 
 use super::majority::MAJORITY_HOLDS;
 use super::*;

@@ -1,8 +1,9 @@
-//! The scenarios that the model checker `check` runs and that `spec-docs/single-leader.md` cites. Each scenario has a
-//! configuration, the faults that may happen, and the expected result for each of its properties.
+//! The scenarios that the model checker `check` runs and that `spec-docs/single-leader.md` cites.
+//! Each scenario has a configuration, the faults that may happen, and the expected result for each
+//! of its properties.
 //!
-//! A scenario asks one question. It differs from a named configuration only in the settings that the question is about, and uses
-//! the smallest bounds that show the answer.
+//! A scenario asks one question. It differs from a named configuration only in the settings that
+//! the question is about, and uses the smallest bounds that show the answer.
 
 mod designs;
 mod asynchronous;
@@ -149,7 +150,8 @@ const fn without(safeguard: Safeguard, protocol: SingleLeader) -> SingleLeader {
 /// Datagrams, and no fault.
 const CALM: Environment = Environment::CALM;
 
-/// Suspicions, and no other faults. Whether a suspicion is right makes no difference to what follows.
+/// Suspicions, and no other faults. Whether a suspicion is right makes no difference to what
+/// follows.
 const fn suspicions(suspicions: u8) -> Environment {
     CALM.with_suspicions(suspicions)
 }

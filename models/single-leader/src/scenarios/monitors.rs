@@ -1,5 +1,5 @@
-//! These scenarios cover the monitors that detect a failed leader and appoint the next one: there are two monitors, one of them is out of
-//! date, or none is running.
+//! These scenarios cover the monitors that detect a failed leader and appoint the next one: there
+//! are two monitors, one of them is out of date, or none is running.
 
 use super::availability::{WRITES, down};
 use super::in_sync::in_sync;

@@ -1,4 +1,5 @@
-//! In these scenarios, a replica crashes and never returns. They show which configurations can continue without it.
+//! In these scenarios, a replica crashes and never returns. They show which configurations can
+//! continue without it.
 
 use super::*;
 

@@ -1,4 +1,5 @@
-//! These scenarios cover pre-vote and check-quorum: when a leader stays in place, and when it steps down.
+//! These scenarios cover pre-vote and check-quorum: when a leader stays in place, and when it steps
+//! down.
 
 use super::*;
 

@@ -12,7 +12,8 @@ pub(super) const fn lease(promise: u64) -> SingleLeader {
     reading(ReadRule::Lease { duration: 1, promise })
 }
 
-/// Clocks that differ by one tick at most, and move this often. Replicas 0 and 1 hear only replica 2.
+/// Clocks that differ by one tick at most, and move this often. Replicas 0 and 1 hear only
+/// replica 2.
 pub(super) const fn skewed(ticks: u8) -> Environment {
     suspicions(1)
         .with_repeats(1)

@@ -1,5 +1,5 @@
-//! In these scenarios, a replica crashes in the middle of a save. A save writes the snapshot, its applied position and the log, and
-//! the crash leaves only some of these three on disk.
+//! In these scenarios, a replica crashes in the middle of a save. A save writes the snapshot, its
+//! applied position and the log, and the crash leaves only some of these three on disk.
 
 use super::*;
 use crate::Notice;
@@ -14,7 +14,8 @@ const ONE_CRASH: Environment =
 const ADD_AND_READ: &[Client] =
     &[client(&[add("n", 1, 0), add("n", 10, 0)]), client(&[read("n", 0)])];
 
-/// One crash at any moment of a step, of a replica that is not spared, and suspicions by those in `suspected_by`.
+/// One crash at any moment of a step, of a replica that is not spared, and suspicions by those in
+/// `suspected_by`.
 const fn one_crash(spared: &[u8], suspicions: u8, suspected_by: &[u8]) -> Environment {
     Environment {
         crash_points: CrashPoints::BetweenEffects,

@@ -1,4 +1,5 @@
-//! These scenarios cover semi-synchronous replication, in which the leader waits for some of the followers.
+//! These scenarios cover semi-synchronous replication, in which the leader waits for some of the
+//! followers.
 
 use super::*;
 use crate::AckMeans;

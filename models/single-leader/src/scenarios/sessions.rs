@@ -1,5 +1,5 @@
-//! These scenarios cover session guarantees, and causality between two clients. In the *red packet* scenarios, one client writes
-//! and then notifies another client, which expects to read that write.
+//! These scenarios cover session guarantees, and causality between two clients. In the *red packet*
+//! scenarios, one client writes and then notifies another client, which expects to read that write.
 
 use super::*;
 use crate::{AckMeans, AckTimeout, Visibility};

@@ -1,4 +1,5 @@
-//! These scenarios cover two operations: `Take` reads and deletes a key, and `Clear` deletes all keys.
+//! These scenarios cover two operations: `Take` reads and deletes a key, and `Clear` deletes all
+//! keys.
 
 use super::*;
 

@@ -1,4 +1,5 @@
-//! In these scenarios, the leader waits for a slow follower: what reply the writer gets, and what readers see in the meantime.
+//! In these scenarios, the leader waits for a slow follower: what reply the writer gets, and what
+//! readers see in the meantime.
 
 use super::*;
 use crate::{AckTimeout, Notice, Visibility};

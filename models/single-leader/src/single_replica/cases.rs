@@ -1,5 +1,6 @@
-//! Lists the scenarios in which one replica is checked in isolation. Each scenario combines the replica's role, a
-//! cluster size, the settings, and an assumed history of earlier leaders and their logs.
+//! Lists the scenarios in which one replica is checked in isolation. Each scenario combines the
+//! replica's role, a cluster size, the settings, and an assumed history of earlier leaders and
+//! their logs.
 
 mod generated;
 
@@ -66,7 +67,8 @@ properties! { for SingleLeader;
     pub const IT_APPOINTS = witness("it-appoints", |view| registry(view).is_some_and(|it| it.epoch > FIRST_EPOCH));
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one, with their names.
+/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, SingleLeader)>) -> Vec<Case> {
     let mut all = followers(Tier::Quick);
@@ -115,8 +117,9 @@ fn read() -> Operation {
     Ask::Read("x").operation()
 }
 
-/// A follower of two leaders. The first has three entries, of which the second inherits some and adds up to one: each a write,
-/// a change of members, or the record of a return. A name spells these by `w`, `m` and `r`. The thorough tier has all such pasts.
+/// A follower of two leaders. The first has three entries, of which the second inherits some and
+/// adds up to one: each a write, a change of members, or the record of a return. A name spells
+/// these by `w`, `m` and `r`. The thorough tier has all such pasts.
 fn followers(tier: Tier) -> Vec<Case> {
     const QUICK: [&str; 6] = ["wmw-1-w", "rww-2-r", "www-0-w", "www-3-", "mww-2-m", "wrw-1-"];
     let words = || ["w", "m", "r"].into_iter();
@@ -139,7 +142,8 @@ fn followers(tier: Tier) -> Vec<Case> {
     each.collect()
 }
 
-/// `None` if no theorem has that past: recovery is proved for fixed members, and a change waits for the last.
+/// `None` if no theorem has that past: recovery is proved for fixed members, and a change waits for
+/// the last.
 fn follower(name: &str) -> Option<Case> {
     let [first, inherited, second] = name.split('-').collect::<Vec<_>>()[..] else { return None };
     let (inherited, mut removed, mut returns) = (inherited.parse().ok()?, 5, 0);
@@ -170,7 +174,8 @@ fn follower(name: &str) -> Option<Case> {
     Some(case.with_faults(|it| never_suspecting(it).with_older_copies(returns as u8)))
 }
 
-/// A replica that votes and stands: among fixed members, in doubt, while members change, and during a joint change.
+/// A replica that votes and stands: among fixed members, in doubt, while members change, and during
+/// a joint change.
 fn voters() -> Vec<Case> {
     let rivals = |ids: &[u8]| Rivals(ReplicaSet::of(ids));
     let voter = |name: &str, policy, history, parts: &[_]| {
@@ -287,7 +292,8 @@ fn leaders_of_changes() -> Vec<Case> {
     ]
 }
 
-/// Every use of a majority among so many members: pre-vote, vote, commit, confirmation and check-quorum.
+/// Every use of a majority among so many members: pre-vote, vote, commit, confirmation and
+/// check-quorum.
 fn of_size(replicas: u8) -> Vec<Case> {
     let policy = nodes(replicas, replicas);
     let elected = Cast::new((policy, SECOND), AssumedHistory::first(&[], 0), &[Voters]);

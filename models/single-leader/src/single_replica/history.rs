@@ -1,6 +1,6 @@
-//! Defines the cluster histories that the simulated peers of a replica under test assume. A history says which replicas
-//! have been leader, with which logs, and which entries are committed. Each history is a small state of the abstract model that the
-//! theorems are about.
+//! Defines the cluster histories that the simulated peers of a replica under test assume. A history
+//! says which replicas have been leader, with which logs, and which entries are committed. Each
+//! history is a small state of the abstract model that the theorems are about.
 
 use std::fmt;
 
@@ -52,8 +52,8 @@ impl AssumedHistory {
         Self { reigns: vec![first] }
     }
 
-    /// The same with a next leader that has inherited so many entries, has appended `entries` after its first, and has
-    /// committed all.
+    /// The same with a next leader that has inherited so many entries, has appended `entries` after
+    /// its first, and has committed all.
     ///
     /// # Panics
     /// If it lacks a committed entry.
@@ -92,8 +92,8 @@ impl AssumedHistory {
         self.reigns.iter().map(|reign| (reign.leader, reign.epoch))
     }
 
-    /// All that the leaders can have sent: every part of a log, and every snapshot with any entries after it. Each comes with
-    /// its sender, and with the latest return that it rests on.
+    /// All that the leaders can have sent: every part of a log, and every snapshot with any entries
+    /// after it. Each comes with its sender, and with the latest return that it rests on.
     pub(super) fn messages(&self, members: ReplicaSet) -> Vec<LeaderMessage> {
         let mut all = Vec::new();
         for reign in &self.reigns {
@@ -125,7 +125,8 @@ impl AssumedHistory {
         all
     }
 
-    /// Few of these, by which a replica can still come to hold any log: each prefix, and each whole log as committed.
+    /// Few of these, by which a replica can still come to hold any log: each prefix, and each whole
+    /// log as committed.
     pub(super) fn prefixes(&self) -> Vec<LeaderMessage> {
         let of_reign = |reign: &Leadership| -> Vec<_> {
             let length = reign.log.len();
@@ -141,7 +142,8 @@ impl AssumedHistory {
 pub(super) struct LeaderMessage {
     pub(super) from: ReplicaId,
     pub(super) message: Message,
-    /// It can be sent only once the replica has returned with this nonce: a record of that is in its sender's log.
+    /// It can be sent only once the replica has returned with this nonce: a record of that is in
+    /// its sender's log.
     pub(super) nonce: u64,
 }
 

@@ -1,9 +1,10 @@
-//! Implements the single-replica check, which runs one replica in isolation, against every message that correct peers could send
-//! it.
+//! Implements the single-replica check, which runs one replica in isolation, against every message
+//! that correct peers could send it.
 //!
-//! The module `history` defines the cluster history that the simulated peers assume, such as earlier leaders and their logs. From
-//! that, `peers` derives the inputs that the replica may receive. `cases` lists the combinations that are explored. A step passes
-//! if the configuration's safety theorem allows it, if it omits no required action, and if it satisfies the
+//! The module `history` defines the cluster history that the simulated peers assume, such as
+//! earlier leaders and their logs. From that, `peers` derives the inputs that the replica may
+//! receive. `cases` lists the combinations that are explored. A step passes if the configuration's
+//! safety theorem allows it, if it omits no required action, and if it satisfies the
 //! `postconditions`.
 
 mod postconditions;
@@ -22,7 +23,8 @@ pub use peers::{Cast, Part};
 use crate::check::predicates::voter;
 use crate::{Participant, Role, SingleLeader};
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
+/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// rules demand.
 pub const STEPS_ARE_RIGHT: Property<SingleLeader> =
     Property::right_steps(|view| view.every_step(is_right));
 
@@ -54,7 +56,8 @@ pub fn is_right(step: &Handled<'_, SingleLeader>) -> Result<(), String> {
     step.postconditions(postconditions::are_done)
 }
 
-/// Whether the step appends or answers a request that the leader has rewritten because of a TTL. No theorem covers these.
+/// Whether the step appends or answers a request that the leader has rewritten because of a TTL. No
+/// theorem covers these.
 fn meets_a_ttl(step: &Handled<'_, SingleLeader>) -> bool {
     let is_rewritten = |entry: &LogEntry| {
         matches!(entry.command, Command::Update { operation: Operation::Certify(_), .. })

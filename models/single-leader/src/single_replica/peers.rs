@@ -1,4 +1,5 @@
-//! Lists the inputs that the other replicas, the controller and the clients may send to the replica under test.
+//! Lists the inputs that the other replicas, the controller and the clients may send to the replica
+//! under test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;
@@ -17,19 +18,24 @@ use crate::{
 /// A part that peers play. A world has few, so that it stays small.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// The leaders of the past send every part of their logs, and every snapshot. Otherwise only prefixes.
+    /// The leaders of the past send every part of their logs, and every snapshot. Otherwise only
+    /// prefixes.
     Replication,
-    /// They remind the replica of acknowledgements, also of those that its disk has forgotten unnoticed.
+    /// They remind the replica of acknowledgements, also of those that its disk has forgotten
+    /// unnoticed.
     Reminders,
-    /// These replicas ask for votes and pre-votes, with every log of the past, and its leaders hand over.
+    /// These replicas ask for votes and pre-votes, with every log of the past, and its leaders hand
+    /// over.
     Rivals(ReplicaSet),
-    /// The others agree to its candidacy, in an epoch after the past and if its log has all that is committed.
+    /// The others agree to its candidacy, in an epoch after the past and if its log has all that is
+    /// committed.
     Voters,
     /// Once it leads, the others acknowledge and confirm, and a later leader may depose it.
     Followers,
     /// The first follower also rejects entries, restarts, and is in doubt.
     Straggler,
-    /// Voters and followers answer in any order. Otherwise none is ahead of one with a lower id: they are alike.
+    /// Voters and followers answer in any order. Otherwise none is ahead of one with a lower id:
+    /// they are alike.
     AnyOrder,
 }
 

@@ -1,6 +1,8 @@
-//! Defines the glossary and the headings with which `check prove` prints the theorems of this folder. Neither affects a proof.
+//! Defines the glossary and the headings with which `check prove` prints the theorems of this
+//! folder. Neither affects a proof.
 //!
-//! All theorems share the glossary and the headings. Each theorem prints only the terms and headings that its own statements use.
+//! All theorems share the glossary and the headings. Each theorem prints only the terms and
+//! headings that its own statements use.
 
 /// The terms in the names of statements, with their definitions.
 pub(crate) const TERMS: &[(&str, &str)] = &[

@@ -1,9 +1,11 @@
-//! Proves that Raft makes progress for any number of replicas: from every state that the theorem `raft` allows, a leader is elected
-//! and commits an entry. Only the actions that replicas are required to take (`obliged` in the code) are needed for that.
+//! Proves that Raft makes progress for any number of replicas: from every state that the theorem
+//! `raft` allows, a leader is elected and commits an entry. Only the actions that replicas are
+//! required to take (`obliged` in the code) are needed for that.
 //!
-//! The theorem assumes that a majority of the members is *up*, and that the candidate has the most up-to-date log among these replicas.
-//! It also makes two assumptions about timers. The candidate's election timer fires once the candidate knows the latest epoch, and no
-//! other replica's timer fires before the commit.
+//! The theorem assumes that a majority of the members is *up*, and that the candidate has the most
+//! up-to-date log among these replicas. It also makes two assumptions about timers. The candidate's
+//! election timer fires once the candidate knows the latest epoch, and no other replica's timer
+//! fires before the commit.
 
 use holdfast_prove::prelude::*;
 use holdfast_prove::progress::{Run, Stage, stage};

@@ -1,4 +1,5 @@
-//! Proves that Raft, as nodes run it, is safe for any number of replicas and any sequence of changes that each add or remove one member.
+//! Proves that Raft, as nodes run it, is safe for any number of replicas and any sequence of
+//! changes that each add or remove one member.
 //!
 //! The proof follows Ongaro (*Consensus*, 2014, §4.1, with the correction of July 2015).
 
@@ -17,8 +18,9 @@ fixed! {
     pub(crate) majority(quorum: Quorum, entry: Entry),
     /// The entry adds or removes one member.
     pub(crate) changes(entry: Entry),
-    /// True of every entry. Statements of the form "for each entry there is another one" are limited to it, and an action
-    /// assumes it only where its proof needs them. So the solver does not unfold them without end.
+    /// True of every entry. Statements of the form "for each entry there is another one" are
+    /// limited to it, and an action assumes it only where its proof needs them. So the solver does
+    /// not unfold them without end.
     examined(entry: Entry),
     /// The same for epochs.
     contested(epoch: Epoch),

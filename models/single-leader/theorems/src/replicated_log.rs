@@ -1,6 +1,8 @@
-//! Proves that a replicated log with fixed members is safe with flexible quorums instead of majorities (Howard, Malkhi & Spiegelman,
-//! *Flexible Paxos*, 2016). An *acknowledging quorum* commits an entry, and an *electing quorum* elects a leader. The quorums may have
-//! any size, as long as every electing quorum intersects every acknowledging quorum and every other electing quorum.
+//! Proves that a replicated log with fixed members is safe with flexible quorums instead of
+//! majorities (Howard, Malkhi & Spiegelman, *Flexible Paxos*, 2016). An *acknowledging quorum*
+//! commits an entry, and an *electing quorum* elects a leader. The quorums may have any size, as
+//! long as every electing quorum intersects every acknowledging quorum and every other electing
+//! quorum.
 
 use holdfast_prove::prelude::*;
 

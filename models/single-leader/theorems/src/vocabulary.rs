@@ -1,4 +1,5 @@
-//! Defines the sorts (the types of objects) that the theorems use, and the axioms that order epochs and entries.
+//! Defines the sorts (the types of objects) that the theorems use, and the axioms that order epochs
+//! and entries.
 
 use holdfast_prove::prelude::*;
 

@@ -1,5 +1,6 @@
-//! Finds generated scenarios (`worlds` in the code) that answer the same question, so that only one of them has to be explored
-//! completely. For example, one scenario may include all the runs of another.
+//! Finds generated scenarios (`worlds` in the code) that answer the same question, so that only one
+//! of them has to be explored completely. For example, one scenario may include all the runs of
+//! another.
 
 use holdfast_cluster::Environment;
 
@@ -9,9 +10,11 @@ use holdfast_family::verdict::{Kind, Statement};
 /// Records which generated scenarios of a question make others redundant.
 #[derive(Debug)]
 pub(super) struct Alike {
-    /// For each scenario, the scenarios that can decide it, including itself. A complete search of any one is enough.
+    /// For each scenario, the scenarios that can decide it, including itself. A complete search of
+    /// any one is enough.
     pub(super) deciding: Vec<Vec<usize>>,
-    /// For each scenario, whether another one includes all its runs. Such a scenario serves only as a quick first search.
+    /// For each scenario, whether another one includes all its runs. Such a scenario serves only as
+    /// a quick first search.
     pub(super) is_part: Vec<bool>,
 }
 
@@ -47,8 +50,8 @@ pub(super) fn decides(world: &Workload, statement: &Statement) -> bool {
     world.is_telling_of(statement.name) && can_violate(world, statement)
 }
 
-/// Whether a violation of `statement` in `world` counts. Clients that read, modify and write in steps say nothing about
-/// those that only read and write.
+/// Whether a violation of `statement` in `world` counts. Clients that read, modify and write in
+/// steps say nothing about those that only read and write.
 pub(super) fn can_violate(world: &Workload, statement: &Statement) -> bool {
     let is_made_for_it = world.ways.is_empty();
     statement.kind.is_promise()
@@ -56,8 +59,8 @@ pub(super) fn can_violate(world: &Workload, statement: &Statement) -> bool {
         && (is_made_for_it || world.is_telling_of(statement.name))
 }
 
-/// Whether the world `one` of `worlds` has only runs that `other` has, and `other` judges the same. Of two that are equal
-/// in that, the first one decides.
+/// Whether the world `one` of `worlds` has only runs that `other` has, and `other` judges the same.
+/// Of two that are equal in that, the first one decides.
 fn is_decided_by(worlds: &[Workload], one: usize, other: usize) -> bool {
     let (small, large) = (&worlds[one], &worlds[other]);
     let is_part = |small: &Workload, large: &Workload| {

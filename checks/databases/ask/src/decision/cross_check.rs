@@ -1,7 +1,8 @@
 //! Tests a proof with a short search before an answer cites it.
 //!
-//! A theorem is about an abstract model, and handwritten code decides which configurations and faults it covers. A change to the protocol
-//! can outdate that code while the theorem stays true. For example, smaller commit quorums tolerate fewer lost replicas.
+//! A theorem is about an abstract model, and handwritten code decides which configurations and
+//! faults it covers. A change to the protocol can outdate that code while the theorem stays true.
+//! For example, smaller commit quorums tolerate fewer lost replicas.
 
 use std::time::Duration;
 
@@ -15,12 +16,14 @@ use super::Decision;
 use super::alike::can_violate;
 use crate::ways::ways;
 
-/// The states that the scenarios of one question share. Unlike a time limit, this gives every machine the same answer.
+/// The states that the scenarios of one question share. Unlike a time limit, this gives every
+/// machine the same answer.
 const STATES: usize = 100_000;
 
 impl Decision {
-    /// The same question, after a short search for a violation of its proved properties. If that search finds a violation or a panic, no
-    /// theorem is cited, and searches decide every property.
+    /// The same question, after a short search for a violation of its proved properties. If that
+    /// search finds a violation or a panic, no theorem is cited, and searches decide every
+    /// property.
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
@@ -53,7 +56,8 @@ impl Decision {
         Ok(Self { contradicted, first: self.first, fewer: None, ..searched })
     }
 
-    /// The theorem that was said to cover the configuration, although a search violates its guarantee.
+    /// The theorem that was said to cover the configuration, although a search violates its
+    /// guarantee.
     #[doc(hidden)]
     #[must_use]
     pub const fn contradicted(&self) -> Option<&'static str> {
@@ -70,7 +74,8 @@ impl Decision {
     }
 }
 
-/// Searches up to `states` states of `world`. Returns the result if it has a panic or a violation of a `proved` property.
+/// Searches up to `states` states of `world`. Returns the result if it has a panic or a violation
+/// of a `proved` property.
 fn refutation(
     world: &Workload,
     proved: &[&str],

@@ -1,16 +1,18 @@
 //! Decides whether a configuration satisfies some properties.
 //!
-//! Each property gets one of three results. It is *violated* if a search found a counterexample. It is *kept* if the searches explored
-//! their scenarios completely without finding one. Otherwise it is *open*, and the result lists the scenarios whose search did not
-//! finish.
+//! Each property gets one of three results. It is *violated* if a search found a counterexample. It
+//! is *kept* if the searches explored their scenarios completely without finding one. Otherwise it
+//! is *open*, and the result lists the scenarios whose search did not finish.
 //!
-//! Two kinds of scenarios (`worlds` in the code) are explored: those that are generated for the configuration, and those that repeat a
-//! known way to violate the property. A known way is the requests and faults with which a handwritten scenario violates the property.
-//! The scenarios are explored in small batches, so that the answer does not depend on the number of threads.
+//! Two kinds of scenarios (`worlds` in the code) are explored: those that are generated for the
+//! configuration, and those that repeat a known way to violate the property. A known way is the
+//! requests and faults with which a handwritten scenario violates the property. The scenarios are
+//! explored in small batches, so that the answer does not depend on the number of threads.
 //!
-//! A configuration of five replicas is explored with fewer, usually three, if the protocol's `enough_replicas` allows that. It does so
-//! where majorities decide or a controller tracks the in-sync replicas. Further replicas would multiply the states without adding a new
-//! way for quorums to intersect. If more than one replica may crash, all five are explored.
+//! A configuration of five replicas is explored with fewer, usually three, if the protocol's
+//! `enough_replicas` allows that. It does so where majorities decide or a controller tracks the
+//! in-sync replicas. Further replicas would multiply the states without adding a new way for
+//! quorums to intersect. If more than one replica may crash, all five are explored.
 
 mod alike;
 mod cross_check;
@@ -34,7 +36,8 @@ use holdfast_family::explore::Cause;
 use holdfast_family::situations::Way;
 use holdfast_family::verdict::{Finding, Judgement, Kind, Status};
 
-/// A question about some properties of a configuration, with the generated scenarios (worlds) that decide it.
+/// A question about some properties of a configuration, with the generated scenarios (worlds) that
+/// decide it.
 #[derive(Debug)]
 pub struct Decision {
     wanted: Vec<&'static str>,
@@ -54,8 +57,8 @@ pub struct Decision {
 }
 
 impl Decision {
-    /// The question whether `configuration` keeps `properties`, in the worlds made for it and on all known ways to
-    /// violate them.
+    /// The question whether `configuration` keeps `properties`, in the worlds made for it and on
+    /// all known ways to violate them.
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
@@ -81,8 +84,8 @@ impl Decision {
         Self { proved: configuration.proved(), ..self }
     }
 
-    /// Makes `property` the main guarantee. If it is violated, the others get only a short search, because later reads miss a lost
-    /// write anyway.
+    /// Makes `property` the main guarantee. If it is violated, the others get only a short search,
+    /// because later reads miss a lost write anyway.
     #[must_use]
     pub fn first(self, property: &'static str) -> Self {
         Self { first: Some(property), ..self }
@@ -115,8 +118,8 @@ impl Decision {
         Self::on(&ways, configuration, properties, except.is_none().then_some(family))
     }
 
-    /// The question in the worlds made for `configuration`, in those of `ways`, and in those where the scenarios of
-    /// `family` show what its missing safeguards are for.
+    /// The question in the worlds made for `configuration`, in those of `ways`, and in those where
+    /// the scenarios of `family` show what its missing safeguards are for.
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
@@ -236,7 +239,8 @@ impl Decision {
         self.violated.contains(property)
     }
 
-    /// Whether `property` holds: it is proved, or every world was explored to its end, and some put it to the test.
+    /// Whether `property` holds: it is proved, or every world was explored to its end, and some put
+    /// it to the test.
     #[must_use]
     pub fn holds(&self, property: &str) -> bool {
         if self.theorem(property).is_some() && !self.is_violated(property) {
@@ -255,7 +259,8 @@ impl Decision {
         self.missing(property).next().is_some()
     }
 
-    /// The worlds that could violate `property` and were not explored to their end, with the reason.
+    /// The worlds that could violate `property` and were not explored to their end, with the
+    /// reason.
     pub fn missing(&self, property: &str) -> impl Iterator<Item = (&Workload, Cause)> {
         let is_proved = self.theorem(property).is_some();
         let open = (0..self.worlds.len()).filter(move |index| !is_proved && !self.is_over(*index));
@@ -269,7 +274,8 @@ impl Decision {
         })
     }
 
-    /// The scenarios that show how to violate one of the properties, in worlds that were explored to their end.
+    /// The scenarios that show how to violate one of the properties, in worlds that were explored
+    /// to their end.
     #[must_use]
     pub fn ways(&self) -> BTreeSet<&'static str> {
         let over = self.found().filter(|(_, judgement)| judgement.truncated().is_none());

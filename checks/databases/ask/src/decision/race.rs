@@ -1,4 +1,5 @@
-//! Explores several scenarios in parallel. When one search answers the question of other searches too, those searches are stopped.
+//! Explores several scenarios in parallel. When one search answers the question of other searches
+//! too, those searches are stopped.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -32,8 +33,8 @@ impl<'a> Race<'a> {
         Self { alike, state: Mutex::new(state) }
     }
 
-    /// Gives each world a turn of `time`, on this number of threads. `search` begins the search of one, or finds the paused one.
-    /// Returns the results of those that have ended, and the others.
+    /// Gives each world a turn of `time`, on this number of threads. `search` begins the search of
+    /// one, or finds the paused one. Returns the results of those that have ended, and the others.
     pub(super) fn run(
         self,
         threads: usize,

@@ -1,5 +1,5 @@
-//! Explores the scenarios for one `check ask` question in rounds with growing time limits. A search that exceeds the limit is paused
-//! until the next round.
+//! Explores the scenarios for one `check ask` question in rounds with growing time limits. A search
+//! that exceeds the limit is paused until the next round.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -60,8 +60,8 @@ impl Decision {
         }
     }
 
-    /// Takes the next worlds out of `open`, which are explored together: with those that decide the same, if they may
-    /// take long.
+    /// Takes the next worlds out of `open`, which are explored together: with those that decide the
+    /// same, if they may take long.
     fn next_of(&self, open: &mut Vec<usize>, takes_long: bool) -> Vec<usize> {
         let mut some = Vec::new();
         open.retain(|world| !self.open_in(*world).is_empty());
@@ -111,8 +111,8 @@ impl Decision {
         }
     }
 
-    /// Ends the paused searches that will not go on: first looks, those that were stopped or seek what is decided by now, and the
-    /// oldest of too many.
+    /// Ends the paused searches that will not go on: first looks, those that were stopped or seek
+    /// what is decided by now, and the oldest of too many.
     fn keep_useful(&mut self, paused: &mut Paused) {
         let is_useless = |(index, search): &(usize, Search)| {
             self.alike.is_part[*index]
@@ -131,7 +131,8 @@ impl Decision {
         let claims = world.statements.iter().map(|statement| (*statement, None));
         let judgement = Judgement::new(exploration, claims);
         for judged in &judgement.judged {
-            // A violation by clients that read, modify and write is none by those that only read and write.
+            // A violation by clients that read, modify and write is none by those that only read
+            // and write.
             if judged.finding.is_violation() && can_violate(world, &judged.statement) {
                 self.violated.insert(judged.statement.name);
             }

@@ -1,4 +1,5 @@
-//! Searches the states of one scenario. The search can be paused when its time is up, and resumed later with a longer time limit.
+//! Searches the states of one scenario. The search can be paused when its time is up, and resumed
+//! later with a longer time limit.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};
@@ -38,8 +39,9 @@ impl Search {
         Self { sought, ticket, result, time: Duration::ZERO }
     }
 
-    /// Lets it run for `time`. If it has not ended by then, it is paused and returned as the error. One with a violation
-    /// ends instead: only its result has the trace, and the violation spares other worlds.
+    /// Lets it run for `time`. If it has not ended by then, it is paused and returned as the error.
+    /// One with a violation ends instead: only its result has the trace, and the violation spares
+    /// other worlds.
     pub(super) fn turn(mut self, time: Duration) -> Result<Exploration, Self> {
         let begun = Instant::now();
         self.ticket.set_paused(false);

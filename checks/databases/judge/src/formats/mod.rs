@@ -1,4 +1,5 @@
-//! Readers for all file formats. Each returns a [`History`], or an error that names the line and says what was expected there.
+//! Readers for all file formats. Each returns a [`History`], or an error that names the line and
+//! says what was expected there.
 
 mod words;
 mod syntax;
@@ -30,7 +31,8 @@ pub struct Options {
     pub columns: Columns,
     /// Whether entries are ordered by their times instead of their lines.
     by_time: bool,
-    /// Whether to keep the order of the lines when a client's time goes backwards, as Jepsen's files need.
+    /// Whether to keep the order of the lines when a client's time goes backwards, as Jepsen's
+    /// files need.
     trusts_lines: bool,
 }
 
@@ -160,7 +162,8 @@ pub fn parse(text: &str) -> Result<History, Unusable> {
     parse_as(text, &Options::default(), &mut Meanings::default())
 }
 
-/// Parses `text`. Stack traces are removed only after a first attempt has failed, because a valid entry may quote one.
+/// Parses `text`. Stack traces are removed only after a first attempt has failed, because a valid
+/// entry may quote one.
 fn parse_as(text: &str, options: &Options, meanings: &mut Meanings) -> Result<History, Unusable> {
     let before = meanings.clone();
     parse_whole(text, options, meanings).or_else(|refusal| {
@@ -241,7 +244,8 @@ fn is_comment(line: &str) -> bool {
         || line.starts_with("#TYPE ")
 }
 
-/// Chooses a reader for a log that is not in a known tool's format. Also returns the name of the layout.
+/// Chooses a reader for a log that is not in a known tool's format. Also returns the name of the
+/// layout.
 fn entries<'t>(text: &'t str, options: &Options) -> Option<(Box<dyn Entries + 't>, &'static str)> {
     if let Some(blocks) = blocks::Blocks::new(text) {
         return Some((Box::new(blocks), "YAML"));

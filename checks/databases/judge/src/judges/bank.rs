@@ -1,5 +1,5 @@
-//! Checks bank histories. Transfers do not change the total of all accounts, so every read of all accounts must return the same
-//! total.
+//! Checks bank histories. Transfers do not change the total of all accounts, so every read of all
+//! accounts must return the same total.
 
 use super::Case;
 use crate::guarantee::Guarantee;

@@ -1,4 +1,5 @@
-//! Checks causal and sequential consistency of registers, for histories in which each value is written only once.
+//! Checks causal and sequential consistency of registers, for histories in which each value is
+//! written only once.
 
 use super::facts::{Fact, Source};
 use super::transactional;
@@ -9,7 +10,8 @@ use crate::judgement::{Evidence, Verdict};
 use crate::transactions::{Closure, End, Graph, Observed, Transaction, Version, Versions};
 use crate::value::Value;
 
-/// A partial order of facts. Edges lead to earlier facts, so each row of the closure is a causal past.
+/// A partial order of facts. Edges lead to earlier facts, so each row of the closure is a causal
+/// past.
 #[derive(Clone)]
 pub(super) struct Order(Graph<()>);
 
@@ -73,8 +75,9 @@ impl Order {
     }
 }
 
-/// Causal memory (Ahamad et al. 1995): each session has its own order of all writes and its own reads. A write that
-/// precedes a read, and is not the one that it returns, precedes that one (Bouajjani et al. 2017).
+/// Causal memory (Ahamad et al. 1995): each session has its own order of all writes and its own
+/// reads. A write that precedes a read, and is not the one that it returns, precedes that one
+/// (Bouajjani et al. 2017).
 pub(super) fn causal(history: &History, facts: &[Fact], budget: &Budget) -> Verdict {
     let causes = Order::of_causes(facts);
     let saturated = |session| saturate(history, facts, &causes, session, budget);
@@ -173,8 +176,8 @@ pub(super) struct Required {
     pub(super) reader: usize,
 }
 
-/// For "writes follow reads": pairs of a write and a read that must not miss it, since the client has seen a write
-/// whose author had seen the first. Or the verdict, if it is clear without them.
+/// For "writes follow reads": pairs of a write and a read that must not miss it, since the client
+/// has seen a write whose author had seen the first. Or the verdict, if it is clear without them.
 pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<Required>, Verdict> {
     // Each fact has two nodes: its effect, and the knowledge of its session at that time.
     let count = facts.len();
@@ -217,7 +220,8 @@ pub(super) fn followed(facts: &[Fact], budget: &Budget) -> Result<Vec<Required>,
     Ok(required)
 }
 
-/// One order for all clients that keeps the order of each session: serializability of single operations.
+/// One order for all clients that keeps the order of each session: serializability of single
+/// operations.
 pub(super) fn sequential(history: &History, facts: &[Fact], budget: &Budget) -> Verdict {
     let keys = facts.iter().map(|fact| fact.key + 1).max().unwrap_or(0);
     let mut observed = Observed {

@@ -1,4 +1,5 @@
-//! Checks counters in two ways: each read must lie between a lower and an upper bound, and a search decides linearizability.
+//! Checks counters in two ways: each read must lie between a lower and an upper bound, and a search
+//! decides linearizability.
 
 use rustc_hash::FxHashMap;
 
@@ -59,8 +60,8 @@ fn early(history: &History, operations: &[usize]) -> Option<i64> {
     reads.find_map(shown)
 }
 
-/// The value before the first addition, if the counter would have been negative when it was first read. Accounts have
-/// something on them before clients withdraw.
+/// The value before the first addition, if the counter would have been negative when it was first
+/// read. Accounts have something on them before clients withdraw.
 fn before_withdrawals(history: &History, operations: &[usize]) -> Option<i64> {
     let all = || history.pick(operations);
     let read = all().filter(|one| shown(one).is_some()).min_by_key(|one| one.call)?;
@@ -87,7 +88,8 @@ fn before_sums(history: &History, operations: &[usize]) -> Option<i64> {
     if early().any(|one| reset(one).is_some()) {
         return None;
     }
-    // Prefer zero. Otherwise, the first addition started from a sum that no other addition produced.
+    // Prefer zero. Otherwise, the first addition started from a sum that no other addition
+    // produced.
     let left: Vec<i64> = all().filter_map(told).map(|(_, sum)| sum).collect();
     let found: Vec<i64> = early().filter_map(told).map(|(before, _)| before).collect();
     let is_first = |before: &&i64| **before == 0 || !left.contains(before);
@@ -139,8 +141,8 @@ pub(super) fn judge(case: &mut Case<'_>) {
     case.decide(Guarantee::Linearizable, &|case| each_key(case, &part));
 }
 
-/// A sentence on whether the final reads are within the bounds, which is all that Maelstrom requires. A final read is a client's last read
-/// of a key, if it began after all additions.
+/// A sentence on whether the final reads are within the bounds, which is all that Maelstrom
+/// requires. A final read is a client's last read of a key, if it began after all additions.
 fn convergence(history: &History, initial: &dyn Fn(&[usize]) -> i64) -> Option<String> {
     let (mut count, mut is_within) = (0, true);
     for key in history.by_key() {

@@ -1,4 +1,5 @@
-//! Computes which write each read has read from, for registers in which each value is written only once.
+//! Computes which write each read has read from, for registers in which each value is written only
+//! once.
 
 use rustc_hash::FxHashMap;
 
@@ -56,7 +57,8 @@ pub(super) fn facts(history: &History, initial: &Initial) -> Result<Vec<Fact>, O
             return Err(Obstacle::Ambiguous(format!("{value} is written more than once")));
         }
     }
-    // An operation of unknown outcome took effect if its value was read, also by another such compare-and-set.
+    // An operation of unknown outcome took effect if its value was read, also by another such
+    // compare-and-set.
     let mut effective = vec![false; history.operations.len()];
     let answered = known.iter().filter(|(index, _, access)| {
         history.operations[*index].outcome != Outcome::Unknown

@@ -6,10 +6,11 @@ use crate::history::{History, Operation};
 use crate::judgement::Evidence;
 use crate::value::Value;
 
-/// The read that misses the most acknowledged writes of its key, with their number, if one misses any.
+/// The read that misses the most acknowledged writes of its key, with their number, if one misses
+/// any.
 ///
-/// A read may return a write if no acknowledged write followed it before the read began (multi-writer regularity,
-/// Shao et al. 2011).
+/// A read may return a write if no acknowledged write followed it before the read began
+/// (multi-writer regularity, Shao et al. 2011).
 pub(super) fn stale(history: &History, initial: &Initial) -> Option<(usize, Evidence)> {
     let mut worst: Option<(usize, usize, &Value, Option<usize>)> = None;
     for operations in history.by_key() {

@@ -1,5 +1,5 @@
-//! Determines the initial value of each key. The user may give it. Otherwise it is inferred from a read that cannot have seen any
-//! write.
+//! Determines the initial value of each key. The user may give it. Otherwise it is inferred from a
+//! read that cannot have seen any write.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +28,8 @@ impl Initial {
         self.keys.get(key.unwrap_or(&Value::Nil)).unwrap_or(&self.common)
     }
 
-    /// Infers initial values from the first read of each key. Unread keys get the value that all those reads share, or else nil.
+    /// Infers initial values from the first read of each key. Unread keys get the value that all
+    /// those reads share, or else nil.
     fn new(case: &mut Case<'_>, first: Vec<(Value, Value)>, is_certain: bool) -> Self {
         let mut values = first.iter().map(|(_, value)| value);
         let shared = values.next().filter(|first| values.all(|value| value == *first));
@@ -65,7 +66,8 @@ impl Initial {
         Self::new(case, first, is_certain)
     }
 
-    /// The initial values of registers in transactions: those that were read, and that no transaction wrote.
+    /// The initial values of registers in transactions: those that were read, and that no
+    /// transaction wrote.
     pub(super) fn of_transactions(case: &mut Case<'_>, transactions: &[Transaction]) -> Self {
         if let Some(initial) = &case.question.initial {
             return Self { common: initial.clone(), keys: FxHashMap::default() };
@@ -133,8 +135,8 @@ impl Initial {
     }
 }
 
-/// Removes the elements that every read of a list begins with, and that no transaction appends, if one was read before
-/// another transaction appended to the list. Returns them in words.
+/// Removes the elements that every read of a list begins with, and that no transaction appends, if
+/// one was read before another transaction appended to the list. Returns them in words.
 pub(super) fn take_first_elements(history: &History, transactions: &mut [Transaction]) -> String {
     let mut appended: FxHashSet<(&Value, &Value)> = FxHashSet::default();
     let mut calls: FxHashMap<&Value, Vec<(u64, usize)>> = FxHashMap::default();
@@ -202,7 +204,8 @@ fn early<'h>(history: &'h History, operations: &[usize]) -> Option<&'h Value> {
     early.find_map(|read| shown(history, read))
 }
 
-/// A value that no client ever wrote, and that may have been read before the first write took effect.
+/// A value that no client ever wrote, and that may have been read before the first write took
+/// effect.
 fn first_unwritten<'h>(history: &'h History, operations: &[usize]) -> Option<&'h Value> {
     let all = || history.pick(operations);
     let writes = || all().filter(|one| writes(one));
@@ -214,8 +217,8 @@ fn first_unwritten<'h>(history: &'h History, operations: &[usize]) -> Option<&'h
     early.find(|value| !value.is_nil() && !writes().any(|write| names(write, value)))
 }
 
-/// A value that was there before any client tried to write it: an empty one that was read, or one that a compare-and-set
-/// replaced.
+/// A value that was there before any client tried to write it: an empty one that was read, or one
+/// that a compare-and-set replaced.
 fn empty<'h>(history: &'h History, operations: &[usize]) -> Option<&'h Value> {
     let all = || history.pick(operations);
     let found = |one: &'h Operation| match access(history, one)? {

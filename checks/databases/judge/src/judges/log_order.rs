@@ -1,5 +1,5 @@
-//! Checks the order of messages in a Kafka-style log. The offsets of a client's sends and polls must increase, and no message may
-//! appear at two offsets.
+//! Checks the order of messages in a Kafka-style log. The offsets of a client's sends and polls
+//! must increase, and no message may appear at two offsets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,8 +26,8 @@ pub(super) struct Polled<'h> {
     pub(super) offset: i64,
 }
 
-/// Transactions that polled each other's messages: each would have to come first. `reads` are polls with the operation
-/// that sent the message.
+/// Transactions that polled each other's messages: each would have to come first. `reads` are polls
+/// with the operation that sent the message.
 pub(super) fn circular<'p>(
     history: &History,
     reads: impl Iterator<Item = (usize, &'p Polled<'p>)>,
@@ -84,7 +84,8 @@ pub(super) fn sends(history: &History, sent: &[Sent<'_>]) -> Option<Evidence> {
     })
 }
 
-/// A poll that goes back, or that passes over a message. With `subscribe`, the partitions of a client change at any time.
+/// A poll that goes back, or that passes over a message. With `subscribe`, the partitions of a
+/// client change at any time.
 pub(super) fn polls(
     history: &History,
     sent: &[Sent<'_>],

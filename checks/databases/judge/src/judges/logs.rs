@@ -1,5 +1,5 @@
-//! Checks logs with offsets, as in Kafka. Every message that was sent must be polled, and every message that is polled must have been
-//! sent.
+//! Checks logs with offsets, as in Kafka. Every message that was sent must be polled, and every
+//! message that is polled must have been sent.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -18,7 +18,8 @@ pub(super) fn judge(case: &mut Case<'_>) {
     for (index, operation) in operations.iter().enumerate() {
         read_steps(index, operation, &mut sent, &mut polled);
     }
-    // The offset of a send counts if its transaction took effect: it was acknowledged, or one of its messages was polled.
+    // The offset of a send counts if its transaction took effect: it was acknowledged, or one of
+    // its messages was polled.
     let seen: FxHashSet<_> = polled.iter().map(|one| (one.key, one.value)).collect();
     let shown = sent.iter().filter(|it| seen.contains(&(it.key, it.value)));
     let shown: FxHashSet<usize> = shown.map(|it| it.operation).collect();

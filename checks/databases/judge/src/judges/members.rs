@@ -1,4 +1,5 @@
-//! Checks linearizability of sets whose clients also remove elements, or ask whether the set contains an element.
+//! Checks linearizability of sets whose clients also remove elements, or ask whether the set
+//! contains an element.
 
 use super::Case;
 use super::objects::{Part, each_key};
@@ -66,7 +67,8 @@ pub(super) fn told(answer: &Value) -> Option<bool> {
     }
 }
 
-/// Whether the replies to additions and removals say if the set changed. Replies that are always `true` do not.
+/// Whether the replies to additions and removals say if the set changed. Replies that are always
+/// `true` do not.
 fn reports_changes(history: &History) -> bool {
     let changes =
         history.operations.iter().filter(|one| matches!(&*one.function, "add" | "remove"));

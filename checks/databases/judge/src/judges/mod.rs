@@ -46,7 +46,8 @@ struct Case<'a> {
 
 /// Checks which guarantees `history` keeps. The [crate documentation](crate) has an example.
 ///
-/// The history is normalised in place. For example, Jepsen's pairs `[k v]` are split into a key and a value.
+/// The history is normalised in place. For example, Jepsen's pairs `[k v]` are split into a key and
+/// a value.
 ///
 /// # Errors
 ///
@@ -60,8 +61,8 @@ pub fn judge(history: &mut History, question: &Question) -> Result<Judgement, Un
     {
         return Ok(judgement);
     }
-    // The file has no call times, so the first check assumed the order of the returns. An anomaly is certain only if it remains when every
-    // operation begins as early as possible.
+    // The file has no call times, so the first check assumed the order of the returns. An anomaly
+    // is certain only if it remains when every operation begins as early as possible.
     let all: Vec<usize> = (0..history.operations.len()).collect();
     history.widen(&all);
     let mut widest = judge_as_is(history, question)?;

@@ -113,7 +113,8 @@ impl Broken<'_> {
         self.part.calls[self.stuck].end.unwrap_or(u64::MAX)
     }
 
-    /// Bisects for the first return that leaves no valid order, if the budget allows. A shortcut may have found a later one.
+    /// Bisects for the first return that leaves no valid order, if the budget allows. A shortcut
+    /// may have found a later one.
     fn at_the_first_wrong(self, budget: &Budget) -> Self {
         /// The greatest number of calls for which bisecting is tried.
         const MOST: usize = 200_000;
@@ -220,7 +221,8 @@ pub(super) fn judge_mutexes(case: &mut Case<'_>) {
     case.answer(&[Guarantee::Linearizable], &verdict);
 }
 
-/// Two clients that hold a mutex at once: the second acquired it before the first one called release.
+/// Two clients that hold a mutex at once: the second acquired it before the first one called
+/// release.
 fn two_holders(history: &History, operations: &[usize]) -> Option<Evidence> {
     let all = &history.operations;
     let acquires = |index: &usize| matches!(&*all[*index].function, "acquire" | "lock");

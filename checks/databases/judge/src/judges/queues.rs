@@ -1,5 +1,5 @@
-//! Checks queues for lost elements and for elements that were never enqueued. For first-in-first-out queues, it also checks the
-//! order.
+//! Checks queues for lost elements and for elements that were never enqueued. For
+//! first-in-first-out queues, it also checks the order.
 
 use rustc_hash::FxHashMap;
 
@@ -77,7 +77,8 @@ fn unwritten(elements: &[Element<'_>]) -> Option<Evidence> {
     Some(Evidence::new("unwritten read", vec![dequeued[0]], reason))
 }
 
-/// Lost elements: acknowledged and never dequeued, unless an unanswered dequeue may have taken them.
+/// Lost elements: acknowledged and never dequeued, unless an unanswered dequeue may have taken
+/// them.
 fn lost(history: &History, elements: &[Element<'_>]) -> Verdict {
     let is_acknowledged = |index: &&usize| history.operations[**index].answer().is_some();
     let mut lost: Vec<(&Value, usize)> = elements
@@ -172,8 +173,8 @@ fn overlooked(history: &History, elements: &[Element<'_>]) -> Option<Evidence> {
     })
 }
 
-/// For a queue without order, each element is judged alone: it is dequeued at most once, not before it was enqueued, and
-/// before the queue is found empty.
+/// For a queue without order, each element is judged alone: it is dequeued at most once, not before
+/// it was enqueued, and before the queue is found empty.
 fn unordered(history: &History, elements: &[Element<'_>]) -> Verdict {
     let found = elements.iter().find_map(|Element { value, enqueued, dequeued }| {
         let possible = history.pick(enqueued).filter(|enqueue| !enqueue.is_failed());

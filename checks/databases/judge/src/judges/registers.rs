@@ -1,4 +1,5 @@
-//! Checks registers. A search decides linearizability, and weaker guarantees are checked if each value is written only once.
+//! Checks registers. A search decides linearizability, and weaker guarantees are checked if each
+//! value is written only once.
 
 use rustc_hash::FxHashSet;
 

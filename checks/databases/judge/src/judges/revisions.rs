@@ -1,5 +1,5 @@
-//! Checks histories from etcd's robustness tests, in which each reply carries a revision number. The revision gives the position of
-//! the operation in the total order, so no search is needed.
+//! Checks histories from etcd's robustness tests, in which each reply carries a revision number.
+//! The revision gives the position of the operation in the total order, so no search is needed.
 
 use std::collections::BTreeMap;
 
@@ -127,9 +127,9 @@ impl<'h> Log<'h> {
         })
     }
 
-    /// Evidence against real time: revisions never decrease, and a new one is higher than all known ones. A revision
-    /// without an acknowledged operation needs one without an answer that can have created it. Of several with the same
-    /// effect, the one that was called first counts.
+    /// Evidence against real time: revisions never decrease, and a new one is higher than all known
+    /// ones. A revision without an acknowledged operation needs one without an answer that can have
+    /// created it. Of several with the same effect, the one that was called first counts.
     fn against_time(&self) -> Option<Evidence> {
         let all = &self.history.operations;
         let is_open = |index: &usize| all[*index].outcome == Outcome::Unknown;
@@ -168,7 +168,8 @@ impl<'h> Log<'h> {
         Some(Evidence::new("stale read", vec![first.operation, second.operation], reason))
     }
 
-    /// Checks that each read returns the state of its revision, and each condition was evaluated on it.
+    /// Checks that each read returns the state of its revision, and each condition was evaluated on
+    /// it.
     fn contents(&self) -> Option<Evidence> {
         let all: Vec<_> = acknowledged(self.history).collect();
         let mut answers: Vec<usize> = (0..all.len()).collect();

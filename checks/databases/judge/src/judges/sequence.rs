@@ -1,5 +1,6 @@
-//! Checks sequential consistency of registers in which a value may be written more than once. It uses a best-first search whose
-//! states record how many operations of each client have been ordered.
+//! Checks sequential consistency of registers in which a value may be written more than once. It
+//! uses a best-first search whose states record how many operations of each client have been
+//! ordered.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;

@@ -1,9 +1,11 @@
-//! Checks the session guarantees (Terry et al. 1994), for registers in which each value is written only once.
+//! Checks the session guarantees (Terry et al. 1994), for registers in which each value is written
+//! only once.
 //!
-//! Each session guarantee defines which writes a read must not miss. The read must either return such a write, or return a write that
-//! overwrote it. The second case forces an order between the two writes. The guarantee holds if these forced orders form no cycle with
-//! the order of each client's own writes. For writes-follow-reads, each write must also come after the writes that its client had read.
-//! Different clients may see different orders.
+//! Each session guarantee defines which writes a read must not miss. The read must either return
+//! such a write, or return a write that overwrote it. The second case forces an order between the
+//! two writes. The guarantee holds if these forced orders form no cycle with the order of each
+//! client's own writes. For writes-follow-reads, each write must also come after the writes that
+//! its client had read. Different clients may see different orders.
 
 use std::collections::BTreeMap;
 
@@ -54,7 +56,8 @@ pub(super) fn judge(case: &mut Case<'_>, initial: &Initial) {
     case.decide(Guarantee::Sequential, &|case| causal::sequential(history, &facts, &case.budget));
 }
 
-/// With repeated values, a single order of all operations is searched, which implies all weaker guarantees.
+/// With repeated values, a single order of all operations is searched, which implies all weaker
+/// guarantees.
 fn judge_repeated(case: &mut Case<'_>, initial: &Initial, reason: &str) {
     let sequential = sequential(case.history, initial, &case.budget.share(4));
     let weaker = match sequential {
@@ -102,7 +105,8 @@ fn required(facts: &[Fact], rule: Guarantee) -> Vec<Required> {
     for (index, fact) in facts.iter().enumerate().filter(|(_, fact)| fact.writes) {
         writes.entry((fact.session, fact.key)).or_default().push(index);
     }
-    // The latest write that a session has written or seen for each key, and its knowledge of other sessions.
+    // The latest write that a session has written or seen for each key, and its knowledge of other
+    // sessions.
     let mut last: FxHashMap<usize, usize> = FxHashMap::default();
     let mut seen: BTreeMap<usize, usize> = BTreeMap::new();
     let mut required = Vec::new();
@@ -144,7 +148,8 @@ fn required(facts: &[Fact], rule: Guarantee) -> Vec<Required> {
     required
 }
 
-/// Whether `order` can be extended such that each required write precedes the one that was returned instead.
+/// Whether `order` can be extended such that each required write precedes the one that was returned
+/// instead.
 fn is_acyclic(order: &Order, facts: &[Fact], required: &[Required]) -> bool {
     let mut graph = order.clone();
     for Required { write, reader } in required {

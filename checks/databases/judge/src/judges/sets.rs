@@ -1,4 +1,5 @@
-//! Checks grow-only sets for lost and unexpected elements, and decides their linearizability without a search.
+//! Checks grow-only sets for lost and unexpected elements, and decides their linearizability
+//! without a search.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -116,8 +117,8 @@ impl<'h> Key<'h> {
         Some(self.evidence("lost write", vec![add, last.operation], reason))
     }
 
-    /// Checks linearizability. Reads of a growing set are ordered by inclusion, which also determines the position of
-    /// each addition.
+    /// Checks linearizability. Reads of a growing set are ordered by inclusion, which also
+    /// determines the position of each addition.
     fn linearizable(&self) -> Verdict {
         if let Some(evidence) = self.unwritten().or_else(|| self.aborted()) {
             return evidence.into();

@@ -1,4 +1,5 @@
-//! Shrinks a history that is not linearizable to a minimal set of operations that still have no valid order.
+//! Shrinks a history that is not linearizable to a minimal set of operations that still have no
+//! valid order.
 
 use crate::budget::Budget;
 use crate::linear::{Call, Effect, Found, Object, search};
@@ -6,9 +7,9 @@ use crate::order::by_key;
 
 /// The calls that have no common order, given that `stuck` does not fit after the others.
 ///
-/// Every other call is relaxed: its observation is ignored, and its change may take effect at any time or never.
-/// Every order of the whole history is also one of the relaxed history. So the remaining calls prove the violation by
-/// themselves.
+/// Every other call is relaxed: its observation is ignored, and its change may take effect at any
+/// time or never. Every order of the whole history is also one of the relaxed history. So the
+/// remaining calls prove the violation by themselves.
 pub(super) fn smallest(
     object: &dyn Object,
     calls: &[Call],

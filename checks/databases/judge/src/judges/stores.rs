@@ -1,5 +1,5 @@
-//! Checks transactions that write the same value to a key more than once. A read then does not identify the transaction that it read
-//! from, so the checker has to search for a valid order.
+//! Checks transactions that write the same value to a key more than once. A read then does not
+//! identify the transaction that it read from, so the checker has to search for a valid order.
 
 use super::initial::Initial;
 use super::objects::{Part, linearizable};

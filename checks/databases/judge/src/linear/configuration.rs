@@ -1,5 +1,6 @@
-//! The configurations (states) of the linearizability search. One configuration *dominates* another if it allows every continuation
-//! that the other allows, and the search then drops the dominated one.
+//! The configurations (states) of the linearizability search. One configuration *dominates* another
+//! if it allows every continuation that the other allows, and the search then drops the dominated
+//! one.
 
 use rustc_hash::FxHashMap;
 
@@ -47,7 +48,8 @@ pub(super) struct Configuration {
     pub(super) spent: Spent,
     /// The last operation that took effect, in the list of all steps.
     pub(super) last: u32,
-    /// The last step was a write that no answer depends on yet: the next step must not overwrite it.
+    /// The last step was a write that no answer depends on yet: the next step must not overwrite
+    /// it.
     pub(super) unseen: bool,
 }
 

@@ -1,4 +1,5 @@
-//! Interns the contents of objects that are too large to copy, so that a state of the search needs to hold only a number.
+//! Interns the contents of objects that are too large to copy, so that a state of the search needs
+//! to hold only a number.
 
 use std::cell::RefCell;
 

@@ -1,19 +1,24 @@
 //! Decides whether the history of one object is linearizable, by just-in-time linearization.
 //!
-//! The search processes the calls and returns of the history in order (Lowe, *Testing for linearizability*, 2017). It keeps a set of
-//! configurations. A *configuration* is a possible state of the object, together with the pending operations that have already taken
-//! effect. When an operation returns, the search applies that operation in each configuration, preceded only by the pending
-//! operations that are needed to explain its result. The history is linearizable if at least one configuration remains at the end.
+//! The search processes the calls and returns of the history in order (Lowe, *Testing for
+//! linearizability*, 2017). It keeps a set of configurations. A *configuration* is a possible state
+//! of the object, together with the pending operations that have already taken effect. When an
+//! operation returns, the search applies that operation in each configuration, preceded only by the
+//! pending operations that are needed to explain its result. The history is linearizable if at
+//! least one configuration remains at the end.
 //!
 //! Four rules reduce the number of configurations without losing a valid order:
 //!
-//! - An operation that only observes the object, such as a read, takes effect in the first state that matches its result. This is
-//!   safe because the operation changes nothing.
-//! - If several pending operations have the same effect, the one that returns first takes effect first.
-//! - A write *hides* every pending operation that can succeed whatever the object's state is, such as another write. A hidden operation
-//!   can be placed directly before the write, where its effect is overwritten before any read sees it.
-//! - Operations with an unknown outcome are not tracked individually, but counted by effect. If two configurations are
-//!   otherwise equal, the search keeps the one that has used fewer of these operations.
+//! - An operation that only observes the object, such as a read, takes effect in the first state
+//!   that matches its result. This is safe because the operation changes nothing.
+//! - If several pending operations have the same effect, the one that returns first takes effect
+//!   first.
+//! - A write *hides* every pending operation that can succeed whatever the object's state is, such
+//!   as another write. A hidden operation can be placed directly before the write, where its effect
+//!   is overwritten before any read sees it.
+//! - Operations with an unknown outcome are not tracked individually, but counted by effect. If two
+//!   configurations are otherwise equal, the search keeps the one that has used fewer of these
+//!   operations.
 
 mod configuration;
 mod contents;
@@ -65,7 +70,8 @@ impl Effect {
 /// The state of an object, as its specification encodes it.
 pub type State = u128;
 
-/// An operation with its answer. Values are represented by numbers. Each object supports some of the steps.
+/// An operation with its answer. Values are represented by numbers. Each object supports some of
+/// the steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Step {
     /// The register has this value.
@@ -107,7 +113,8 @@ pub enum Step {
 }
 
 impl Step {
-    /// Turns [`Step::AddTo`] into [`Step::Add`] by dropping the observed sum. Other steps are unchanged.
+    /// Turns [`Step::AddTo`] into [`Step::Add`] by dropping the observed sum. Other steps are
+    /// unchanged.
     #[must_use]
     pub const fn unobserved(self) -> Self {
         match self {
@@ -117,8 +124,8 @@ impl Step {
     }
 }
 
-/// The sequential specification of an object. States and steps have the same types for all objects, so that the
-/// search is compiled once.
+/// The sequential specification of an object. States and steps have the same types for all objects,
+/// so that the search is compiled once.
 pub trait Object {
     /// The state before the first operation.
     fn initial(&self) -> State {
@@ -131,19 +138,20 @@ pub trait Object {
     /// The effect on the state. Equal steps have equal effects.
     fn effect(&self, step: Step) -> Effect;
 
-    /// Whether the next change hides the order of earlier ones. A change of unknown outcome then only takes effect if
-    /// it is needed.
+    /// Whether the next change hides the order of earlier ones. A change of unknown outcome then
+    /// only takes effect if it is needed.
     fn forgets(&self) -> bool {
         false
     }
 
-    /// Decides the history without a search, if possible. `Ok` has a valid order, and `Err` has calls that contradict each other.
+    /// Decides the history without a search, if possible. `Ok` has a valid order, and `Err` has
+    /// calls that contradict each other.
     fn shortcut(&self, _: &[Call]) -> Option<Result<Vec<usize>, Vec<usize>>> {
         None
     }
 
-    /// For each call of unknown outcome, the last time at which its effect can matter: after that it need not have
-    /// taken effect.
+    /// For each call of unknown outcome, the last time at which its effect can matter: after that
+    /// it need not have taken effect.
     fn last_uses(&self, calls: &[Call]) -> Vec<u64> {
         vec![u64::MAX; calls.len()]
     }
@@ -188,7 +196,8 @@ pub fn search(object: &dyn Object, calls: &[Call], budget: &Budget) -> Found {
     }
 }
 
-/// Searches only the contradictory calls in `core`, to find the stuck call and an order of the others.
+/// Searches only the contradictory calls in `core`, to find the stuck call and an order of the
+/// others.
 fn among(object: &dyn Object, calls: &[Call], core: Vec<usize>, budget: &Budget) -> Found {
     let few: Vec<_> = core.iter().map(|call| calls[*call]).collect();
     match full_search(object, &few, budget) {

@@ -1,4 +1,5 @@
-//! The sequential specification of a mutex, which can be acquired only while it is free, and released only while it is held.
+//! The sequential specification of a mutex, which can be acquired only while it is free, and
+//! released only while it is held.
 
 use super::{Effect, Object, State, Step};
 

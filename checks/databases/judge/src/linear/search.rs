@@ -1,4 +1,5 @@
-//! The main loop of the linearizability search, which takes one step for each call and each return in the history.
+//! The main loop of the linearizability search, which takes one step for each call and each return
+//! in the history.
 
 use std::collections::VecDeque;
 
@@ -40,7 +41,8 @@ pub(super) struct Search<'a> {
     hideable: Slots,
     classes: Vec<Class>,
     class_of: FxHashMap<Step, u32>,
-    /// Classes that can still matter, each with the last time at which they do, in decreasing order.
+    /// Classes that can still matter, each with the last time at which they do, in decreasing
+    /// order.
     active: Vec<(u64, u32)>,
     last_uses: Vec<u64>,
     trace: Trace,
@@ -149,7 +151,8 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Lets operations take effect in each configuration, until the returning call has. `next` is empty.
+    /// Lets operations take effect in each configuration, until the returning call has. `next` is
+    /// empty.
     fn end(&mut self, call: usize, next: &mut Frontier) -> Result<(), String> {
         self.retire(self.calls[call].end);
         let at = self.pending.iter().position(|pending| pending.call == call as u32);

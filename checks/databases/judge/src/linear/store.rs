@@ -1,4 +1,5 @@
-//! The sequential specification of a store with several keys, in which each transaction reads and writes atomically.
+//! The sequential specification of a store with several keys, in which each transaction reads and
+//! writes atomically.
 
 use super::contents::Contents;
 use super::{Effect, Object, State, Step};

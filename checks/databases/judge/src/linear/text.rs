@@ -1,4 +1,5 @@
-//! The sequential specification of a text or list under one key. Clients can replace it, append to it, and read it as a whole.
+//! The sequential specification of a text or list under one key. Clients can replace it, append to
+//! it, and read it as a whole.
 
 use super::{Effect, Object, State, Step};
 

@@ -1,5 +1,5 @@
-//! Records the steps that led to each state of the linearizability search, so that the search can reconstruct the order of operations
-//! at the end.
+//! Records the steps that led to each state of the linearizability search, so that the search can
+//! reconstruct the order of operations at the end.
 
 use crate::order::by_key;
 
@@ -46,8 +46,8 @@ impl Trace {
         self.steps.len() * size_of::<Step>()
     }
 
-    /// The order that ends with a step. A hidden operation comes directly before the first write that took effect
-    /// after its call.
+    /// The order that ends with a step. A hidden operation comes directly before the first write
+    /// that took effect after its call.
     pub(super) fn order(
         &self,
         last: u32,

@@ -1,8 +1,10 @@
-//! Decides linearizability without a search, for registers in which each value is written only once (Gibbons and Korach 1997).
+//! Decides linearizability without a search, for registers in which each value is written only once
+//! (Gibbons and Korach 1997).
 //!
-//! In any valid order, a write and the reads of its value form one contiguous block. So value A must come before value B if some
-//! operation on A returned before some operation on B was called. If two values must each come before the other, no valid order
-//! exists. Otherwise, sorting the values gives a valid order.
+//! In any valid order, a write and the reads of its value form one contiguous block. So value A
+//! must come before value B if some operation on A returned before some operation on B was called.
+//! If two values must each come before the other, no valid order exists. Otherwise, sorting the
+//! values gives a valid order.
 
 use rustc_hash::FxHashMap;
 
@@ -19,7 +21,8 @@ struct Zone {
     last_begin: (u64, Option<usize>),
 }
 
-/// Returns a valid order, or calls that contradict each other. `None` if a value is written twice, or there is a compare-and-set.
+/// Returns a valid order, or calls that contradict each other. `None` if a value is written twice,
+/// or there is a compare-and-set.
 pub(super) fn order(calls: &[Call], initial: u32) -> Option<Result<Vec<usize>, Vec<usize>>> {
     let mut places: FxHashMap<u32, usize> = FxHashMap::default();
     let mut zones: Vec<Zone> = Vec::new();

@@ -1,4 +1,5 @@
-//! Formats the verdicts on a recorded history: as text for people, as JSON for programs, and as HTML or SVG for browsers.
+//! Formats the verdicts on a recorded history: as text for people, as JSON for programs, and as
+//! HTML or SVG for browsers.
 
 mod html;
 mod json;

@@ -1,5 +1,5 @@
-//! Draws a history as a timeline in SVG. Each client has a row, and each operation has a bar. A line connects the operations in the
-//! order that the search found.
+//! Draws a history as a timeline in SVG. Each client has a row, and each operation has a bar. A
+//! line connects the operations in the order that the search found.
 
 use std::cmp::Ordering;
 use std::fmt::Write;
@@ -71,7 +71,8 @@ impl<'a> Picture<'a> {
             operations.drain(..left_out);
         }
         operations.truncate(MOST);
-        // The last operation does not fit, even if the search was placing another one when it found that.
+        // The last operation does not fit, even if the search was placing another one when it found
+        // that.
         let last = operations.iter().copied().max_by_key(|one| history.operations[*one].call);
         let stuck = stuck.and(last);
         let order = order.iter().filter(|one| operations.contains(one) && Some(**one) != stuck);
@@ -227,7 +228,8 @@ impl<'a> Picture<'a> {
             let middle = |one: &Operation| usize::midpoint(self.x(one.call), self.end(one)) as i64;
             let [(left, start), (right, end)] =
                 [from, to].map(|one| (middle(one), self.y(one) as i64));
-            // Arrows in opposite directions take different ways: above and below a row, or beside each other.
+            // Arrows in opposite directions take different ways: above and below a row, or beside
+            // each other.
             let way = if (start, left) <= (end, right) { 1 } else { -1 };
             let bar = BAR as i64;
             let (start, end, aside, bend) = match start.cmp(&end) {

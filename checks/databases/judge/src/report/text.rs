@@ -1,4 +1,5 @@
-//! Reports as text. A report gives the verdict, followed by the smallest set of operations that proves a violation.
+//! Reports as text. A report gives the verdict, followed by the smallest set of operations that
+//! proves a violation.
 
 use std::fmt::Write;
 

@@ -1,4 +1,5 @@
-//! Computes the transitive closure of the known order between transactions, and derives from it which writes must precede which others.
+//! Computes the transitive closure of the known order between transactions, and derives from it
+//! which writes must precede which others.
 
 use super::frame::Moments;
 use super::graph::{Graph, Why};
@@ -14,7 +15,8 @@ pub(crate) struct Closure<'b> {
 }
 
 impl<'b> Closure<'b> {
-    /// The closure of an acyclic graph, given a topological order; nothing if it would exceed the memory limit.
+    /// The closure of an acyclic graph, given a topological order; nothing if it would exceed the
+    /// memory limit.
     #[must_use]
     pub(crate) fn new(
         graph: &Graph<impl Clone>,
@@ -76,8 +78,8 @@ pub(super) fn open_pair(
     })
 }
 
-/// Adds the orders of writes that the closure implies. Returns whether there were any, or nothing if a limit was
-/// exceeded.
+/// Adds the orders of writes that the closure implies. Returns whether there were any, or nothing
+/// if a limit was exceeded.
 pub(super) fn force(
     moments: &mut Moments,
     observed: &Observed,
@@ -107,8 +109,8 @@ pub(super) fn force(
     Some(forced)
 }
 
-/// Orders the write of `first` before that of `second`, if `first` begins before `second` commits, or precedes a reader
-/// of `second`. Returns whether an edge was added.
+/// Orders the write of `first` before that of `second`, if `first` begins before `second` commits,
+/// or precedes a reader of `second`. Returns whether an edge was added.
 fn force_order(
     moments: &mut Moments,
     closure: &Closure<'_>,

@@ -1,4 +1,5 @@
-//! Searches for an order of the writes to each key under which the dependency graph of the transactions has no cycle.
+//! Searches for an order of the writes to each key under which the dependency graph of the
+//! transactions has no cycle.
 
 use super::closure::{Closure, force, is_open, open_pair};
 use super::frame::Moments;
@@ -13,8 +14,8 @@ use crate::history::History;
 pub enum Decision {
     /// Some order of the transactions satisfies the level.
     Kept,
-    /// No valid order exists, as this cycle shows. If `guessed`, the cycle assumes one order of two writes, and the opposite order has a
-    /// cycle too.
+    /// No valid order exists, as this cycle shows. If `guessed`, the cycle assumes one order of two
+    /// writes, and the opposite order has a cycle too.
     Cycle {
         /// The edges, between transactions.
         edges: Vec<Edge>,
@@ -38,7 +39,8 @@ pub(super) fn acyclic(moments: &Moments, guessed: bool) -> Decision {
     edges.map_or(Decision::Kept, |edges| Decision::Cycle { edges, guessed })
 }
 
-/// Searches for an order of all transactions. `depth` is the number of guessed orders of writes in `moments`.
+/// Searches for an order of all transactions. `depth` is the number of guessed orders of writes in
+/// `moments`.
 #[must_use]
 pub(super) fn decide(
     history: &History,

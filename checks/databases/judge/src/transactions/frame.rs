@@ -1,4 +1,5 @@
-//! Builds the graph of ordering constraints that an isolation level places on the starts and commits of transactions.
+//! Builds the graph of ordering constraints that an isolation level places on the starts and
+//! commits of transactions.
 
 use super::graph::{Edge, Graph, Why};
 use super::observed::Observed;
@@ -52,7 +53,8 @@ impl Moments {
         }
     }
 
-    /// Adds that `first` writes the key before `second`, and that the readers of its version miss that write.
+    /// Adds that `first` writes the key before `second`, and that the readers of its version miss
+    /// that write.
     pub(super) fn write_order(
         &mut self,
         key: u32,

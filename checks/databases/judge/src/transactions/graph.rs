@@ -91,7 +91,8 @@ impl<Label: Clone> Graph<Label> {
         self.edges.len()
     }
 
-    /// The approximate size in bytes. It allows for edge lists with twice the capacity that they need.
+    /// The approximate size in bytes. It allows for edge lists with twice the capacity that they
+    /// need.
     #[must_use]
     pub(super) const fn size(&self) -> usize {
         self.edges.len() * size_of::<Vec<(u32, Label)>>()

@@ -11,8 +11,8 @@ use crate::budget::Budget;
 use crate::guarantee::Guarantee;
 use crate::history::History;
 
-/// Decides one isolation level by the order of transactions. Violations that are visible without a graph are in
-/// [`Observed::direct`].
+/// Decides one isolation level by the order of transactions. Violations that are visible without a
+/// graph are in [`Observed::direct`].
 #[must_use]
 pub fn level(
     history: &History,
@@ -55,8 +55,8 @@ enum Sight {
     Causal,
 }
 
-/// Read atomic and causal consistency: a transaction that another one sees, directly or through others, precedes the
-/// versions that it reads (Biswas and Enea 2019).
+/// Read atomic and causal consistency: a transaction that another one sees, directly or through
+/// others, precedes the versions that it reads (Biswas and Enea 2019).
 fn visible(history: &History, observed: &Observed, sight: Sight, budget: &Budget) -> Decision {
     let sessions = sight != Sight::Reads;
     let is_seen = |why: &Why| matches!(why, Why::Read { .. } | Why::Session);

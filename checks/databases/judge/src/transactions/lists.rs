@@ -1,5 +1,5 @@
-//! Infers the version order of keys that hold lists. A read returns all elements that were appended so far, so it reveals the order
-//! of those appends.
+//! Infers the version order of keys that hold lists. A read returns all elements that were appended
+//! so far, so it reveals the order of those appends.
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
@@ -16,7 +16,8 @@ struct Key<'t> {
     writers: FxHashMap<&'t Value, u32>,
     /// The values that transactions read, without their own appends.
     reads: Vec<(u32, &'t [Value])>,
-    /// The values that transactions read, including their own appends, which reveals the position of those appends.
+    /// The values that transactions read, including their own appends, which reveals the position
+    /// of those appends.
     shown: Vec<(u32, &'t [Value])>,
 }
 
@@ -70,7 +71,8 @@ pub fn observe(transactions: Vec<Transaction>) -> Observed {
     observed
 }
 
-/// Collects the reads of other transactions' writes, and compares reads with the transaction's own writes.
+/// Collects the reads of other transactions' writes, and compares reads with the transaction's own
+/// writes.
 fn read_steps<'t>(
     index: u32,
     transaction: &'t Transaction,

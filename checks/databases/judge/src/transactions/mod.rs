@@ -1,4 +1,5 @@
-//! Derives the dependencies between transactions, and decides which isolation levels these dependencies satisfy.
+//! Derives the dependencies between transactions, and decides which isolation levels these
+//! dependencies satisfy.
 
 mod closure;
 mod decide;

@@ -1,6 +1,6 @@
-//! Checks parallel snapshot isolation (Cerone and Gotsman 2016). A transaction must see all transactions that it depends on. Every
-//! cycle of dependencies must contain at least two anti-dependencies, which are reads of a version that another transaction
-//! overwrote.
+//! Checks parallel snapshot isolation (Cerone and Gotsman 2016). A transaction must see all
+//! transactions that it depends on. Every cycle of dependencies must contain at least two
+//! anti-dependencies, which are reads of a version that another transaction overwrote.
 
 use super::closure::{Closure, force, open_pair};
 use super::decide::{DEEPEST, Decision, acyclic, either_order, spent};

@@ -1,4 +1,5 @@
-//! Infers the versions of registers in which each value is written only once, so that the value of a read identifies its writer.
+//! Infers the versions of registers in which each value is written only once, so that the value of
+//! a read identifies its writer.
 
 use rustc_hash::FxHashMap;
 
@@ -90,7 +91,8 @@ pub fn observe<'i>(
     observed
 }
 
-/// Collects the reads of other transactions' writes, and compares reads with the transaction's own writes.
+/// Collects the reads of other transactions' writes, and compares reads with the transaction's own
+/// writes.
 fn read_steps<'t>(
     index: u32,
     transaction: &'t Transaction,

@@ -1,4 +1,5 @@
-//! Builds a schedule, which is one order of all transactions that explains the results of their reads.
+//! Builds a schedule, which is one order of all transactions that explains the results of their
+//! reads.
 
 use std::collections::BTreeSet;
 
@@ -12,8 +13,8 @@ use crate::history::History;
 pub(super) enum Schedule {
     /// All transactions fit.
     Complete,
-    /// No transaction fits next. The data names a key whose present version still has readers, the transaction that
-    /// wrote it, and the one that would overwrite it.
+    /// No transaction fits next. The data names a key whose present version still has readers, the
+    /// transaction that wrote it, and the one that would overwrite it.
     Stuck(Option<(u32, u32, u32)>),
 }
 

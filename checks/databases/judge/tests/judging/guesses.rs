@@ -49,8 +49,9 @@ fn input_beyond_the_limits_is_refused() {
     }
 }
 
-/// A form in which clients log: its header, the entries of a write, of a read, and of a read that finds nothing.
-/// `C`, `K` and `V` stand for the client, the key and the value, `S` and `E` for the start and the end.
+/// A form in which clients log: its header, the entries of a write, of a read, and of a read that
+/// finds nothing. `C`, `K` and `V` stand for the client, the key and the value, `S` and `E` for the
+/// start and the end.
 const FORMS: [[&str; 4]; 12] = [
     ["client,op,key,value,start,end\n", "C,put,K,V,S,E", "C,get,K,V,S,E", "C,get,K,,S,E"],
     [

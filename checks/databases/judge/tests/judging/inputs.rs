@@ -258,7 +258,8 @@ fn stack_traces_between_entries_are_left_out() {
     assert!(refused(&other).contains("line 6"), "{}", refused(&other));
 }
 
-/// The report about one client's operations: function, argument, and the rest of the entry for the end.
+/// The report about one client's operations: function, argument, and the rest of the entry for the
+/// end.
 fn report(operations: &[(&str, &str, &str)]) -> String {
     let entries = operations.iter().map(|(f, value, end)| {
         format!("{{:process 0, :f :{f}, :value {value}, :type :invoke}}\n{{:process 0, :f :{f}, {end}}}\n")

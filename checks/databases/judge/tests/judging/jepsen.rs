@@ -55,7 +55,8 @@ fn nanoseconds_since_the_start_are_no_times_of_day() {
     }
 }
 
-/// Each transaction reads the write of the one before it, and the first reads that of the last. No smaller part is a cycle.
+/// Each transaction reads the write of the one before it, and the first reads that of the last. No
+/// smaller part is a cycle.
 #[test]
 fn a_long_explanation_is_cut_in_the_middle() {
     let step = |at: usize| {

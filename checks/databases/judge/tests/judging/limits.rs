@@ -7,7 +7,8 @@ use holdfast_judge::formats::parse;
 use holdfast_judge::judge;
 use holdfast_judge::judgement::{Question, Verdict};
 
-/// Transactions that each read an old value and write a new one, so that nothing tells the order of the writes.
+/// Transactions that each read an old value and write a new one, so that nothing tells the order of
+/// the writes.
 fn transactions(count: usize) -> String {
     let mut text = String::new();
     for index in 0..count {

@@ -1,4 +1,5 @@
-//! Tests of verdicts: small histories with one anomaly each, and random ones against oracles that try every order.
+//! Tests of verdicts: small histories with one anomaly each, and random ones against oracles that
+//! try every order.
 
 mod anomalies;
 mod guesses;
@@ -19,7 +20,8 @@ use holdfast_judge::judge;
 use holdfast_judge::judgement::{Judgement, Question, Verdict};
 use proptest::prelude::ProptestConfig;
 
-/// A configuration with `all` random cases under the feature `long-tests`, and a tenth of them otherwise.
+/// A configuration with `all` random cases under the feature `long-tests`, and a tenth of them
+/// otherwise.
 fn cases(all: u32) -> ProptestConfig {
     ProptestConfig::with_cases(if cfg!(feature = "long-tests") { all } else { all / 10 })
 }

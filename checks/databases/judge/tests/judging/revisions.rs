@@ -25,7 +25,8 @@ fn get(call: u8, revision: u8, (value, written): (&str, u8), end: u8) -> String 
     )
 }
 
-/// The verdict on a history with a put, a put that timed out, and a read, with the events of a watch.
+/// The verdict on a history with a put, a put that timed out, and a read, with the events of a
+/// watch.
 fn verdict(name: &str, read: &str, watched: bool) -> Verdict {
     let folder = tempdir(name);
     let timeout = r#""Output":{"Revision":0,"Error":"timed out"},"Return":99"#;

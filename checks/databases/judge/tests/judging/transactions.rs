@@ -1,4 +1,5 @@
-//! Tests of isolation levels against their definitions, and against every order of starts and commits.
+//! Tests of isolation levels against their definitions, and against every order of starts and
+//! commits.
 
 use holdfast_judge::guarantee::Guarantee;
 use holdfast_judge::judgement::Question;

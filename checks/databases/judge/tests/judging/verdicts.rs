@@ -1,4 +1,5 @@
-//! Tests of small histories with one anomaly each, for every kind of data and the peculiarities of formats.
+//! Tests of small histories with one anomaly each, for every kind of data and the peculiarities of
+//! formats.
 
 use holdfast_judge::data::Data;
 use holdfast_judge::guarantee::Guarantee as G;

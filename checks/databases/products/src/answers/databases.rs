@@ -1,4 +1,5 @@
-//! Configurations of PostgreSQL, MySQL, MariaDB and Galera Cluster for which the correct answer of `check ask` is known.
+//! Configurations of PostgreSQL, MySQL, MariaDB and Galera Cluster for which the correct answer of
+//! `check ask` is known.
 
 use super::{Known, LOST, OWN, STALE, holds, violated};
 

@@ -1,4 +1,5 @@
-//! Database configurations for which the correct answer of `check ask` is known from manuals, incident reports or real servers.
+//! Database configurations for which the correct answer of `check ask` is known from manuals,
+//! incident reports or real servers.
 
 mod databases;
 mod stores;

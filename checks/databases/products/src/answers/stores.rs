@@ -1,4 +1,5 @@
-//! Configurations of document stores, logs, caches and coordination services for which the correct answer of `check ask` is known.
+//! Configurations of document stores, logs, caches and coordination services for which the correct
+//! answer of `check ask` is known.
 
 use super::{Known, LOST, OWN, STALE, holds, violated};
 

@@ -1,4 +1,5 @@
-//! Reads settings that are not in a configuration file: environment variables, command-line flags and connection strings.
+//! Reads settings that are not in a configuration file: environment variables, command-line flags
+//! and connection strings.
 
 use super::{Item, Pair};
 use crate::Product;
@@ -38,7 +39,8 @@ pub(super) fn environment(product: &Product, line: usize, name: &str, value: &st
     vec![Item::pair(line, &name, value)]
 }
 
-/// The settings among the words of a command, each with its line. A single word may be a whole command.
+/// The settings among the words of a command, each with its line. A single word may be a whole
+/// command.
 pub(super) fn flags(words: &[(usize, String)]) -> Vec<Item> {
     let mut split = Vec::new();
     for (index, (line, word)) in words.iter().enumerate() {
@@ -89,7 +91,8 @@ fn assigned(words: &[(usize, String)]) -> Vec<Item> {
                     || word.ends_with("docker-entrypoint.sh") => {}
             // The heap and the garbage collector of Java.
             (None, None) if word.starts_with("-X") => {}
-            // An option is named by its letter and any other word by its position, since either might hold a password.
+            // An option is named by its letter and any other word by its position, since either
+            // might hold a password.
             (None, None) if word.starts_with(['-', '/', '.']) => {
                 items.push(Item::Unread(
                     *line,
@@ -124,7 +127,8 @@ fn address(product: &Product, Pair { name, value, .. }: &Pair) -> Option<String>
         .find(|text| is_own_address(product, text))
 }
 
-/// The scope of the connection string in a pair. It has no part of the string, which may hold a password.
+/// The scope of the connection string in a pair. It has no part of the string, which may hold a
+/// password.
 pub(super) fn connection(product: &Product, pair: &Pair) -> Option<String> {
     address(product, pair).map(|_| format!("connection in line {}", pair.line))
 }

@@ -1,5 +1,5 @@
-//! Detects the format in which settings are given, and converts every format to the same list of items. The code for each database
-//! product sees only those items.
+//! Detects the format in which settings are given, and converts every format to the same list of
+//! items. The code for each database product sees only those items.
 
 use std::collections::BTreeMap;
 
@@ -124,7 +124,8 @@ fn of_a_tree(product: &Product, text: &str) -> Result<Vec<Item>, String> {
     Ok([all, several(&files)].concat())
 }
 
-/// The items of a value in a tree. One of several lines is a file of its own, and joins `files` if it has a modelled setting.
+/// The items of a value in a tree. One of several lines is a file of its own, and joins `files` if
+/// it has a modelled setting.
 fn nested(product: &Product, pair: Pair, files: &mut Vec<Pair>) -> Vec<Item> {
     if !pair.value.trim().contains('\n') || pair.name.is_empty() {
         return vec![Item::Pair(pair)];
@@ -153,7 +154,8 @@ fn setting(product: &Product, pair: &Pair) -> Option<(&'static str, String)> {
     Some((setting.name, (setting.read)(setting, &pair.value).ok()?))
 }
 
-/// Marks a setting's second value as not understood, in each scope for which `is_unordered` is true.
+/// Marks a setting's second value as not understood, in each scope for which `is_unordered` is
+/// true.
 fn without_contradictions(
     product: &Product,
     mut items: Vec<Item>,

@@ -1,5 +1,6 @@
-//! Derives facts about a deployment from its configuration. For example, three lines `server.N` in zoo.cfg imply three members. A
-//! command-line flag that gives a different number contradicts the file.
+//! Derives facts about a deployment from its configuration. For example, three lines `server.N` in
+//! zoo.cfg imply three members. A command-line flag that gives a different number contradicts the
+//! file.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -72,7 +73,8 @@ impl Implication {
 }
 
 impl Chosen<'_> {
-    /// What the value of a modelled setting implies. It depends on the value that counts in the end, so no single file shows it.
+    /// What the value of a modelled setting implies. It depends on the value that counts in the
+    /// end, so no single file shows it.
     #[doc(hidden)]
     #[must_use]
     pub fn implied_by(&self, name: &str) -> Vec<(&'static str, Claim)> {
@@ -89,7 +91,8 @@ impl Chosen<'_> {
     }
 }
 
-/// The implications of each server in a manifest, together with the settings that all servers share.
+/// The implications of each server in a manifest, together with the settings that all servers
+/// share.
 pub(super) fn of_a_manifest(product: &Product, text: &str, items: &[Item]) -> Vec<Implication> {
     let scopes = items.chunk_by(|_, next| !matches!(next, Item::Scope(_)));
     let (mut servers, shared): (Vec<_>, Vec<_>) =

@@ -8,14 +8,16 @@ const OF_EVERY_SERVER: &[&str] = &["mysqld", "server", "client-server"];
 /// The sections that MariaDB reads and MySQL skips.
 const OF_MARIADB: &[&str] = &["mariadbd", "mariadb", "galera"];
 
-/// The words before a setting in a statement, such as `SET GLOBAL x = 1` or `ALTER SYSTEM SET x TO 1`.
+/// The words before a setting in a statement, such as `SET GLOBAL x = 1` or
+/// `ALTER SYSTEM SET x TO 1`.
 const VERBS: &[&str] =
     &["set", "global", "persist", "persist_only", "session", "local", "alter", "system", "config"];
 
 /// The words before the options of a replica.
 const CHANGE: &str = "CHANGE MASTER TO ";
 
-/// The name and the value in one line that was pasted, if there is a value. A statement that sets it counts, too.
+/// The name and the value in one line that was pasted, if there is a value. A statement that sets
+/// it counts, too.
 #[must_use]
 pub fn pasted(line: &str) -> Option<(&str, String)> {
     let line = line.trim().trim_end_matches([';', ',']);
@@ -176,7 +178,8 @@ fn parts<'a>(product: &Product, line: &'a str) -> Vec<&'a str> {
     }
 }
 
-/// Whether this is an address in a list of NATS servers, or the end of a list. The name before the list is classified instead.
+/// Whether this is an address in a list of NATS servers, or the end of a list. The name before the
+/// list is classified instead.
 fn is_route(part: &str) -> bool {
     part.split(['[', ']', '"', '\'', ' ', '\t']).all(|word| {
         word.is_empty()

@@ -1,5 +1,5 @@
-//! Reads the settings that servers print in response to `SHOW ALL`, `SHOW VARIABLES`, `CONFIG GET`, `getCmdLineOpts`,
-//! `kafka-configs`, `kafka-topics` and `GET /jsz`.
+//! Reads the settings that servers print in response to `SHOW ALL`, `SHOW VARIABLES`, `CONFIG GET`,
+//! `getCmdLineOpts`, `kafka-configs`, `kafka-topics` and `GET /jsz`.
 
 use super::{Item, Pair, tree};
 use crate::Product;
@@ -19,7 +19,8 @@ pub(super) fn items(product: &Product, text: &str) -> Option<Vec<Item>> {
     }
 }
 
-/// Whether a server of Patroni has a synchronous standby, if `text` is its output and has a row for that setting.
+/// Whether a server of Patroni has a synchronous standby, if `text` is its output and has a row for
+/// that setting.
 #[must_use]
 pub fn names_a_standby(product: &Product, text: &str) -> Option<bool> {
     let names = |item| match item {
@@ -31,7 +32,8 @@ pub fn names_a_standby(product: &Product, text: &str) -> Option<bool> {
     items(product, text.trim_start_matches('\u{feff}'))?.into_iter().filter_map(names).max()
 }
 
-/// The reply of one NATS server to `GET /jsz`. It shows `sync_interval: always` as `sync_always`, beside an unused interval.
+/// The reply of one NATS server to `GET /jsz`. It shows `sync_interval: always` as `sync_always`,
+/// beside an unused interval.
 fn jsz(text: &str) -> Option<Vec<Item>> {
     // These are names, limits and counters.
     const HARMLESS: &str = "server_id now memory storage reserved_memory reserved_storage accounts ha_assets api limits streams \
@@ -65,7 +67,8 @@ fn below_patroni(item: Item) -> Item {
     }
 }
 
-/// The field `parsed` of `getCmdLineOpts`, which has the flags and the file. The shell prints other fields as JavaScript.
+/// The field `parsed` of `getCmdLineOpts`, which has the flags and the file. The shell prints other
+/// fields as JavaScript.
 fn parsed_options(text: &str) -> Option<Vec<Item>> {
     let is_one_reply = text.matches("argv").count() == 1;
     let field =
@@ -187,7 +190,8 @@ fn described(lines: &[(&str, usize)]) -> Option<Vec<Item>> {
                     Some((least, line)) => (*line, least.to_string()),
                     None => (number, factor.to_owned()),
                 };
-            // Fewer replicas are not always worse: with `acks=1`, a single one has no failover that could lose a message.
+            // Fewer replicas are not always worse: with `acks=1`, a single one has no failover that
+            // could lose a message.
             let differ = "partitions with different numbers of replicas";
             let is_mixed = partitions.iter().any(|(count, _)| count.to_string() != factor);
             items.extend(is_mixed.then(|| Item::Unread(line, differ.to_owned())));

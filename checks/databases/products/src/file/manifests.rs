@@ -1,5 +1,6 @@
-//! Reads Compose files, Kubernetes manifests and Terraform files. Only the commands and environment variables of servers are read. The
-//! settings of each service, container or Kafka topic are kept apart from those of the others, in a group called a scope.
+//! Reads Compose files, Kubernetes manifests and Terraform files. Only the commands and environment
+//! variables of servers are read. The settings of each service, container or Kafka topic are kept
+//! apart from those of the others, in a group called a scope.
 
 use super::tree::Leaf;
 use super::{Item, Origin, Pair, commands, lines, modelled};
@@ -59,7 +60,8 @@ pub(super) fn items(
     items
 }
 
-/// The items of Terraform, if `text` has a block such as `resource "type" "name" {`. A resource of DRBD has one name.
+/// The items of Terraform, if `text` has a block such as `resource "type" "name" {`. A resource of
+/// DRBD has one name.
 pub(super) fn terraform(product: &Product, text: &str) -> Option<Vec<Item>> {
     let opens = |line: &str| match line.split_whitespace().collect::<Vec<_>>()[..] {
         ["resource" | "data", kind, _, "{", ..] => kind.starts_with('"'),
@@ -115,7 +117,8 @@ fn below(leaves: &[Leaf], path: &[&str]) -> impl Iterator<Item = Pair> {
     leaves.iter().filter(is_below).map(|leaf| leaf.pair(path.len()))
 }
 
-/// The items of each entry of `list` that runs the product, and the connection strings of the others.
+/// The items of each entry of `list` that runs the product, and the connection strings of the
+/// others.
 fn servers(product: &Product, leaves: &[Leaf], list: &str, kind: &str) -> Vec<Item> {
     let within = |leaf: &Leaf| {
         let mut path = leaf.path.iter().skip_while(|name| *name != list).skip(1).cloned();

@@ -1,4 +1,5 @@
-//! Reads a user's configuration files, and extracts the settings of a database product, such as PostgreSQL, from them.
+//! Reads a user's configuration files, and extracts the settings of a database product, such as
+//! PostgreSQL, from them.
 
 mod commands;
 mod foreign;
@@ -88,7 +89,8 @@ pub struct Found {
 /// What a product reads in a file.
 #[derive(Clone, Debug, Default)]
 pub struct Content {
-    /// The settings that change what the product guarantees. Of two with the same name, the later one counts.
+    /// The settings that change what the product guarantees. Of two with the same name, the later
+    /// one counts.
     pub found: Vec<Found>,
     /// How many other settings there are.
     pub others: usize,
@@ -113,7 +115,8 @@ pub enum Statement {
         /// Whether it may be missing.
         is_optional: bool,
     },
-    /// The statements after this one are about one server, topic or resource. If it is empty, about all.
+    /// The statements after this one are about one server, topic or resource. If it is empty, about
+    /// all.
     Scope(String),
     /// The release that an image or a listing names.
     Release(String),
@@ -121,7 +124,8 @@ pub enum Statement {
     DataDirectory(String),
     /// A running server reports the fact of this name. The statement before has its value.
     Stated(&'static str),
-    /// This is a manifest. Only the commands and environments of the product's own servers are read in it.
+    /// This is a manifest. Only the commands and environments of the product's own servers are read
+    /// in it.
     Manifest,
     /// A part of such a command or environment that is not understood, as its line and its name.
     Skipped(usize, String),
@@ -129,7 +133,8 @@ pub enum Statement {
     Implied(Implication),
     /// This is a server's report of its cluster, which shows none of its other settings.
     Report,
-    /// The setting in the statement before is read only when a cluster is created, as those below Patroni's `bootstrap.dcs` are.
+    /// The setting in the statement before is read only when a cluster is created, as those below
+    /// Patroni's `bootstrap.dcs` are.
     OnlyAtCreation,
 }
 
@@ -142,7 +147,8 @@ enum Origin {
     User,
 }
 
-/// The settings in a pasted document such as `{ w: "majority", j: true }`, a line each. `None` if `text` is none.
+/// The settings in a pasted document such as `{ w: "majority", j: true }`, a line each. `None` if
+/// `text` is none.
 #[doc(hidden)]
 #[deprecated = "use `typed`"]
 #[must_use]
@@ -158,7 +164,8 @@ pub fn document(text: &str) -> Option<Vec<String>> {
 /// The settings in `text`, which is a configuration file of `product` or a part of one.
 ///
 /// # Errors
-/// If a value is invalid, with its line and the valid values, or if the text cannot be read as YAML.
+/// If a value is invalid, with its line and the valid values, or if the text cannot be read as
+/// YAML.
 pub fn read(product: &Product, text: &str) -> Result<Content, String> {
     let mut content = Content::default();
     for statement in statements(product, text)? {
@@ -197,7 +204,8 @@ pub fn statements(product: &Product, text: &str) -> Result<Vec<Statement>, Strin
     classified(product, items, Origin::File, "")
 }
 
-/// Drops the default replication factor of a Kafka broker that creates no topics by itself, since its topics may have any factor.
+/// Drops the default replication factor of a Kafka broker that creates no topics by itself, since
+/// its topics may have any factor.
 fn drop_unused_factor(items: &mut [Item]) {
     let is = |item: &Item, name| matches!(item, Item::Pair(it) if crate::is_same(&it.name, name));
     let creates = items.iter().rfind(|it| is(it, "auto.create.topics.enable"));
@@ -216,7 +224,8 @@ pub fn typed(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
     classified(product, forms::pasted(product, text)?, Origin::User, "")
 }
 
-/// The statements in a pasted connection string, environment variable or list of options. `None` if `line` is none.
+/// The statements in a pasted connection string, environment variable or list of options. `None` if
+/// `line` is none.
 #[doc(hidden)]
 #[deprecated = "use `typed`"]
 pub fn compound(product: &Product, line: &str) -> Option<Result<Vec<Statement>, String>> {

@@ -1,8 +1,8 @@
-//! Reads what running servers report about their cluster: `rs.conf()`, `pg_stat_replication`, `SHOW STATUS` and the settings of a NATS
-//! stream.
+//! Reads what running servers report about their cluster: `rs.conf()`, `pg_stat_replication`,
+//! `SHOW STATUS` and the settings of a NATS stream.
 //!
-//! A fact is derived only from what a report shows, never from what it omits. For example, if `pg_stat_replication` has no rows,
-//! there may still be standbys that are down.
+//! A fact is derived only from what a report shows, never from what it omits. For example, if
+//! `pg_stat_replication` has no rows, there may still be standbys that are down.
 
 use super::{Claim, Implication, Item, Pair};
 use crate::Product;
@@ -64,7 +64,8 @@ fn replica_set(text: &str) -> Option<Vec<Item>> {
     Some(items)
 }
 
-/// The line of the heading `name`, and that column's value in each row with its line. Reads a table, or the expanded output of psql.
+/// The line of the heading `name`, and that column's value in each row with its line. Reads a
+/// table, or the expanded output of psql.
 fn column<'a>(rows: &[Row<'a>], name: &str) -> Option<(usize, Vec<(&'a str, usize)>)> {
     let at = rows.iter().position(|(cells, _)| cells.contains(&name))?;
     let (heading, line) = &rows[at];
@@ -112,7 +113,8 @@ fn standbys(rows: &[Row<'_>]) -> Option<Vec<Item>> {
     Some(items)
 }
 
-/// The line of a client that streams WAL without replaying it. It may acknowledge a synchronous commit, but it cannot be promoted.
+/// The line of a client that streams WAL without replaying it. It may acknowledge a synchronous
+/// commit, but it cannot be promoted.
 fn archiver(rows: &[Row<'_>]) -> Option<usize> {
     const TOOLS: [&str; 4] =
         ["pg_receivewal", "pg_recvlogical", "pg_basebackup", "barman_receive_wal"];

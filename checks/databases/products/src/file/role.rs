@@ -1,4 +1,5 @@
-//! Tells what an input describes, for example one server or a client. The role decides which inputs may override which others.
+//! Tells what an input describes, for example one server or a client. The role decides which inputs
+//! may override which others.
 
 use super::{Statement, commands, forms, listings, tree};
 use crate::Product;
@@ -62,7 +63,8 @@ fn starts_with_any(line: &str, starts: &[&str]) -> bool {
     starts.iter().any(|start| line.starts_with(start))
 }
 
-/// Whether the input cannot be a server's file. An ambiguous input counts as one, so that other files do not supply what it lacks.
+/// Whether the input cannot be a server's file. An ambiguous input counts as one, so that other
+/// files do not supply what it lacks.
 fn is_of_a_client(product: &Product, lines: &[&str], statements: &[Statement]) -> bool {
     if lines.iter().all(|line| starts_with_any(line, &["set ", "pgoptions=", "export pgoptions="]))
     {

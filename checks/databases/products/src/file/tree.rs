@@ -87,8 +87,8 @@ pub(super) fn leaves(text: &str) -> Result<Vec<Leaf>, String> {
     Ok(all)
 }
 
-/// The events of the parser. Compose and kubectl take any indentation between brackets, and the standard does not: so such a line
-/// is indented until it is taken.
+/// The events of the parser. Compose and kubectl take any indentation between brackets, and the
+/// standard does not: so such a line is indented until it is taken.
 #[cfg(feature = "yaml")]
 fn events(text: &str) -> Result<Vec<(saphyr_parser::Event<'static>, saphyr_parser::Span)>, String> {
     let mut lines: Vec<String> = text.lines().map(|line| format!("{line}\n")).collect();
@@ -125,7 +125,8 @@ struct Open {
     /// The name of the next value, in a mapping.
     name: Option<String>,
     leaves: Vec<Leaf>,
-    /// The entries from YAML's merge key `<<`. An explicit key replaces the whole merged subtree of that name.
+    /// The entries from YAML's merge key `<<`. An explicit key replaces the whole merged subtree of
+    /// that name.
     merged: Vec<Leaf>,
     names: std::collections::BTreeSet<String>,
 }

@@ -1,13 +1,13 @@
-//! Produces advice for when the code takes a step that its theorem does not allow. The advice says whether to edit the theorem, or the
-//! mapping from the code's steps to the theorem's actions.
+//! Produces advice for when the code takes a step that its theorem does not allow. The advice says
+//! whether to edit the theorem, or the mapping from the code's steps to the theorem's actions.
 
 use std::panic::Location;
 
 use super::evaluation::{Cause, Mismatch};
 use super::{Refinement, Relation};
 
-/// The clause of `mismatch`, followed by lines of advice. `lines` has the line of the mapping behind each record of the
-/// account. It is empty during a search, which needs no advice.
+/// The clause of `mismatch`, followed by lines of advice. `lines` has the line of the mapping
+/// behind each record of the account. It is empty during a search, which needs no advice.
 pub(super) fn explained(
     refinement: &Refinement,
     Mismatch { clause, cause, record }: Mismatch<'_>,
@@ -46,7 +46,8 @@ pub(super) fn explained(
     [clause, of_a_bug].into_iter().chain(advice).collect::<Vec<String>>().join("\n")
 }
 
-/// Advice for a relation that differs from the computed one. `mapping` is the line that claims too much, or empty if a tuple is missing.
+/// Advice for a relation that differs from the computed one. `mapping` is the line that claims too
+/// much, or empty if a tuple is missing.
 fn of_difference(refinement: &Refinement, relation: &Relation, mapping: &str) -> Vec<String> {
     let (theorem, name) = (refinement.theorem, relation.described.name);
     // The first action only makes the initial state.

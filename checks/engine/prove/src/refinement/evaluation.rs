@@ -1,5 +1,6 @@
-//! Checks one step of a replica against a theorem. It evaluates the guards of the abstract actions that the step claims to take,
-//! computes the state after these actions, and describes any mismatch.
+//! Checks one step of a replica against a theorem. It evaluates the guards of the abstract actions
+//! that the step claims to take, computes the state after these actions, and describes any
+//! mismatch.
 
 use std::cell::Cell;
 
@@ -30,7 +31,8 @@ pub(super) struct Mismatch<'a> {
 const MOST_INSTEAD: usize = 4;
 
 pub(super) enum Cause<'a> {
-    /// The guard of an action is false. `lacking` is a fact that would make it true, if there is one.
+    /// The guard of an action is false. `lacking` is a fact that would make it true, if there is
+    /// one.
     FalseGuard { action: &'a Action, lacking: Option<&'a Relation> },
     /// A required action is not taken.
     Omission(&'a Action),
@@ -194,7 +196,8 @@ impl<'a> Local<'a> {
         Some(Mismatch { clause, cause: Cause::Difference(relation), record: shown[row] })
     }
 
-    /// Describes the alternatives that would make the false formula `node` true. An alternative that needs a fact names its relation.
+    /// Describes the alternatives that would make the false formula `node` true. An alternative
+    /// that needs a fact names its relation.
     fn needs(&self, node: NodeId, values: &mut Vec<usize>) -> Vec<(String, Option<&'a Relation>)> {
         let evaluation = self.evaluation();
         match &self.refinement.vocabulary.nodes[node] {
@@ -218,7 +221,8 @@ impl<'a> Local<'a> {
                 let instead = last.and_then(|(slot, _)| self.instead(node, *slot, values.clone()));
                 vec![(words + &instead.unwrap_or_default(), unknown)]
             }
-            // What is wrong with the replica's own state comes before what it merely does not know about others.
+            // What is wrong with the replica's own state comes before what it merely does not know
+            // about others.
             Node::Join { all: true, parts } => {
                 let wrong =
                     Vec::from_iter(parts.iter().filter(|it| !evaluation.is_true(**it, values)));
@@ -241,7 +245,8 @@ impl<'a> Local<'a> {
         }
     }
 
-    /// A clause that lists the values of `slot` for which the false fact `node` is true, if there are a few.
+    /// A clause that lists the values of `slot` for which the false fact `node` is true, if there
+    /// are a few.
     fn instead(&self, node: NodeId, slot: Slot, mut values: Vec<usize>) -> Option<String> {
         let all = 0..self.structure.sizes[self.refinement.vocabulary.variables[slot].1];
         let names = Vec::from_iter(all.filter_map(|value| {

@@ -1,4 +1,5 @@
-//! Checks that a theorem's actions are local to one replica. A replica's step can then be checked using only what that replica knows.
+//! Checks that a theorem's actions are local to one replica. A replica's step can then be checked
+//! using only what that replica knows.
 
 use super::Relation;
 use crate::formula::{Formula, Term, Variable, implies};
@@ -8,7 +9,8 @@ use crate::solver::Solver;
 /// The work limit, in lookups of relations, for proving that an action leaves a relation unchanged.
 const WORK: u64 = 1_000_000;
 
-/// Whether the guard of `effect` is local, it changes no other replica's relations, and facts that guards read stay true.
+/// Whether the guard of `effect` is local, it changes no other replica's relations, and facts that
+/// guards read stay true.
 pub(super) fn check(
     system: &System,
     effect: &Effect,

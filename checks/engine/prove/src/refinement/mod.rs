@@ -1,19 +1,26 @@
-//! Checks refinement: that each step of the real state machine is allowed by a theorem. The check evaluates the theorem's own formulas.
+//! Checks refinement: that each step of the real state machine is allowed by a theorem. The check
+//! evaluates the theorem's own formulas.
 //!
-//! A step is checked only at the replica that takes it, as in assume-guarantee reasoning. For that, a theorem's relations are of two
-//! kinds:
+//! A step is checked only at the replica that takes it, as in assume-guarantee reasoning. For that,
+//! a theorem's relations are of two kinds:
 //!
-//! * A replica's *own* relations have the replica as their first argument, and its state determines them completely.
-//! * *Facts* stay true once they hold, such as "this entry is committed". A replica knows some facts, and each message claims some.
+//! * A replica's *own* relations have the replica as their first argument, and its state determines
+//!   them completely.
+//! * *Facts* stay true once they hold, such as "this entry is committed". A replica knows some
+//!   facts, and each message claims some.
 //!
-//! An [`Account`] describes one step. It lists the replica's relations and its known or received facts before the step, the theorem's
-//! actions that the replica takes, and afterwards its relations and the facts that it claims. The step is allowed if the guards of the
-//! actions hold, the replica's own relations are exactly those that the actions compute, and every claimed fact can be derived. By
-//! induction on the steps of a run, every fact that is known or claimed then holds in the theorem's state.
+//! An [`Account`] describes one step. It lists the replica's relations and its known or received
+//! facts before the step, the theorem's actions that the replica takes, and afterwards its
+//! relations and the facts that it claims. The step is allowed if the guards of the actions hold,
+//! the replica's own relations are exactly those that the actions compute, and every claimed fact
+//! can be derived. By induction on the steps of a run, every fact that is known or claimed then
+//! holds in the theorem's state.
 //!
-//! Checking each step at only one replica is sound only if further facts cannot make a guard false, and if no guard reads another replica's
-//! relations. [`Refinement::of`] checks both conditions. For the relations that no action changes, the check trusts the account.
-//! Quantifiers range over the objects that the account names (`things` in the code), such as the replicas and entries of the step.
+//! Checking each step at only one replica is sound only if further facts cannot make a guard false,
+//! and if no guard reads another replica's relations. [`Refinement::of`] checks both conditions.
+//! For the relations that no action changes, the check trusts the account. Quantifiers range over
+//! the objects that the account names (`things` in the code), such as the replicas and entries of
+//! the step.
 
 mod advice;
 mod evaluation;
@@ -42,7 +49,8 @@ pub struct Refinement {
     relations: Vec<Relation>,
     actions: Vec<Action>,
     constants: Vec<(&'static str, Slot)>,
-    /// A cache of the accounts that have passed. Elements are numbered as they occur, so few accounts differ.
+    /// A cache of the accounts that have passed. Elements are numbered as they occur, so few
+    /// accounts differ.
     kept: RwLock<FxHashSet<Vec<u16>>>,
 }
 
@@ -61,7 +69,8 @@ struct Action {
     arguments: Vec<Slot>,
     guard: NodeId,
     is_obliged: bool,
-    /// The relations that it changes, with their variables and formulas. Those that depend on all replicas are left out.
+    /// The relations that it changes, with their variables and formulas. Those that depend on all
+    /// replicas are left out.
     updates: Vec<(RelationId, Vec<Slot>, NodeId)>,
     defined_at: &'static Location<'static>,
 }
@@ -77,21 +86,25 @@ pub struct Thing {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Side {
-    /// The state before the step, and the step's input. Relations that no action changes are stated here.
+    /// The state before the step, and the step's input. Relations that no action changes are stated
+    /// here.
     Before,
     /// The state after the step, and the messages and replies that the step sends.
     After,
 }
 
-/// One step of a replica, described with a theorem's relations and actions. The methods panic on a name that the theorem lacks.
+/// One step of a replica, described with a theorem's relations and actions. The methods panic on a
+/// name that the theorem lacks.
 #[derive(Debug)]
 pub struct Account<'a> {
     refinement: &'a Refinement,
     /// For each sort, the digests of its elements, and their names if a failure is to be reported.
     things: Vec<Vec<(u64, String)>>,
-    /// The encoded records. Each has a [`Record`] tag, an id, and as many elements as these two imply.
+    /// The encoded records. Each has a [`Record`] tag, an id, and as many elements as these two
+    /// imply.
     records: Vec<u16>,
-    /// For each record, the line of the refinement mapping that added it. Only filled if a failure is to be reported.
+    /// For each record, the line of the refinement mapping that added it. Only filled if a failure
+    /// is to be reported.
     lines: Vec<&'static Location<'static>>,
     is_told: bool,
 }
@@ -106,11 +119,13 @@ enum Record {
     Omission,
 }
 
-/// The names of the theorems that have a refinement. A mapping is a plain function, so only running it shows which theorem it uses.
+/// The names of the theorems that have a refinement. A mapping is a plain function, so only running
+/// it shows which theorem it uses.
 static MAPPED: RwLock<Vec<&str>> = RwLock::new(Vec::new());
 
 impl Refinement {
-    /// Prepares the actions of `theorem`. `own` names the relations that belong to the replica in their first argument.
+    /// Prepares the actions of `theorem`. `own` names the relations that belong to the replica in
+    /// their first argument.
     ///
     /// # Errors
     /// If a step cannot be judged at one replica. The text names the action and the relation.
@@ -146,7 +161,8 @@ impl Refinement {
         MAPPED.read().unwrap_or_else(PoisonError::into_inner).contains(&theorem.name)
     }
 
-    /// Creates an empty account. Set `is_told` to get a readable error; otherwise the names of elements are not recorded.
+    /// Creates an empty account. Set `is_told` to get a readable error; otherwise the names of
+    /// elements are not recorded.
     #[must_use]
     pub fn account(&self, is_told: bool) -> Account<'_> {
         let things = vec![Vec::new(); self.vocabulary.sorts.len()];
@@ -190,7 +206,8 @@ fn actions(
 }
 
 fn position<T>(list: &[T], name: &str, name_of: impl Fn(&T) -> &str) -> usize {
-    // This runs hundreds of times per step, and comparing the first letter avoids most string comparisons.
+    // This runs hundreds of times per step, and comparing the first letter avoids most string
+    // comparisons.
     let initial = name.as_bytes().first();
     let found =
         list.iter().map(name_of).position(|it| it.as_bytes().first() == initial && it == name);
@@ -220,7 +237,8 @@ impl Account<'_> {
         self.record(record, id, things, relations[id].1.iter().copied());
     }
 
-    /// Records that `function` maps `thing` to `value`. The function needs a value for every element of its sort.
+    /// Records that `function` maps `thing` to `value`. The function needs a value for every
+    /// element of its sort.
     pub fn map(&mut self, function: &str, thing: Thing, value: Thing) {
         let functions = &self.refinement.vocabulary.functions;
         let id = position(functions, function, |it| it.0);
@@ -234,14 +252,15 @@ impl Account<'_> {
         self.record(Record::Constant, slot, &[thing], [vocabulary.variables[slot].1]);
     }
 
-    /// Records that the replica takes `action` with these arguments, after the actions recorded so far.
+    /// Records that the replica takes `action` with these arguments, after the actions recorded so
+    /// far.
     #[track_caller]
     pub fn take(&mut self, action: &str, arguments: &[Thing]) {
         self.record_action(Record::Action, action, arguments);
     }
 
-    /// Records that the replica does not take the required `action`, although its input has arrived. The guard must then be false after the
-    /// actions recorded so far.
+    /// Records that the replica does not take the required `action`, although its input has
+    /// arrived. The guard must then be false after the actions recorded so far.
     #[track_caller]
     pub fn omit(&mut self, action: &str, arguments: &[Thing]) {
         self.record_action(Record::Omission, action, arguments);
@@ -279,8 +298,9 @@ impl Account<'_> {
     /// Checks that the theorem allows this step of the replica `me`.
     ///
     /// # Errors
-    /// A clause that says which guard is false, which required action is missing, or how the replica differs from the result of its
-    /// actions. If the account `is_told`, further lines say whether the mapping or the theorem needs an edit, and where.
+    /// A clause that says which guard is false, which required action is missing, or how the
+    /// replica differs from the result of its actions. If the account `is_told`, further lines say
+    /// whether the mapping or the theorem needs an edit, and where.
     pub fn judge(mut self, me: Thing) -> Result<(), String> {
         let length = self.records.len();
         self.records.extend(self.things.iter().map(|things| things.len() as u16));

@@ -1,5 +1,5 @@
-//! Explains why the solver may not terminate, by finding a chain of functions and "for all … exists …" quantifiers that leads from a
-//! sort (a type) back to the same sort.
+//! Explains why the solver may not terminate, by finding a chain of functions and "for all … exists
+//! …" quantifiers that leads from a sort (a type) back to the same sort.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -63,7 +63,8 @@ impl Solver {
         Some(text)
     }
 
-    /// Adds a step for each "exists" below a "for all", from the sort of the latter to that of the former.
+    /// Adds a step for each "exists" below a "for all", from the sort of the latter to that of the
+    /// former.
     fn steps(&self, node: NodeId, outer: &mut Vec<SortId>, steps: &mut Vec<Edge>) {
         match &self.vocabulary.nodes[node] {
             Node::Holds { .. } => {}

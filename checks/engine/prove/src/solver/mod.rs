@@ -1,12 +1,15 @@
 //! Decides whether a set of first-order formulas is satisfiable.
 //!
-//! A SAT solver proposes a finite structure. The instances of formulas that this structure violates are added as clauses, and the SAT
-//! solver runs again. The loop ends when no structure is left, or when a structure violates nothing (Ge & de Moura, *Complete
-//! instantiation for quantified formulas*, 2009).
+//! A SAT solver proposes a finite structure. The instances of formulas that this structure violates
+//! are added as clauses, and the SAT solver runs again. The loop ends when no structure is left, or
+//! when a structure violates nothing (Ge & de Moura, *Complete instantiation for quantified
+//! formulas*, 2009).
 //!
-//! The solver's loop terminates if no chain of functions and "for all … exists …" quantifiers leads from a sort back to the same sort,
-//! because then there are only finitely many terms (Padon and others, *Paxos made EPR*, 2017). Otherwise it may not terminate, so it
-//! gives up after a fixed amount of work. The answer "unsatisfiable" is always correct, because every clause follows from the formulas.
+//! The solver's loop terminates if no chain of functions and "for all … exists …" quantifiers leads
+//! from a sort back to the same sort, because then there are only finitely many terms (Padon and
+//! others, *Paxos made EPR*, 2017). Otherwise it may not terminate, so it gives up after a fixed
+//! amount of work. The answer "unsatisfiable" is always correct, because every clause follows from
+//! the formulas.
 
 mod endless;
 mod proposal;
@@ -22,7 +25,8 @@ use crate::vocabulary::{EQUAL, FunctionId, Node, NodeId, RelationId, SortId, Voc
 use proposal::Conflict;
 pub(crate) use proposal::Proposal;
 
-/// A ground term: a constant, a function's value, or the witness of an "exists". Two terms may denote the same element.
+/// A ground term: a constant, a function's value, or the witness of an "exists". Two terms may
+/// denote the same element.
 pub(crate) type Thing = usize;
 
 /// How many lookups take as long as one decision of the SAT solver.
@@ -76,7 +80,8 @@ pub(crate) struct Solver {
     work: Cell<u64>,
     /// For each term, how many witnesses lie between it and the constants.
     depths: Vec<usize>,
-    /// Whether witnesses are added one at a time, the least deep first. That helps if the formulas can demand infinitely many.
+    /// Whether witnesses are added one at a time, the least deep first. That helps if the formulas
+    /// can demand infinitely many.
     pub(crate) is_frugal: bool,
     /// The work after which the search gives up, if it does.
     limit: Option<u64>,
@@ -198,7 +203,8 @@ impl Solver {
         self.sat.clause(vec![literal]);
     }
 
-    /// Like `assert`, but lazy: the formula is added only once a proposal violates it. This suits formulas that may be irrelevant.
+    /// Like `assert`, but lazy: the formula is added only once a proposal violates it. This suits
+    /// formulas that may be irrelevant.
     pub(crate) fn expect(&mut self, formula: &Formula) {
         let node = self.read(formula, true);
         self.expected.push(node);

@@ -1,5 +1,5 @@
-//! Interprets a solution of the SAT solver as a finite structure (a candidate model of the first-order formulas). That works only if
-//! the solution respects the laws of equality.
+//! Interprets a solution of the SAT solver as a finite structure (a candidate model of the
+//! first-order formulas). That works only if the solution respects the laws of equality.
 
 use rustc_hash::FxHashMap;
 
@@ -17,7 +17,8 @@ pub(crate) struct Proposal {
     pub(crate) things: Vec<Vec<Thing>>,
 }
 
-/// A clause that the solution violates, as the SAT solver knows nothing of equality; with an equality to add.
+/// A clause that the solution violates, as the SAT solver knows nothing of equality; with an
+/// equality to add.
 pub(crate) struct Conflict {
     pub(crate) clause: Vec<Lit>,
     pub(crate) equal: Option<(Thing, Thing)>,
@@ -137,7 +138,8 @@ impl Equalities {
         Self { neighbours, first }
     }
 
-    /// The negated literals of a shortest chain of equalities between two terms, for use in a conflict clause.
+    /// The negated literals of a shortest chain of equalities between two terms, for use in a
+    /// conflict clause.
     fn path(&self, from: Thing, to: Thing) -> Vec<Lit> {
         let mut reached: Vec<(Thing, Vec<Lit>)> = vec![(from, Vec::new())];
         let mut next = 0;

@@ -1,4 +1,5 @@
-//! Tests of the solver, against structures that are tried one by one, and against z3 where it is installed.
+//! Tests of the solver, against structures that are tried one by one, and against z3 where it is
+//! installed.
 
 #![allow(unreachable_pub)] // What macros declare for other packages.
 
@@ -12,7 +13,8 @@ use crate::prelude::*;
 use crate::solver::Solver;
 use naive::Model;
 
-/// Whether the formulas can hold together, with a structure in which they do; `None` if that takes too long.
+/// Whether the formulas can hold together, with a structure in which they do; `None` if that takes
+/// too long.
 fn solve(formulas: &[Formula]) -> Option<Option<Model>> {
     let mut solver = Solver::default();
     formulas.iter().for_each(|formula| solver.assert(formula));

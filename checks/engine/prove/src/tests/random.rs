@@ -26,7 +26,8 @@ pub(super) fn formulas(seed: u64) -> Vec<Formula> {
     (0..count).map(|_| formula(&mut random, depth, &mut scope, Exists::Anything)).collect()
 }
 
-/// What may exist here, so that no function and no "exists" leads from `b` to `a`, or from a sort to itself.
+/// What may exist here, so that no function and no "exists" leads from `b` to `a`, or from a sort
+/// to itself.
 #[derive(Clone, Copy, PartialEq)]
 enum Exists {
     /// Outside of any "for all".

@@ -2,8 +2,8 @@
 
 use super::due::Graph;
 
-/// The strongly connected components of a graph, in reverse topological order: each leads only to components with
-/// lower numbers.
+/// The strongly connected components of a graph, in reverse topological order: each leads only to
+/// components with lower numbers.
 ///
 /// They take twelve bytes a state, and up to sixteen more during the computation.
 pub(crate) struct Components {
@@ -16,8 +16,9 @@ pub(crate) struct Components {
 }
 
 impl Components {
-    /// Computes the components with Pearce's algorithm (*A space-efficient algorithm for finding strongly connected
-    /// components*, 2016), which needs one number a state instead of Tarjan's two. `None` if it was stopped.
+    /// Computes the components with Pearce's algorithm (*A space-efficient algorithm for finding
+    /// strongly connected components*, 2016), which needs one number a state instead of Tarjan's
+    /// two. `None` if it was stopped.
     pub(crate) fn find(graph: &Graph, is_stopped: impl Fn() -> bool) -> Option<Self> {
         let count = graph.len();
         let mut search = Search {
@@ -69,8 +70,8 @@ const OFTEN: u32 = 1 << 16;
 /// An iterative depth-first search.
 struct Search<'a> {
     graph: &'a Graph,
-    /// 0 for an unseen state; for a live one its rank, or the least rank that it reaches; for others the number of
-    /// their component, which is greater than all ranks.
+    /// 0 for an unseen state; for a live one its rank, or the least rank that it reaches; for
+    /// others the number of their component, which is greater than all ranks.
     mark: Vec<u32>,
     /// The next rank. A seen state without a component is live.
     live: u32,
@@ -126,8 +127,8 @@ impl Search<'_> {
         self.live += 1;
     }
 
-    /// Finishes a state after all its edges. If it reaches no earlier live state, it forms a component with the
-    /// waiting states that it reaches.
+    /// Finishes a state after all its edges. If it reaches no earlier live state, it forms a
+    /// component with the waiting states that it reaches.
     fn leave(&mut self, state: u32, rank: u32) {
         self.waiting.push(state);
         if self.mark[state as usize] < rank {

@@ -1,13 +1,15 @@
-//! Checks liveness properties on the strongly connected components of the *due graph*, which is the graph of all steps except faults.
+//! Checks liveness properties on the strongly connected components of the *due graph*, which is the
+//! graph of all steps except faults.
 //!
-//! A run without further faults ends up in one strongly connected component, because there are finitely many components and the run
-//! never returns to one that it has left. Under weak fairness, the run can stay in that component forever, unless some action is
-//! enabled in all of the component's states and always leads out of it. A component in which a run can stay is called *fair*, and the
-//! run can visit all of its states infinitely often.
+//! A run without further faults ends up in one strongly connected component, because there are
+//! finitely many components and the run never returns to one that it has left. Under weak fairness,
+//! the run can stay in that component forever, unless some action is enabled in all of the
+//! component's states and always leads out of it. A component in which a run can stay is called
+//! *fair*, and the run can visit all of its states infinitely often.
 //!
-//! A property "eventually the condition holds forever" is violated exactly if a fair component contains a state that violates the
-//! condition. A "recoverable" property is violated exactly if, from some state, no state that satisfies its condition is reachable without
-//! further faults.
+//! A property "eventually the condition holds forever" is violated exactly if a fair component
+//! contains a state that violates the condition. A "recoverable" property is violated exactly if,
+//! from some state, no state that satisfies its condition is reachable without further faults.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::iter::successors;
@@ -37,7 +39,8 @@ pub(crate) struct Outcome {
     pub(crate) bytes: usize,
 }
 
-/// Checks the liveness properties among `properties`, after a complete search. `None` if it was stopped.
+/// Checks the liveness properties among `properties`, after a complete search. `None` if it was
+/// stopped.
 pub(crate) fn judge(
     properties: &[Property],
     graph: Graph,
@@ -71,7 +74,8 @@ struct CycleCheck<'a> {
 }
 
 impl CycleCheck<'_> {
-    /// Finds the first fair component with a state that violates `property`. Components are ordered by their first states.
+    /// Finds the first fair component with a state that violates `property`. Components are ordered
+    /// by their first states.
     fn for_ever_bad(&mut self, property: usize) -> Option<Failure> {
         let mut is_open = vec![false; self.components.len()];
         for state in self.all().filter(|state| self.graph.is_bad(*state, property)) {
@@ -108,8 +112,8 @@ impl CycleCheck<'_> {
         0..self.graph.len() as u32
     }
 
-    /// Whether a fair run can stay in a component. It cannot if some action is possible in all its states and always
-    /// leads out.
+    /// Whether a fair run can stay in a component. It cannot if some action is possible in all its
+    /// states and always leads out.
     fn is_fair(&mut self, component: u32) -> bool {
         let Self { graph, components, observer, fair, ticket } = self;
         let states = components.states(component);
@@ -138,8 +142,8 @@ impl CycleCheck<'_> {
         })
     }
 
-    /// A cycle from `first` through its component with a bad state. No action is possible all the way and never
-    /// taken.
+    /// A cycle from `first` through its component with a bad state. No action is possible all the
+    /// way and never taken.
     fn cycle(&mut self, first: u32, property: usize) -> Vec<DueStep> {
         let mut walk = Vec::new();
         if self.components.states(self.components.of(first)).len() == 1 {

@@ -1,5 +1,5 @@
-//! Stores the *due graph*, on which liveness is checked. It contains all steps except faults, and records which states satisfy the
-//! condition of each liveness property.
+//! Stores the *due graph*, on which liveness is checked. It contains all steps except faults, and
+//! records which states satisfy the condition of each liveness property.
 
 use std::ops::Range;
 
@@ -41,7 +41,8 @@ impl<'a> Observer<'a> {
         Self { judges, visited, successors: Successors::new(parts, judges), asked }
     }
 
-    /// Passes the due steps of `state` to `found`. Returns the properties for which the state is bad, as bits.
+    /// Passes the due steps of `state` to `found`. Returns the properties for which the state is
+    /// bad, as bits.
     pub(crate) fn look(
         &mut self,
         state: u32,

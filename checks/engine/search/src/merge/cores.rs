@@ -1,5 +1,6 @@
-//! Computes the *core* of a state, which is the state without its messages in flight. The module also has the tables that number the
-//! states of the merged search, which explores all states with the same core as one.
+//! Computes the *core* of a state, which is the state without its messages in flight. The module
+//! also has the tables that number the states of the merged search, which explores all states with
+//! the same core as one.
 
 use hashbrown::HashTable;
 
@@ -70,8 +71,8 @@ impl<'a> Stripper<'a> {
         Self { model, emptied, representatives: model.symmetry.map(Representatives::new) }
     }
 
-    /// Writes the core of `row` to `core`. With symmetry, that is the representative of the core, and the result is the
-    /// renaming that leads to it. 0 is the identity.
+    /// Writes the core of `row` to `core`. With symmetry, that is the representative of the core,
+    /// and the result is the renaming that leads to it. 0 is the identity.
     pub(super) fn strip(&mut self, row: &[u32], core: &mut [u32]) -> usize {
         core.copy_from_slice(row);
         for (column, (known, part)) in self.emptied.iter_mut().zip(&mut *core).enumerate() {

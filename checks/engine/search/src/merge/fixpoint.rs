@@ -1,5 +1,5 @@
-//! The merged search. It expands each core (a state without its messages) together with all messages that were in flight in any state
-//! with that core, until no core gains another message.
+//! The merged search. It expands each core (a state without its messages) together with all
+//! messages that were in flight in any state with that core, until no core gains another message.
 //!
 //! ```text
 //! merged[core of the initial state] = the initial state
@@ -21,10 +21,12 @@ use crate::supervisor::Ticket;
 use crate::symmetry::audit::ThreadAudit;
 use crate::threads::Threads;
 
-/// The number of cores that are expanded together. It is the same for any number of threads, and so are all counts.
+/// The number of cores that are expanded together. It is the same for any number of threads, and so
+/// are all counts.
 const ROUND: usize = 1 << 10;
 
-/// In the last column of a row: the step has dropped a message as obsolete, although its receiver acts on it.
+/// In the last column of a row: the step has dropped a message as obsolete, although its receiver
+/// acts on it.
 const ACTED_ON_OBSOLETE: u32 = 1 << 31;
 
 /// How far the fixpoint has come.
@@ -34,8 +36,8 @@ pub(crate) enum Advance {
     Complete,
     /// The budget is used up, or the ticket was stopped.
     Paused,
-    /// Merging cannot decide this model: a property depends on absent messages, something panics, or the symmetry or
-    /// `is_obsolete` is wrong.
+    /// Merging cannot decide this model: a property depends on absent messages, something panics,
+    /// or the symmetry or `is_obsolete` is wrong.
     Abandoned,
 }
 
@@ -52,7 +54,8 @@ pub(crate) struct Fixpoint<'a> {
     /// For each core, the properties that it violates or reaches, as bits.
     pub(super) found: Vec<u32>,
     marks: Vec<Mark>,
-    /// The cores that have to be expanded. Early cores go first, so that their messages reach the later ones in one pass.
+    /// The cores that have to be expanded. Early cores go first, so that their messages reach the
+    /// later ones in one pass.
     queue: BinaryHeap<Reverse<u32>>,
     /// Merged parts, by column and the two parts.
     unions: Cache<u32>,
@@ -73,7 +76,8 @@ struct Chunk {
     /// The successors, and the core of each.
     batch: Batch,
     cores: Vec<u32>,
-    /// For each core that was expanded for the first time, the properties found in it and the number of states that it represents.
+    /// For each core that was expanded for the first time, the properties found in it and the
+    /// number of states that it represents.
     judged: Vec<Option<(u32, usize)>>,
     /// Whether merging has to be abandoned.
     has_failed: bool,
@@ -185,7 +189,8 @@ impl<'a> Fixpoint<'a> {
                 self.merge(core, row);
             }
         }
-        // The core has gained messages, so it will be expanded again. Passing on its present messages would be wasted work.
+        // The core has gained messages, so it will be expanded again. Passing on its present
+        // messages would be wasted work.
         if self.marks[core as usize].is_queued {
             return;
         }
@@ -283,7 +288,8 @@ pub(super) fn distances<'e>(
 }
 
 impl Worker<'_> {
-    /// Writes the core of `row` to `core`. With symmetry, the messages in `row` are renamed along with their core.
+    /// Writes the core of `row` to `core`. With symmetry, the messages in `row` are renamed along
+    /// with their core.
     fn align(&mut self, row: &mut [u32], core: &mut [u32]) {
         if let (by @ 1.., Some(representatives)) =
             (self.stripper.strip(row, core), &mut self.stripper.representatives)
@@ -320,7 +326,8 @@ impl Worker<'_> {
                 (findings.found, weight)
             }));
         }
-        // The real step may lack the message that was wrongly dropped. Its successor would then have a core that merging misses.
+        // The real step may lack the message that was wrongly dropped. Its successor would then
+        // have a core that merging misses.
         has_failed |=
             (0..batch.len()).any(|at| batch.row(at)[columns - 1] & ACTED_ON_OBSOLETE != 0);
         let mut cores = vec![0; batch.len() * columns];

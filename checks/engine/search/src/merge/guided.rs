@@ -1,9 +1,11 @@
-//! Confirms a result of the merged search, which over-approximates by treating all states with the same *core* (the state without its
-//! messages in flight) as one. An A* search over the exact, unmerged states finds the shortest path to the core in question.
+//! Confirms a result of the merged search, which over-approximates by treating all states with the
+//! same *core* (the state without its messages in flight) as one. An A* search over the exact,
+//! unmerged states finds the shortest path to the core in question.
 //!
-//! The A* heuristic is the distance from a state's core to the nearest goal in the graph of cores. Every step between exact states either
-//! is an edge of that graph or stays within one core, so this distance is a lower bound on the remaining steps. A state whose core cannot
-//! reach a goal is skipped.
+//! The A* heuristic is the distance from a state's core to the nearest goal in the graph of cores.
+//! Every step between exact states either is an edge of that graph or stays within one core, so
+//! this distance is a lower bound on the remaining steps. A state whose core cannot reach a goal is
+//! skipped.
 
 use super::cores::{Numbered, Stripper};
 use super::fixpoint::{Fixpoint, UNREACHED, distances};

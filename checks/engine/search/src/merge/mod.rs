@@ -1,11 +1,14 @@
-//! Merging is a search that visits each *core* (a state without its messages in flight) once, instead of once for each set of messages.
+//! Merging is a search that visits each *core* (a state without its messages in flight) once,
+//! instead of once for each set of messages.
 //!
-//! If the network may lose messages, additional messages in flight never prevent a step. So [`fixpoint`] keeps one state for each core,
-//! with the union of the messages of all reached states that have that core. This over-approximates the real network, so a state that the
-//! merged search never reaches is really unreachable.
+//! If the network may lose messages, additional messages in flight never prevent a step. So
+//! [`fixpoint`] keeps one state for each core, with the union of the messages of all reached states
+//! that have that core. This over-approximates the real network, so a state that the merged search
+//! never reaches is really unreachable.
 //!
-//! Conversely, a state that merging reaches may be unreachable in reality. [`guided`] therefore looks for a path to that state without
-//! merging, and uses distances in the merged graph as its heuristic.
+//! Conversely, a state that merging reaches may be unreachable in reality. [`guided`] therefore
+//! looks for a path to that state without merging, and uses distances in the merged graph as its
+//! heuristic.
 
 mod cores;
 mod fixpoint;
@@ -21,24 +24,29 @@ use cores::{Numbered, Stripper};
 pub(crate) use fixpoint::{Advance, Fixpoint};
 use guided::{Guided, Reach};
 
-/// The exact search for one property gives up after this many states, or twice as many as there are cores if that is more.
+/// The exact search for one property gives up after this many states, or twice as many as there are
+/// cores if that is more.
 const FEWEST_GUIDED: usize = 200_000;
 
 /// Eager merging gives up after this many cores.
 const MOST_EAGER: usize = 20_000;
 
-/// What merging needs of a model. A *part* is a node or a front, and `column` is its place in a row.
+/// What merging needs of a model. A *part* is a node or a front, and `column` is its place in a
+/// row.
 pub trait Inboxes: Sync {
     /// Returns `part` without its messages in flight.
     fn emptied(&self, column: usize, part: u32) -> u32;
 
-    /// Returns the part that has the messages of both `one` and `other`, which must be equal apart from their messages.
+    /// Returns the part that has the messages of both `one` and `other`, which must be equal apart
+    /// from their messages.
     ///
-    /// The result has to allow every step that either allows. Where a network counts copies, several copies have to become
-    /// an endless supply, or else the merged parts could grow for ever.
+    /// The result has to allow every step that either allows. Where a network counts copies,
+    /// several copies have to become an endless supply, or else the merged parts could grow for
+    /// ever.
     fn merged(&self, column: usize, one: u32, other: u32) -> u32;
 
-    /// Whether a property of steps has asked whether the cluster is quiescent, which depends on absent messages.
+    /// Whether a property of steps has asked whether the cluster is quiescent, which depends on
+    /// absent messages.
     fn steps_read_quiescence(&self) -> bool;
 }
 
@@ -46,12 +54,14 @@ pub trait Inboxes: Sync {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Merging {
-    /// The number of states that the exact search visits first. Most scenarios are smaller, and need no merging.
+    /// The number of states that the exact search visits first. Most scenarios are smaller, and
+    /// need no merging.
     pub after: usize,
     /// Merging begins once a level of the exact search has this many states for each core.
     pub crowding: usize,
-    /// Merging pauses while the exact search has fewer than this many states for each of its cores. A core costs about ten times as much as
-    /// a state, and merging can reach far more cores than really exist.
+    /// Merging pauses while the exact search has fewer than this many states for each of its cores.
+    /// A core costs about ten times as much as a state, and merging can reach far more cores than
+    /// really exist.
     pub states_a_core: usize,
 }
 
@@ -86,9 +96,11 @@ pub(crate) struct Merged {
     pub(crate) bytes: usize,
     /// The number of steps of each kind.
     pub(crate) counts: Vec<usize>,
-    /// For each property, the shortest real path to its violation or witness, if one was sought and found.
+    /// For each property, the shortest real path to its violation or witness, if one was sought and
+    /// found.
     pub(crate) routes: Vec<Option<Route>>,
-    /// The properties that the guided search has given up on, as bits. They are left to the full search.
+    /// The properties that the guided search has given up on, as bits. They are left to the full
+    /// search.
     pub(crate) undecided: u32,
 }
 

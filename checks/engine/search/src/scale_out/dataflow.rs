@@ -1,5 +1,6 @@
-//! The dataflow that connects the peers of a distributed search. It delivers their messages (called letters), and detects that a level
-//! of the breadth-first search is complete when no letter of that level is still in flight.
+//! The dataflow that connects the peers of a distributed search. It delivers their messages (called
+//! letters), and detects that a level of the breadth-first search is complete when no letter of
+//! that level is still in flight.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -85,7 +86,8 @@ impl Endpoint {
         !self.delivered.less_equal(&level)
     }
 
-    /// Closes the dataflow, and waits until the other peers have done so or `is_pointless` returns true.
+    /// Closes the dataflow, and waits until the other peers have done so or `is_pointless` returns
+    /// true.
     pub(super) fn close(self, is_pointless: impl Fn() -> bool) {
         let Self { mut worker, outbox, .. } = self;
         outbox.close();

@@ -1,4 +1,5 @@
-//! The messages (called letters) that the peers of a distributed search exchange, and the encoding of states in them.
+//! The messages (called letters) that the peers of a distributed search exchange, and the encoding
+//! of states in them.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,10 +29,10 @@ pub(super) enum Content {
 pub(super) struct States {
     /// Lessons, which have to be learned first.
     pub(super) lessons: Vec<Lesson>,
-    /// For each state: its index among the successors of its parent, doubled, plus one if its parent differs from
-    /// that of the state before; then the parent's path, as the length of the prefix shared with the one before, the
-    /// length of the rest, and the rest; then the columns that differ from the state before, with their numbers. All
-    /// in groups of seven bits.
+    /// For each state: its index among the successors of its parent, doubled, plus one if its
+    /// parent differs from that of the state before; then the parent's path, as the length of the
+    /// prefix shared with the one before, the length of the rest, and the rest; then the columns
+    /// that differ from the state before, with their numbers. All in groups of seven bits.
     packed: Vec<u8>,
 }
 

@@ -1,5 +1,5 @@
-//! The states of one breadth-first level that one worker (peer) of a distributed search owns. Each state is kept with the
-//! lexicographically smallest of its shortest paths.
+//! The states of one breadth-first level that one worker (peer) of a distributed search owns. Each
+//! state is kept with the lexicographically smallest of its shortest paths.
 
 /// States with consecutive numbers and the same distance from the initial state.
 pub(super) struct Level {
@@ -43,7 +43,8 @@ impl Level {
         }
     }
 
-    /// The numbers of the states in the order of their paths, which is that of a search by one process.
+    /// The numbers of the states in the order of their paths, which is that of a search by one
+    /// process.
     pub(super) fn in_order(&self) -> Vec<u32> {
         let numbers = self.first..self.first + self.len;
         let mut numbers: Vec<_> = numbers.map(|index| index as u32).collect();

@@ -1,19 +1,22 @@
-//! One search that is shared by several *peers*. The peers are threads, either of one process or of processes on several machines.
+//! One search that is shared by several *peers*. The peers are threads, either of one process or of
+//! processes on several machines.
 //!
-//! Each state is owned by one peer, which is chosen by a hash of the state's parts, such as the state of each replica. The owner stores
-//! the state, evaluates the properties in it, and sends its successors to their owners. The parts themselves are never sent. Each peer
-//! numbers the parts in its own way, and explains a number to another peer once, before it first uses that number: see
+//! Each state is owned by one peer, which is chosen by a hash of the state's parts, such as the
+//! state of each replica. The owner stores the state, evaluates the properties in it, and sends its
+//! successors to their owners. The parts themselves are never sent. Each peer numbers the parts in
+//! its own way, and explains a number to another peer once, before it first uses that number: see
 //! [`lessons`](crate::step::lessons).
 //!
-//! All peers explore the same breadth-first level at the same time, and [`dataflow`] detects when the level is complete. So each state
-//! is found on the same level as in a single process. A state is sent together with the lexicographically smallest of its shortest
-//! paths, where a path lists the index of each step among the enabled steps. A single process numbers its states in that same order, so
-//! both kinds of search find the same first violations with the same traces. A trace is rebuilt from its path at the end, so no peer
-//! stores parents.
+//! All peers explore the same breadth-first level at the same time, and [`dataflow`] detects when
+//! the level is complete. So each state is found on the same level as in a single process. A state
+//! is sent together with the lexicographically smallest of its shortest paths, where a path lists
+//! the index of each step among the enabled steps. A single process numbers its states in that same
+//! order, so both kinds of search find the same first violations with the same traces. A trace is
+//! rebuilt from its path at the end, so no peer stores parents.
 //!
-//! [`peer`] does the work of one peer, and [`letter`] defines the messages between peers. [`origins`] finds the example states
-//! (lessons) from which a peer learns another peer's numbers, [`level`] orders the states within a level, and [`tally`] adds up the
-//! results.
+//! [`peer`] does the work of one peer, and [`letter`] defines the messages between peers.
+//! [`origins`] finds the example states (lessons) from which a peer learns another peer's numbers,
+//! [`level`] orders the states within a level, and [`tally`] adds up the results.
 
 mod dataflow;
 mod letter;
@@ -52,8 +55,8 @@ struct Explored {
     lessons: usize,
 }
 
-/// Explores all reachable states of a model together with the other processes of `group`. Liveness is not checked. Results are in the
-/// numbers of `space`. Also returns this process's share.
+/// Explores all reachable states of a model together with the other processes of `group`. Liveness
+/// is not checked. Results are in the numbers of `space`. Also returns this process's share.
 pub(crate) fn search(
     new: &NewSpace<'_>,
     space: &dyn Space,
@@ -137,8 +140,8 @@ fn explore_levels(
     post.close(|| watch.is_broken());
 }
 
-/// Expands the states of one level, and receives those of the next. Returns the results of all peers at its start.
-/// `None` if the level cannot be completed.
+/// Expands the states of one level, and receives those of the next. Returns the results of all
+/// peers at its start. `None` if the level cannot be completed.
 fn explore_level(
     level: u64,
     peer: &mut Peer<'_>,

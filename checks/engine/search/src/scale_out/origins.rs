@@ -1,17 +1,20 @@
-//! Helps the peers of a distributed search to translate each other's numbers for the parts of states. Each peer numbers the parts, such
-//! as a replica's state, in its own way. For each number, this module records an *origin*, which is a state with a successor that
-//! contains the number. A peer sends the origin and its successors (a lesson) to another peer, which recomputes the successors to learn
-//! what the number refers to.
+//! Helps the peers of a distributed search to translate each other's numbers for the parts of
+//! states. Each peer numbers the parts, such as a replica's state, in its own way. For each number,
+//! this module records an *origin*, which is a state with a successor that contains the number. A
+//! peer sends the origin and its successors (a lesson) to another peer, which recomputes the
+//! successors to learn what the number refers to.
 
 use crate::step::lessons::{Lesson, LessonSender, Successors};
 use crate::store::cache::entry;
 
-/// For each number, a state with a successor that has this number. The numbers of that state were known before.
+/// For each number, a state with a successor that has this number. The numbers of that state were
+/// known before.
 pub(super) struct Origins {
     columns: usize,
     /// The states, one after the other.
     rows: Vec<u32>,
-    /// For each column and number, the index of its state plus one; 0 for numbers without an origin.
+    /// For each column and number, the index of its state plus one; 0 for numbers without an
+    /// origin.
     of: Vec<Vec<u32>>,
 }
 

@@ -1,9 +1,11 @@
-//! Assigns each state to the worker (peer) of a distributed search that owns it, by a hash of the state's contents.
+//! Assigns each state to the worker (peer) of a distributed search that owns it, by a hash of the
+//! state's contents.
 
 use crate::step::parts::Parts;
 use crate::store::cache::entry;
 
-/// The assignment of states to peers, the same at all of them. Collisions of digests only affect the balance.
+/// The assignment of states to peers, the same at all of them. Collisions of digests only affect
+/// the balance.
 pub(super) struct Partition {
     peers: u64,
     /// For each column, digests of parts by number; 0 for unknown ones.

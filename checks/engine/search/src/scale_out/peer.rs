@@ -1,5 +1,5 @@
-//! One peer of a distributed search. It stores the states that it owns, evaluates the properties in them, and sends their successors to
-//! the peers that own those successors.
+//! One peer of a distributed search. It stores the states that it owns, evaluates the properties in
+//! them, and sends their successors to the peers that own those successors.
 
 use std::mem::replace;
 
@@ -20,7 +20,8 @@ use crate::store::visited::Visited;
 use crate::supervisor::Ticket;
 use crate::threads::Threads;
 
-/// The number of states that are expanded at a time, and that arrive before they are added to the visited set.
+/// The number of states that are expanded at a time, and that arrive before they are added to the
+/// visited set.
 const SLICE: usize = 512;
 
 /// The length in bytes from which a letter is sent.
@@ -54,7 +55,8 @@ pub(super) struct Peer<'a> {
     judged: Cache<u32>,
     /// Properties to check, as bits.
     open: u32,
-    /// This peer's findings and step counts, and why no more states can be added. [`Self::tally`] computes the other fields.
+    /// This peer's findings and step counts, and why no more states can be added. [`Self::tally`]
+    /// computes the other fields.
     results: Tally,
     pub(super) lessons_learned: usize,
 }
@@ -68,7 +70,8 @@ struct Other {
 
 impl<'a> Peer<'a> {
     pub(super) fn new(parts: Parts<'a>, judges: &'a Judges<'a>, me: usize, peers: usize) -> Self {
-        // All peers give the same numbers to the parts of the initial state, since they begin with them.
+        // All peers give the same numbers to the parts of the initial state, since they begin with
+        // them.
         let initial = parts.space.initial();
         let mut partition = Partition::new(peers, initial.len());
         let owns_initial = partition.owner(parts, &initial) == me;

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::supervisor::Cause;
 
-/// The least of the shortest paths to a state: the index of each step among the possible ones, from the initial
-/// state.
+/// The least of the shortest paths to a state: the index of each step among the possible ones, from
+/// the initial state.
 pub(super) type Way = Vec<u16>;
 
 /// The message that a peer sends to all others at the start of a level.

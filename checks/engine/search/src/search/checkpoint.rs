@@ -1,12 +1,13 @@
 //! Writes checkpoints, from which another process can continue a search.
 //!
-//! A checkpoint is a folder. Its data files contain all states, each encoded as a row of ids, and the bits that encode their parents.
-//! They also contain example states (lessons), from which another process learns to translate the ids into its own (see
-//! [`crate::step::lessons`]). A *head* file contains the remaining results, and the valid length of each data file.
+//! A checkpoint is a folder. Its data files contain all states, each encoded as a row of ids, and
+//! the bits that encode their parents. They also contain example states (lessons), from which
+//! another process learns to translate the ids into its own (see [`crate::step::lessons`]). A
+//! *head* file contains the remaining results, and the valid length of each data file.
 //!
-//! A checkpoint's data files are append-only. The head file is replaced atomically after they have been synced, so the folder always
-//! contains a complete checkpoint. A resumed search writes new data files with its own ids, and removes the old files after it has written
-//! its first head.
+//! A checkpoint's data files are append-only. The head file is replaced atomically after they have
+//! been synced, so the folder always contains a complete checkpoint. A resumed search writes new
+//! data files with its own ids, and removes the old files after it has written its first head.
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, Write};
@@ -69,7 +70,8 @@ pub(crate) fn file(generation: u64, index: usize) -> String {
 /// The number of parent bits in a frame: whole bytes.
 const BITS: usize = 1 << 20;
 
-/// Locks the folder of `plan`, and creates it if necessary. The file keeps other processes away while it is open.
+/// Locks the folder of `plan`, and creates it if necessary. The file keeps other processes away
+/// while it is open.
 ///
 /// # Errors
 /// If another process has locked it, or it cannot be written.

@@ -1,5 +1,6 @@
-//! Helps to explain why a search did not finish. It takes some of the most recently found states, and returns the last steps of the
-//! path to each. These steps may show, for example, that a counter grows without bound.
+//! Helps to explain why a search did not finish. It takes some of the most recently found states,
+//! and returns the last steps of the path to each. These steps may show, for example, that a
+//! counter grows without bound.
 
 use crate::found::Row;
 use crate::search::Search;

@@ -1,5 +1,6 @@
-//! Decides when to pause the exact search between two breadth-first levels, and run the merged search instead. The merged search treats
-//! states as one if they differ only in their messages in flight.
+//! Decides when to pause the exact search between two breadth-first levels, and run the merged
+//! search instead. The merged search treats states as one if they differ only in their messages in
+//! flight.
 
 use super::Search;
 use super::round::Round;
@@ -14,12 +15,14 @@ pub(super) enum Turn<'a> {
     /// The exact search is still small.
     Waiting(Model<'a>, Merging),
     Running(Box<Fixpoint<'a>>, Merging),
-    /// Merging has reached its fixpoint. The exact search continues only for the properties that are still undecided.
+    /// Merging has reached its fixpoint. The exact search continues only for the properties that
+    /// are still undecided.
     Done(Merged),
 }
 
 impl Search<'_> {
-    /// Continues merging up to a limit that grows with the exact search. Returns whether every property is now decided.
+    /// Continues merging up to a limit that grows with the exact search. Returns whether every
+    /// property is now decided.
     pub(super) fn let_merging_take_its_turn(&mut self, round: &Round<'_>) -> bool {
         let (visited, open) = (self.visited.len(), self.open());
         // Merging would meet the same panic, and the full search reports what lies beyond it.
@@ -61,7 +64,8 @@ impl Search<'_> {
         matches!(&self.merging, Turn::Done(merged) if merged.undecided & self.open() == 0)
     }
 
-    /// The result of a search that has ended before its exact part was complete, and whether merging has decided it.
+    /// The result of a search that has ended before its exact part was complete, and whether
+    /// merging has decided it.
     pub(super) fn found_with_merging(mut self, ticket: &Ticket) -> (Found, bool) {
         let is_decided = self.is_decided_by_merging();
         let Turn::Done(mut merged) = std::mem::replace(&mut self.merging, Turn::Off) else {

@@ -1,5 +1,6 @@
-//! The main loop of the search. It explores one breadth-first level after another, until no state is left, all goals are reached, or
-//! the search is stopped. In the outline below, a node is a replica with its inbox, and the front is the rest of the state.
+//! The main loop of the search. It explores one breadth-first level after another, until no state
+//! is left, all goals are reached, or the search is stopped. In the outline below, a node is a
+//! replica with its inbox, and the front is the rest of the state.
 //!
 //! ```text
 //! visited = [initial state]
@@ -44,15 +45,18 @@ use worker::{Findings, NO_PROPERTY, Worker};
 /// The paths to violations and witnesses, and to a panic.
 type Discoveries = (Vec<Option<Route>>, Option<Panic>);
 
-/// Searches `space` breadth first. Each returned path is a shortest one, and does not depend on the number of threads.
+/// Searches `space` breadth first. Each returned path is a shortest one, and does not depend on the
+/// number of threads.
 pub fn search(space: &dyn Space, sought: &Sought, threads: usize, ticket: &Ticket) -> Found {
     search_merging((space, None), sought, threads, ticket).0
 }
 
-/// Like [`search()`], but a large search alternates with [merging](Merging), which may decide it sooner.
+/// Like [`search()`], but a large search alternates with [merging](Merging), which may decide it
+/// sooner.
 ///
-/// The verdicts are the same, and the paths are real and equally short. Also returns whether merging decided the search. In that case the
-/// result counts cores, which are states without their messages in flight.
+/// The verdicts are the same, and the paths are real and equally short. Also returns whether
+/// merging decided the search. In that case the result counts cores, which are states without their
+/// messages in flight.
 pub fn search_merging(
     (space, merging): (&dyn Space, Option<(&dyn Inboxes, Merging)>),
     sought: &Sought,
@@ -61,7 +65,8 @@ pub fn search_merging(
 ) -> (Found, bool) {
     let parts = Parts::of(space);
     let judges = Judges::new(parts);
-    // Resuming learns ids by recomputing successors, and symmetry reduction would replace those successors.
+    // Resuming learns ids by recomputing successors, and symmetry reduction would replace those
+    // successors.
     let is_whole = ticket.storage().checkpointing.is_some();
     let symmetry = if is_whole { Ok(None) } else { Symmetry::of(parts) };
     let (symmetry, wrong) = symmetry.map_or_else(|wrong| (None, Some(wrong)), |it| (it, None));

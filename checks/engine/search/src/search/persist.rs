@@ -10,8 +10,8 @@ use crate::supervisor::{Cause, Ticket};
 use crate::threads::Threads;
 
 impl Search<'_> {
-    /// Moves states to disk if memory is short. Then finds the new states when a level `is_through`, or when there is
-    /// no room for more.
+    /// Moves states to disk if memory is short. Then finds the new states when a level
+    /// `is_through`, or when there is no room for more.
     pub(crate) fn keep_within_memory(
         &mut self,
         is_through: bool,
@@ -34,7 +34,8 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// Resumes from a checkpoint if requested, and prepares the writing of new ones. `initial` is the first state.
+    /// Resumes from a checkpoint if requested, and prepares the writing of new ones. `initial` is
+    /// the first state.
     pub(crate) fn begin(&mut self, initial: &[u32], ticket: &Ticket) -> Result<(), Cause> {
         let Some(plan) = ticket.checkpointing() else { return Ok(()) };
         let lock = lock(plan)?;

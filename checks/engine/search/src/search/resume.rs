@@ -1,5 +1,6 @@
-//! Resumes a search from a checkpoint. A state is stored as a row of ids, and those ids differ between processes. So the checkpoint's
-//! states are translated into this process's ids, and added in their original order.
+//! Resumes a search from a checkpoint. A state is stored as a row of ids, and those ids differ
+//! between processes. So the checkpoint's states are translated into this process's ids, and added
+//! in their original order.
 
 use super::checkpoint::{Head, file};
 use crate::step::lessons::{Learner, Lesson, Successors};
@@ -14,11 +15,12 @@ use crate::supervisor::Cause;
 /// The number of rows that are added at a time.
 const ROWS: usize = 1 << 14;
 
-/// Reads the checkpoint of `plan`, and passes its states to `add` in order, in groups of children of some states,
-/// with the number of these states.
+/// Reads the checkpoint of `plan`, and passes its states to `add` in order, in groups of children
+/// of some states, with the number of these states.
 ///
 /// # Errors
-/// If it cannot be read, or belongs to another model than `successors`, whose first state is `initial`.
+/// If it cannot be read, or belongs to another model than `successors`, whose first state is
+/// `initial`.
 pub(crate) fn replay(
     plan: &Checkpointing,
     initial: &[u32],

@@ -1,5 +1,6 @@
-//! One round of a search. All threads together expand a few thousand states and evaluate the properties in them, in chunks of a few
-//! hundred. The successors are added in the order of their parents, so the result does not depend on the number of threads.
+//! One round of a search. All threads together expand a few thousand states and evaluate the
+//! properties in them, in chunks of a few hundred. The successors are added in the order of their
+//! parents, so the result does not depend on the number of threads.
 
 use super::worker::{Expand, Worker};
 use crate::store::batch::Batch;
@@ -7,7 +8,8 @@ use crate::store::visited::Visited;
 use crate::supervisor::Ticket;
 use crate::threads::{CHUNK, Threads};
 
-/// The number of states in a single-threaded round. It is small enough that their successors stay in the processor's cache.
+/// The number of states in a single-threaded round. It is small enough that their successors stay
+/// in the processor's cache.
 pub(crate) const ROUND: usize = 1 << 12;
 /// The number of states in a round of several threads, which wait for each other after each round.
 const SHARED_ROUND: usize = 1 << 14;
@@ -27,8 +29,9 @@ impl<W: Expand> Round<'_, W> {
         if self.threads.count() == 1 { ROUND } else { SHARED_ROUND }
     }
 
-    /// Expands the states from `first` to `end`, checks the properties `open`, given as bits, and adds new successors. Returns the findings
-    /// in the order of the states. `None` if it was stopped.
+    /// Expands the states from `first` to `end`, checks the properties `open`, given as bits, and
+    /// adds new successors. Returns the findings in the order of the states. `None` if it was
+    /// stopped.
     pub(crate) fn run(
         &mut self,
         visited: &mut Visited,

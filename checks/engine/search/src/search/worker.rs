@@ -1,4 +1,5 @@
-//! The work that one thread does while the search expands a batch of states (a round), and that thread's caches.
+//! The work that one thread does while the search expands a batch of states (a round), and that
+//! thread's caches.
 
 use std::ops::Range;
 
@@ -18,7 +19,8 @@ use crate::symmetry::renamed::Symmetry;
 pub(crate) trait Expand: Send {
     type Findings: Send;
 
-    /// Expands `states`, and checks the properties `open`, given as bits. Returns successors that may be new. States have to come in order.
+    /// Expands `states`, and checks the properties `open`, given as bits. Returns successors that
+    /// may be new. States have to come in order.
     fn expand(
         &mut self,
         visited: &Visited,
@@ -147,7 +149,8 @@ impl Expand for Worker<'_> {
     }
 }
 
-/// A cache of recently reached rows. Neighbouring states share many successors, so it finds most duplicates.
+/// A cache of recently reached rows. Neighbouring states share many successors, so it finds most
+/// duplicates.
 pub(crate) struct Recent {
     columns: usize,
     rows: Vec<u32>,

@@ -1,5 +1,5 @@
-//! One thread's cache of the effects that a step has on other parts of the state, for example on the replica that a message is sent to.
-//! On a cache miss, the thread asks the shared tables.
+//! One thread's cache of the effects that a step has on other parts of the state, for example on
+//! the replica that a message is sent to. On a cache miss, the thread asks the shared tables.
 
 use std::collections::HashMap;
 
@@ -89,7 +89,8 @@ impl<'a> Effects<'a> {
     }
 }
 
-/// Replaces the node of replica `me` by its entry in the cache `known`. Calls `ask` on a cache miss.
+/// Replaces the node of replica `me` by its entry in the cache `known`. Calls `ask` on a cache
+/// miss.
 fn change(known: &mut Vec<u32>, me: usize, row: &mut [u32], ask: impl FnOnce(u32) -> (u32, u32)) {
     let before = row[me];
     if let Some(after) = known.get(before as usize).filter(|after| **after != UNKNOWN) {

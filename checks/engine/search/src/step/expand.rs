@@ -1,8 +1,10 @@
-//! Computes the successors of states, using only the numeric ids of their parts, such as the id of each replica's state.
+//! Computes the successors of states, using only the numeric ids of their parts, such as the id of
+//! each replica's state.
 //!
-//! A few hundred states are expanded together, in passes over all their steps. The passes take the steps, put the sent messages
-//! into the receivers' inboxes, apply replies and used faults to the front (the part with the clients and the fault budget), and
-//! evaluate properties. Each pass reads one table, and its reads are independent of each other, so the processor can overlap many cache
+//! A few hundred states are expanded together, in passes over all their steps. The passes take the
+//! steps, put the sent messages into the receivers' inboxes, apply replies and used faults to the
+//! front (the part with the clients and the fault budget), and evaluate properties. Each pass reads
+//! one table, and its reads are independent of each other, so the processor can overlap many cache
 //! misses.
 
 use super::effects::Effects;
@@ -34,12 +36,13 @@ pub(crate) struct Expander<'a> {
     charges: Vec<(u32, u32)>,
     /// Successors whose steps panicked, with the message.
     panics: Vec<(u32, String)>,
-    /// Violations of steps that change the place of one replica: by the places before, the replica, and its new
-    /// place.
+    /// Violations of steps that change the place of one replica: by the places before, the replica,
+    /// and its new place.
     broken: Cache<u32>,
     /// Combinations of places, pair by pair.
     combinations: Cache<u32>,
-    /// Whether the rows are merged. A step that adds no message to a merged row may add one to a real state, so it counts.
+    /// Whether the rows are merged. A step that adds no message to a merged row may add one to a
+    /// real state, so it counts.
     is_merging: bool,
     is_hasty: bool,
     tick_kind: u8,
@@ -82,8 +85,8 @@ impl<'a> Expander<'a> {
         Self { is_merging: true, ..Self::new(parts, judges) }
     }
 
-    /// Expands `states` with these rows. Then `batch` has their successors, in the order of actions, with the
-    /// properties that each step violates.
+    /// Expands `states` with these rows. Then `batch` has their successors, in the order of
+    /// actions, with the properties that each step violates.
     pub(crate) fn expand(&mut self, rows: &[u32], states: &mut [Expanded], batch: &mut Batch) {
         with_width!(self.parts.columns(), self.expand_of(rows, states, batch));
     }
@@ -249,7 +252,8 @@ impl<'a> Expander<'a> {
         }
     }
 
-    /// Finds the stable states in which ticks and timeouts have to wait, since another step changes something.
+    /// Finds the stable states in which ticks and timeouts have to wait, since another step changes
+    /// something.
     fn find_busy<const N: usize>(&self, rows: &[u32], states: &mut [Expanded], batch: &mut Batch) {
         if self.is_hasty || states.iter().all(|state| !state.is_stable) {
             return;

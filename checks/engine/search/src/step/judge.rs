@@ -1,9 +1,10 @@
-//! Evaluates properties of states and steps. Each property is evaluated once for each combination of the parts of a state that it
-//! depends on, such as the clients' history.
+//! Evaluates properties of states and steps. Each property is evaluated once for each combination
+//! of the parts of a state that it depends on, such as the clients' history.
 //!
-//! A property does not declare which parts of a state it depends on. The search observes that during the evaluation. For example, if a
-//! property has read only the clients' history, its result is valid for every state with that history. So consistency guarantees are
-//! evaluated once for each history, and invariants of replicas once for each combination of replica states.
+//! A property does not declare which parts of a state it depends on. The search observes that
+//! during the evaluation. For example, if a property has read only the clients' history, its result
+//! is valid for every state with that history. So consistency guarantees are evaluated once for
+//! each history, and invariants of replicas once for each combination of replica states.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -105,8 +106,8 @@ impl<'a> Judges<'a> {
         self.properties[index as usize].name
     }
 
-    /// Checks the properties `still_open`, with the `cache` of a thread. It caches the result if these are all of `open`: a property that
-    /// was decided at a state is not needed at later ones.
+    /// Checks the properties `still_open`, with the `cache` of a thread. It caches the result if
+    /// these are all of `open`: a property that was decided at a state is not needed at later ones.
     pub(crate) fn judge_cached(
         &self,
         row: &[u32],
@@ -186,8 +187,8 @@ impl<'a> Judges<'a> {
         projection.properties.fetch_or(judged.known, Ordering::Relaxed);
     }
 
-    /// Checks the step from `before`, with the places `combination`, to `after`, and stores violations there. After a panic, `after`
-    /// becomes the state of the panic.
+    /// Checks the step from `before`, with the places `combination`, to `after`, and stores
+    /// violations there. After a panic, `after` becomes the state of the panic.
     #[inline(always)]
     pub(crate) fn judge_step(
         &self,
@@ -215,7 +216,8 @@ impl<'a> Judges<'a> {
         }
     }
 
-    /// Checks a step that is not in the thread's cache. Returns the violations if they only depend on these places.
+    /// Checks a step that is not in the thread's cache. Returns the violations if they only depend
+    /// on these places.
     #[inline(never)]
     fn ask_about_step(
         &self,

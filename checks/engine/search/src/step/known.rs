@@ -1,5 +1,6 @@
-//! Each thread keeps this index of the parts of states that it has seen, such as a replica with its inbox. A replica's steps are
-//! stored next to all data that they need, so that expanding a state touches few cache lines.
+//! Each thread keeps this index of the parts of states that it has seen, such as a replica with its
+//! inbox. A replica's steps are stored next to all data that they need, so that expanding a state
+//! touches few cache lines.
 
 use super::parts::Parts;
 use crate::store::cache::entry;

@@ -1,5 +1,5 @@
-//! Computes the successors of a state and the results of its properties, from the cached results for the state's parts, such as each
-//! replica with its inbox.
+//! Computes the successors of a state and the results of its properties, from the cached results
+//! for the state's parts, such as each replica with its inbox.
 
 pub(crate) mod effects;
 pub(crate) mod expand;

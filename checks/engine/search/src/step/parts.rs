@@ -1,5 +1,5 @@
-//! Gives access to the parts of a model's states, such as a replica with its inbox, and to the steps of each part. The model computes
-//! anything that is not cached yet, once.
+//! Gives access to the parts of a model's states, such as a replica with its inbox, and to the
+//! steps of each part. The model computes anything that is not cached yet, once.
 
 use std::sync::atomic::Ordering;
 

@@ -1,5 +1,6 @@
-//! Stores states on disk, in two forms. The first is in the order in which the states were numbered, for expanding them and building
-//! traces. The second is sorted, for looking up whether a state was visited.
+//! Stores states on disk, in two forms. The first is in the order in which the states were
+//! numbered, for expanding them and building traces. The second is sorted, for looking up whether a
+//! state was visited.
 
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -22,7 +23,8 @@ pub(crate) struct Archive {
     open: Vec<(usize, Block)>,
     /// The rows of `log` again, each in exactly one sorted run. Later runs are shorter.
     runs: Vec<SortedRun>,
-    /// The bits that encode parents: for each expanded state, a 1 for each state that it reaches first, and then a 0.
+    /// The bits that encode parents: for each expanded state, a 1 for each state that it reaches
+    /// first, and then a 0.
     pub(crate) family: Bits,
 }
 
@@ -55,7 +57,8 @@ impl Archive {
         Ok(())
     }
 
-    /// For each of `rows`, whether it is in the archive. `sorted` has their digests in order, each with its number.
+    /// For each of `rows`, whether it is in the archive. `sorted` has their digests in order, each
+    /// with its number.
     pub(crate) fn look_for(
         &self,
         rows: &States,
@@ -79,7 +82,8 @@ impl Archive {
             writer.push(&row, *digest)?;
         }
         self.runs.push(writer.finish()?);
-        // Each run is more than twice as long as the next: so there are few runs, and rows are seldom moved.
+        // Each run is more than twice as long as the next: so there are few runs, and rows are
+        // seldom moved.
         while let [.., one, other] = &*self.runs
             && one.len() <= 2 * other.len()
         {

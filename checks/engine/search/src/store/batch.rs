@@ -81,8 +81,8 @@ impl Batch {
         &mut self.rows[at as usize * columns..][..columns]
     }
 
-    /// Updates or removes rows in order. `complete` gets each row with its position and current digest, and returns the new digest, or
-    /// `None` to remove the row.
+    /// Updates or removes rows in order. `complete` gets each row with its position and current
+    /// digest, and returns the new digest, or `None` to remove the row.
     #[inline(always)]
     pub(crate) fn complete<const N: usize>(
         &mut self,

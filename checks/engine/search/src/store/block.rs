@@ -1,4 +1,5 @@
-//! Blocks of bit-packed states. A state is a row of numbers, and each column uses only as many bits as its greatest number needs.
+//! Blocks of bit-packed states. A state is a row of numbers, and each column uses only as many bits
+//! as its greatest number needs.
 
 use std::hint::black_box;
 
@@ -120,7 +121,8 @@ impl Block {
         &self.bytes[..self.len * self.stride]
     }
 
-    /// The inverse of [`Self::widths`], [`Self::len`] and [`Self::packed`]. `None` if they do not match.
+    /// The inverse of [`Self::widths`], [`Self::len`] and [`Self::packed`]. `None` if they do not
+    /// match.
     pub(crate) fn unpack(widths: &[u32], len: usize, bytes: Vec<u8>) -> Option<Self> {
         if widths.iter().any(|width| *width > u32::BITS) {
             return None;

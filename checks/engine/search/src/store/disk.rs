@@ -1,4 +1,5 @@
-//! Stores blocks of encoded states (rows) in unnamed files, which the operating system removes when the process ends.
+//! Stores blocks of encoded states (rows) in unnamed files, which the operating system removes when
+//! the process ends.
 
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};

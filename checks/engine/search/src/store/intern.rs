@@ -6,7 +6,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use hashbrown::HashTable;
 use rustc_hash::{FxBuildHasher, FxHasher};
 
-/// The number of separately locked shards. It is large enough that two threads seldom need the same one.
+/// The number of separately locked shards. It is large enough that two threads seldom need the same
+/// one.
 const SHARDS: usize = 32;
 
 /// A table of distinct values with numbers. Values never move, and are read without a lock.
@@ -110,7 +111,8 @@ impl<T: Hash + Eq> Default for Interner<T> {
     }
 }
 
-/// A concurrent cache from three ids to two ids. It is not generic, so it is compiled in this package.
+/// A concurrent cache from three ids to two ids. It is not generic, so it is compiled in this
+/// package.
 #[derive(Default)]
 pub struct Answers(Memo<[u32; 3], [u32; 2]>);
 

@@ -1,4 +1,5 @@
-//! Stores states in memory, compressed, or on disk. A state is encoded as a row of numbers, one for each of its parts.
+//! Stores states in memory, compressed, or on disk. A state is encoded as a row of numbers, one for
+//! each of its parts.
 
 pub(crate) mod archive;
 pub(crate) mod batch;

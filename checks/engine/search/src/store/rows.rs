@@ -2,8 +2,8 @@
 
 use super::block::{BLOCK, Block};
 
-/// Rows in the order in which they were added. Each block has its own layout: columns widen while a search proceeds,
-/// and earlier blocks stay as they are.
+/// Rows in the order in which they were added. Each block has its own layout: columns widen while a
+/// search proceeds, and earlier blocks stay as they are.
 pub(crate) struct Rows {
     columns: usize,
     blocks: Vec<Block>,
@@ -71,7 +71,8 @@ pub(crate) fn digest(row: &[u32]) -> u64 {
     mixed ^ mixed >> 29
 }
 
-/// The length of a row: `N`, or `columns` if `N` is 0. With a constant length, the compiler unrolls loops over rows.
+/// The length of a row: `N`, or `columns` if `N` is 0. With a constant length, the compiler unrolls
+/// loops over rows.
 #[inline(always)]
 pub(crate) const fn width<const N: usize>(columns: usize) -> usize {
     if N == 0 { columns } else { N }

@@ -1,4 +1,5 @@
-//! Keeps visited states on disk in sorted files (runs). Many states are looked up together, in one pass over a file.
+//! Keeps visited states on disk in sorted files (runs). Many states are looked up together, in one
+//! pass over a file.
 
 use std::path::Path;
 
@@ -21,8 +22,8 @@ impl SortedRun {
         self.rows
     }
 
-    /// Marks in `known` which of `wanted` are in the run. They are sorted digests, each with a number for which `is`
-    /// compares rows.
+    /// Marks in `known` which of `wanted` are in the run. They are sorted digests, each with a
+    /// number for which `is` compares rows.
     pub(crate) fn look_for(
         &self,
         wanted: &[(u64, u32)],

@@ -1,9 +1,11 @@
-//! Moves the explored states to disk when memory is short. New successors are then compared with the states on disk later, in large
-//! batches. This is delayed duplicate detection (Korf: *Best-first frontier search with delayed duplicate detection*, AAAI 2004).
+//! Moves the explored states to disk when memory is short. New successors are then compared with
+//! the states on disk later, in large batches. This is delayed duplicate detection (Korf:
+//! *Best-first frontier search with delayed duplicate detection*, AAAI 2004).
 //!
-//! Successors are collected in their usual order, without duplicates, until memory is full or a level is complete. They are then
-//! sorted, and compared with all states on disk in one pass. The new states get their numbers in the original order, as they would in a
-//! search in memory. So spilling changes no state numbers, counts or paths.
+//! Successors are collected in their usual order, without duplicates, until memory is full or a
+//! level is complete. They are then sorted, and compared with all states on disk in one pass. The
+//! new states get their numbers in the original order, as they would in a search in memory. So
+//! spilling changes no state numbers, counts or paths.
 
 use std::ops::Range;
 use std::path::Path;
@@ -34,8 +36,9 @@ impl Room {
         Self { bytes, resident: 0 }
     }
 
-    /// Whether `bytes` of successors fill the room. If memory is short, the tables of parts have grown, and the room shrinks permanently. A
-    /// comparison frees memory that stays resident, so a shortage counts only if `resident` has grown since then.
+    /// Whether `bytes` of successors fill the room. If memory is short, the tables of parts have
+    /// grown, and the room shrinks permanently. A comparison frees memory that stays resident, so a
+    /// shortage counts only if `resident` has grown since then.
     pub(crate) fn is_full(&mut self, bytes: usize, resident: u64, is_short: bool) -> bool {
         let has_grown_into = is_short && resident > self.resident && bytes >= LEAST_ROOM;
         if has_grown_into {
@@ -58,7 +61,8 @@ impl Visited {
     /// Moves all states to files in `folder`.
     ///
     /// # Errors
-    /// If the disk is full, or fails. Then the states are still in memory, but no more can be added.
+    /// If the disk is full, or fails. Then the states are still in memory, but no more can be
+    /// added.
     pub(crate) fn spill(&mut self, folder: &Path) -> Result<(), Cause> {
         let columns = self.rows.columns();
         let tables = self.tables.len();
@@ -96,8 +100,8 @@ impl Visited {
         self.rows.bytes() + tables + self.rows.len() * SORTING
     }
 
-    /// Finds the new states among the successors, and gives them numbers. Without states on disk this has happened
-    /// already.
+    /// Finds the new states among the successors, and gives them numbers. Without states on disk
+    /// this has happened already.
     ///
     /// # Errors
     /// If the disk is full, or fails.

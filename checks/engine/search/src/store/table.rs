@@ -1,8 +1,8 @@
 //! Hash tables that find the index of an encoded state (a row), using four bytes for each slot.
 
-/// A hash table with open addressing, without removal. A slot has the number of a row plus one, and some bits of its
-/// digest in the remaining space, so that few rows are compared in vain. The caller compares rows, so collisions are
-/// harmless.
+/// A hash table with open addressing, without removal. A slot has the number of a row plus one, and
+/// some bits of its digest in the remaining space, so that few rows are compared in vain. The
+/// caller compares rows, so collisions are harmless.
 pub(crate) struct Table {
     /// In segments, so that growing needs no second copy.
     segments: Vec<Box<[Slot]>>,
@@ -22,8 +22,8 @@ pub(crate) const MOST_ROWS: usize = u32::MAX as usize;
 /// The least number of bits for row numbers.
 const FEWEST_NUMBER_BITS: u32 = 8;
 
-/// The load of a table. Free slots waste memory, but growing reads every row again, and failed lookups are slow in a
-/// full table.
+/// The load of a table. Free slots waste memory, but growing reads every row again, and failed
+/// lookups are slow in a full table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Growth {
     /// A large table grows by two fifths when four fifths are taken.
@@ -69,8 +69,8 @@ impl Table {
         None
     }
 
-    /// Adds row `new`, unless there is a row with this digest for which `is` returns true. Returns its slot if it was
-    /// added. The table needs room for the row and for its number.
+    /// Adds row `new`, unless there is a row with this digest for which `is` returns true. Returns
+    /// its slot if it was added. The table needs room for the row and for its number.
     pub(crate) fn insert(
         &mut self,
         digest: u64,

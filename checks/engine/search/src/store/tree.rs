@@ -1,11 +1,12 @@
-//! Tree compression of states, each of which is a row of numbers. Pairs of numbers are interned, then pairs of these pairs, and so on
-//! until a row consists of two numbers.
+//! Tree compression of states, each of which is a row of numbers. Pairs of numbers are interned,
+//! then pairs of these pairs, and so on until a row consists of two numbers.
 //!
-//! The compression is lossless. It follows LTSmin (Blom, Lisser, van de Pol, Weber: *A database approach to distributed state-space
-//! generation*, 2011; Laarman, van de Pol, Weber: *Parallel recursive state compression for free*, 2011).
+//! The compression is lossless. It follows LTSmin (Blom, Lisser, van de Pol, Weber: *A database
+//! approach to distributed state-space generation*, 2011; Laarman, van de Pol, Weber: *Parallel
+//! recursive state compression for free*, 2011).
 //!
-//! Compression is optional (`--compressed`), because it saves only a fifth of the memory and makes the search take 2.2 times as long.
-//! It may pay off better for clusters with many replicas.
+//! Compression is optional (`--compressed`), because it saves only a fifth of the memory and makes
+//! the search take 2.2 times as long. It may pay off better for clusters with many replicas.
 
 use super::rows::{Rows, digest};
 use super::table::{Growth, MOST_ROWS, Table};

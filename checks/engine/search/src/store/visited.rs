@@ -1,5 +1,5 @@
-//! The set of visited states, with the parent of each. States are numbered in the order in which a single-threaded search would find
-//! them.
+//! The set of visited states, with the parent of each. States are numbered in the order in which a
+//! single-threaded search would find them.
 
 use std::hint::black_box;
 
@@ -20,16 +20,17 @@ const DIGESTED: usize = 1 << 16;
 
 /// The set of all explored states, numbered in the order of discovery.
 ///
-/// If memory is short, explored states are on disk. Then this set only has successors with temporary numbers, until
-/// they are compared: see [`Archive`].
+/// If memory is short, explored states are on disk. Then this set only has successors with
+/// temporary numbers, until they are compared: see [`Archive`].
 pub(crate) struct Visited {
     pub(crate) rows: States,
     /// The hash tables, as many as threads may insert into at the same time.
     pub(crate) tables: Vec<Table>,
     /// For each table, the new rows of a batch: their position there, and their slot.
     new: Vec<Vec<(usize, usize)>>,
-    /// For each expanded state, a 1 for each state that it reaches first, and then a 0. In a breadth-first search,
-    /// children are in the order of their parents, so these two bits a state encode all parents.
+    /// For each expanded state, a 1 for each state that it reaches first, and then a 0. In a
+    /// breadth-first search, children are in the order of their parents, so these two bits a state
+    /// encode all parents.
     pub(crate) family: Bits,
     pub(crate) archive: Option<Archive>,
 }
@@ -83,7 +84,8 @@ impl Visited {
             .for_each(|it| self.rows.fetch(it));
     }
 
-    /// Adds the new rows of `batch`. Their parents are the states after the last one that had children.
+    /// Adds the new rows of `batch`. Their parents are the states after the last one that had
+    /// children.
     ///
     /// # Errors
     /// If there may not be enough numbers. Then no row is added.
@@ -140,8 +142,8 @@ impl Visited {
         Ok(())
     }
 
-    /// Makes room in the tables for `more` rows. All tables are about equally full, so they grow together, and each
-    /// row is read only once.
+    /// Makes room in the tables for `more` rows. All tables are about equally full, so they grow
+    /// together, and each row is read only once.
     fn make_room(&mut self, more: usize, threads: &Threads) {
         if self.tables.iter().all(|table| table.has_room_for(more)) {
             return;

@@ -1,14 +1,17 @@
-//! Verifies that the replicas or clients which a model declares interchangeable really are interchangeable.
+//! Verifies that the replicas or clients which a model declares interchangeable really are
+//! interchangeable.
 //!
-//! Renaming the replicas or clients in a state and then taking its steps must give the same successors as taking the steps and then
-//! renaming. The properties must also have the same results in both states. If this is true for every explored state and every
-//! renaming, symmetry reduction changes no verdict and no length of a trace.
+//! Renaming the replicas or clients in a state and then taking its steps must give the same
+//! successors as taking the steps and then renaming. The properties must also have the same results
+//! in both states. If this is true for every explored state and every renaming, symmetry reduction
+//! changes no verdict and no length of a trace.
 //!
-//! The model tests every step of a replica under every renaming, once. A step that fails this test may be impossible in the scenario, for
-//! example because its fault is used up. So each state with such a step is compared here with all its renamed copies.
+//! The model tests every step of a replica under every renaming, once. A step that fails this test
+//! may be impossible in the scenario, for example because its fault is used up. So each state with
+//! such a step is compared here with all its renamed copies.
 //!
-//! Properties and clients are compared on a sample of states. A property reads all replicas, so evaluating it under every renaming would
-//! undo the reduction.
+//! Properties and clients are compared on a sample of states. A property reads all replicas, so
+//! evaluating it under every renaming would undo the reduction.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +29,8 @@ pub const WRONG: &str = "the declared symmetry is none";
 const FIRST: usize = 1 << 9;
 /// Of the later ones, one in this many is in the sample.
 const SAMPLE: usize = 1 << 7;
-/// The greatest number of renamings that are checked for a state of the sample. Each state gets different ones.
+/// The greatest number of renamings that are checked for a state of the sample. Each state gets
+/// different ones.
 const MOST: usize = 24;
 
 /// One thread's audit of the symmetry.
@@ -74,8 +78,8 @@ impl<'a> ThreadAudit<'a> {
         })
     }
 
-    /// The difference between state `index` and one of its renamed copies, if the state has an asymmetric step or is in the
-    /// sample.
+    /// The difference between state `index` and one of its renamed copies, if the state has an
+    /// asymmetric step or is in the sample.
     pub(crate) fn find(
         &mut self,
         index: usize,

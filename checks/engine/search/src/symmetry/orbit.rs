@@ -1,9 +1,11 @@
-//! Chooses the representative of a set of states that differ only by a renaming of replicas or clients.
+//! Chooses the representative of a set of states that differ only by a renaming of replicas or
+//! clients.
 //!
-//! The representative is the smallest of the equivalent states, where the parts of a state are compared by the hashes of their
-//! contents. The interchangeable replicas are compared first, because that usually leaves only one renaming to try. The hashes are the
-//! same in every run, so the choice is too. If two hashes collide, the numbers of the parts decide, and then only the order in which
-//! states are explored may differ between runs.
+//! The representative is the smallest of the equivalent states, where the parts of a state are
+//! compared by the hashes of their contents. The interchangeable replicas are compared first,
+//! because that usually leaves only one renaming to try. The hashes are the same in every run, so
+//! the choice is too. If two hashes collide, the numbers of the parts decide, and then only the
+//! order in which states are explored may differ between runs.
 
 use super::renamed::{Member, Symmetry};
 use crate::space::{Image, Space};

@@ -1,9 +1,11 @@
-//! Holds the renamings of replicas and clients that a model's symmetry allows, and the result of applying each renaming to each part of
-//! a state.
+//! Holds the renamings of replicas and clients that a model's symmetry allows, and the result of
+//! applying each renaming to each part of a state.
 //!
-//! A renaming turns a part of a state, such as a replica with its inbox, into another part, which may belong to the same replica or to
-//! a different one. Parts that renamings turn into each other form an *orbit*. The renamed forms are computed for only one part of each
-//! orbit. The renamed forms of the other parts follow from them, because the composition of two renamings is again a renaming.
+//! A renaming turns a part of a state, such as a replica with its inbox, into another part, which
+//! may belong to the same replica or to a different one. Parts that renamings turn into each other
+//! form an *orbit*. The renamed forms are computed for only one part of each orbit. The renamed
+//! forms of the other parts follow from them, because the composition of two renamings is again a
+//! renaming.
 
 use crate::space::{Image, Renamings};
 use crate::step::parts::Parts;
@@ -91,7 +93,8 @@ impl<'a> Symmetry<'a> {
         let key = images.iter().map(|image| image.digest).min().unwrap_or_default();
         let orbit = u32::try_from(self.orbits.push(Orbit { key, images }));
         let orbit = orbit.expect("no more orbits than parts");
-        // Another thread may have added the same orbit from another part. Then both entries are valid.
+        // Another thread may have added the same orbit from another part. Then both entries are
+        // valid.
         for (by, image) in self.orbits[orbit as usize].images.iter().enumerate() {
             self.members.put([self.place_after(place, by) as u32, image.id, 0], [orbit, by as u32]);
         }

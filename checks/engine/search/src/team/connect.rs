@@ -1,5 +1,6 @@
-//! Connects all processes of a distributed search. Each pair of processes has one connection for data, and one for detecting that the
-//! other process has failed. The process with the higher number opens the connections.
+//! Connects all processes of a distributed search. Each pair of processes has one connection for
+//! data, and one for detecting that the other process has failed. The process with the higher
+//! number opens the connections.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream, ToSocketAddrs};
@@ -20,8 +21,8 @@ use crate::supervisor::{Cause, Ticket};
 pub(crate) enum JoinError {
     /// An error in this process.
     Failure(Failure),
-    /// The search was stopped before all were connected: the ticket has the cause. If another process did not connect,
-    /// the text says why.
+    /// The search was stopped before all were connected: the ticket has the cause. If another
+    /// process did not connect, the text says why.
     Stopped(Option<String>),
 }
 
@@ -138,7 +139,8 @@ impl ConnectedPeers<'_> {
         Err(refused)
     }
 
-    /// Accepts connections of processes with higher numbers. A connection without a valid greeting is ignored.
+    /// Accepts connections of processes with higher numbers. A connection without a valid greeting
+    /// is ignored.
     fn answer(&mut self, listener: &TcpListener) -> Result<(), Failure> {
         loop {
             let mut stream = match listener.accept() {

@@ -1,4 +1,5 @@
-//! The group of all worker threads (peers) that share a search, both in this process and in other processes.
+//! The group of all worker threads (peers) that share a search, both in this process and in other
+//! processes.
 
 use std::net::TcpStream;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -85,8 +86,8 @@ impl Group {
         Ok(Self { seats, watch, network: Some(network), sent })
     }
 
-    /// Leaves after the search, when all other processes have its result or are lost. Returns the number of sent
-    /// bytes, and how another process was lost.
+    /// Leaves after the search, when all other processes have its result or are lost. Returns the
+    /// number of sent bytes, and how another process was lost.
     pub(crate) fn leave(self) -> (u64, Option<String>) {
         self.watch.finish();
         // Dropping the network panics if a connection was lost.

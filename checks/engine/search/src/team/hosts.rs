@@ -13,7 +13,8 @@ pub struct Hosts(Vec<String>);
 const MOST: usize = 1024;
 
 impl Hosts {
-    /// Reads a file with lines like `10.0.0.5:7000`. Empty lines and comments after `#` are ignored.
+    /// Reads a file with lines like `10.0.0.5:7000`. Empty lines and comments after `#` are
+    /// ignored.
     ///
     /// # Errors
     /// If it cannot be read, or is invalid.

@@ -1,7 +1,9 @@
-//! Connects the processes that share one search, and detects when one of them is lost. The distributed search itself is in `scale_out`.
+//! Connects the processes that share one search, and detects when one of them is lost. The
+//! distributed search itself is in `scale_out`.
 //!
-//! The network is trusted. Another program that can reach one of the ports can make the search fail, but it cannot change the results
-//! without that being detected. A process rejects other processes that have a different build, scenario or list of hosts.
+//! The network is trusted. Another program that can reach one of the ports can make the search
+//! fail, but it cannot change the results without that being detected. A process rejects other
+//! processes that have a different build, scenario or list of hosts.
 
 #[cfg(feature = "scale-out")]
 mod connect;
@@ -41,7 +43,8 @@ pub struct Part {
 pub struct Share {
     /// The number of states that this process owns.
     pub states: usize,
-    /// The number of lessons received. A lesson is an example state from which a process learns a peer's ids.
+    /// The number of lessons received. A lesson is an example state from which a process learns a
+    /// peer's ids.
     pub lessons: usize,
     /// The number of bytes that it sent to other processes.
     pub sent: u64,

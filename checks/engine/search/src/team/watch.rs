@@ -1,8 +1,9 @@
 //! Detects failures of the other processes of a distributed search.
 //!
-//! Each process sends a heartbeat to every other process once a second, and informs them immediately if it stops. A process counts as
-//! lost if it is silent for too long, or if its connection closes before it has finished. The search cannot be completed after a
-//! process is lost.
+//! Each process sends a heartbeat to every other process once a second, and informs them
+//! immediately if it stops. A process counts as lost if it is silent for too long, or if its
+//! connection closes before it has finished. The search cannot be completed after a process is
+//! lost.
 
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -57,8 +58,8 @@ pub(crate) struct Watch {
 }
 
 impl Watch {
-    /// Starts watching the processes at the other ends of `links` for process `me`. Their first heartbeat may take
-    /// `patience`.
+    /// Starts watching the processes at the other ends of `links` for process `me`. Their first
+    /// heartbeat may take `patience`.
     pub(super) fn begin(
         me: u16,
         ticket: &Arc<Ticket>,

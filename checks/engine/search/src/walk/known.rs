@@ -1,4 +1,5 @@
-//! Caches the results that the model has computed for a random walk, so that they are not computed again.
+//! Caches the results that the model has computed for a random walk, so that they are not computed
+//! again.
 
 use std::hash::Hash;
 use std::sync::Arc;
@@ -15,7 +16,8 @@ type Table<K, V> = HashMap<K, V, FxBuildHasher>;
 /// Stands for a part that a property result does not depend on.
 const ANY: u32 = u32::MAX;
 
-/// The parts that a property result depends on: the combination of nodes, the history or else the front, and quiescence.
+/// The parts that a property result depends on: the combination of nodes, the history or else the
+/// front, and quiescence.
 type Basis = ([u32; 4], Option<bool>);
 
 pub(super) struct Known<'a> {

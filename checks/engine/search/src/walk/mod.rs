@@ -1,12 +1,14 @@
-//! Random walks through a model whose states are encoded as rows of numbers, one number for each part of a state.
+//! Random walks through a model whose states are encoded as rows of numbers, one number for each
+//! part of a state.
 //!
-//! A walk takes only one step from each state, so it needs the model to compute less than a search does. A walk stores a replica's
-//! state without its inbox, and keeps track of the messages in flight itself. There are few distinct replica states without inboxes,
-//! and the reaction of each to each input is computed once.
+//! A walk takes only one step from each state, so it needs the model to compute less than a search
+//! does. A walk stores a replica's state without its inbox, and keeps track of the messages in
+//! flight itself. There are few distinct replica states without inboxes, and the reaction of each
+//! to each input is computed once.
 //!
-//! A walk that chooses uniformly among the enabled steps rarely gets far, because most steps undo progress. So each walk prefers some
-//! kinds of steps and avoids others (Groce, Zhang, Eide, Chen and Regehr, *Swarm Testing*, 2012). The same seed always gives the same
-//! walk.
+//! A walk that chooses uniformly among the enabled steps rarely gets far, because most steps undo
+//! progress. So each walk prefers some kinds of steps and avoids others (Groce, Zhang, Eide, Chen
+//! and Regehr, *Swarm Testing*, 2012). The same seed always gives the same walk.
 
 mod guided;
 mod known;
@@ -23,7 +25,8 @@ use std::sync::Arc;
 use crate::tables::{Front, Tables};
 use known::Known;
 
-/// The number of steps after which a walk draws new preferences, and over which one fault of each kind is spread.
+/// The number of steps after which a walk draws new preferences, and over which one fault of each
+/// kind is spread.
 const PHASE: usize = 100;
 
 /// The number of deliverable messages above which retransmission timers do not fire.
@@ -80,7 +83,8 @@ impl<'a> Walker<'a> {
         }
     }
 
-    /// The number of cached reactions and property results. It approximates the memory use of the walker and the model.
+    /// The number of cached reactions and property results. It approximates the memory use of the
+    /// walker and the model.
     #[must_use]
     pub fn remembered(&self) -> usize {
         self.known.len()
@@ -169,7 +173,8 @@ impl<'a> Walker<'a> {
         found | Properties::from(self.row[self.replicas() + 1]) & sought & self.known.of_steps
     }
 
-    /// Takes a random step that changes the state. Faults are `spread` times rarer than their weight says.
+    /// Takes a random step that changes the state. Faults are `spread` times rarer than their
+    /// weight says.
     fn step(&mut self, weights: &[u64; 256], spread: u64, random: &mut Random) -> Option<Offer> {
         let arriving =
             self.choices.iter().filter(|it| it.offer.takes_message && !it.offer.is_fault).count();

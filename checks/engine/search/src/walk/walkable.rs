@@ -33,7 +33,8 @@ pub trait Terrain: Space + Send {
     /// The reaction of a node to a step. `None` if nothing changes.
     fn react(&self, me: usize, node: u32, action: u32) -> Option<Reacted>;
 
-    /// The marks that a reaction with this charge leaves in the last column of a row. Properties of states may read them.
+    /// The marks that a reaction with this charge leaves in the last column of a row. Properties of
+    /// states may read them.
     fn violations(&self, charge: u32) -> u32 {
         let _ = charge;
         0

@@ -1,5 +1,6 @@
-//! Searches of black boxes, which are external programs whose states are identified by a digest. Each search is followed by an audit,
-//! which tests that histories with the same digest behave alike. If the audit fails, the search has no result.
+//! Searches of black boxes, which are external programs whose states are identified by a digest.
+//! Each search is followed by an audit, which tests that histories with the same digest behave
+//! alike. If the audit fails, the search has no result.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -44,7 +45,8 @@ impl Audited {
     }
 }
 
-/// Audits a black box after random walks have found a trace. If the audit fails, the trace reports that defect instead of a violation.
+/// Audits a black box after random walks have found a trace. If the audit fails, the trace reports
+/// that defect instead of a violation.
 pub(crate) fn walked(cluster: &Cluster, mut walked: Walked) -> Walked {
     if (walked.panicked.is_some() || !walked.violated.is_empty())
         && let Err(defect) = cluster.protocol.audit()
@@ -168,7 +170,8 @@ impl Explorable for Audited {
     }
 
     fn diagnosis(&self, property: Option<usize>, path: &[usize]) -> Diagnosis {
-        // The state of a black box is a number in a table, so a report of its step would say nothing.
+        // The state of a black box is a number in a table, so a report of its step would say
+        // nothing.
         let Diagnosis { objection, panic, .. } = self.0.diagnosis(property, path);
         Diagnosis { objection, panic, ..Diagnosis::default() }
     }

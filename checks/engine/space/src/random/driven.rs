@@ -1,5 +1,5 @@
-//! Lets the random runner drive the cluster model. This module classifies the model's actions, and makes clients behave as real ones
-//! do: they follow redirections, and back off after a refusal.
+//! Lets the random runner drive the cluster model. This module classifies the model's actions, and
+//! makes clients behave as real ones do: they follow redirections, and back off after a refusal.
 
 use std::ops::ControlFlow;
 
@@ -16,7 +16,8 @@ use crate::model::{Action, Cluster, Envelope, State};
 /// The number of delivered datagrams that a stormy run keeps for a second delivery.
 const KEPT_DATAGRAMS: usize = 24;
 
-/// Each step takes time in proportion to the messages in flight. So a run ends when this many delivered datagrams have piled up.
+/// Each step takes time in proportion to the messages in flight. So a run ends when this many
+/// delivered datagrams have piled up.
 const MOST_DATAGRAMS: usize = 150;
 
 /// How many steps a stormy run may try for each that it takes.
@@ -25,7 +26,8 @@ const ATTEMPTS: usize = 6;
 /// A patient run ends if the cluster is idle this often without serving a request.
 const LONGEST_OUTAGE: usize = 100;
 
-/// Sees the first state of a run and the state after each step, with the steps so far. It can end the run.
+/// Sees the first state of a run and the state after each step, with the steps so far. It can end
+/// the run.
 pub(super) type Observer<'a> = &'a mut dyn FnMut(&State, &[Action]) -> ControlFlow<()>;
 
 /// Takes the run of `seed`, with up to `longest` steps. Returns its last state and its steps.
@@ -64,9 +66,11 @@ struct Driven<'a> {
     clients: Vec<Habit>,
     /// The address at which the last step happened.
     last: Option<Address>,
-    /// The messages that have arrived and are still in the network, as datagrams are. They can arrive again.
+    /// The messages that have arrived and are still in the network, as datagrams are. They can
+    /// arrive again.
     arrived: FxHashSet<Shared<Envelope>>,
-    /// In a stormy run, each message in flight with the step by which it had been sent. There are too few for a hash table to pay.
+    /// In a stormy run, each message in flight with the step by which it had been sent. There are
+    /// too few for a hash table to pay.
     sent: Vec<(Shared<Envelope>, usize)>,
     possible: Vec<(Action, Class)>,
 }
@@ -254,8 +258,9 @@ impl Driven<'_> {
         self.arrived.retain(|it| self.sent.iter().any(|(sent, _)| sent == it));
     }
 
-    /// Many libraries neither refuse nor redirect a request that they cannot serve. So a replica counts as the server if it sends
-    /// anything in reaction, and otherwise the client soon gives up.
+    /// Many libraries neither refuse nor redirect a request that they cannot serve. So a replica
+    /// counts as the server if it sends anything in reaction, and otherwise the client soon gives
+    /// up.
     fn note_reaction(&mut self, action: &Action, next: Option<&State>, swarm: &mut Swarm) {
         let Action::Deliver(request) = action else { return };
         let (Address::Client(client), Address::Replica(to)) = (request.from, request.to) else {

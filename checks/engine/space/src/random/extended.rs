@@ -1,7 +1,9 @@
-//! Extends a user's scenario to a long run, in which clients keep sending requests and timers keep firing.
+//! Extends a user's scenario to a long run, in which clients keep sending requests and timers keep
+//! firing.
 //!
-//! The run has to stay within what the scenario assumes, or a correct protocol would fail. So it has no timeouts if the scenario has
-//! none, and it keeps the limits on crashes, which often are the number of faults that the protocol tolerates.
+//! The run has to stay within what the scenario assumes, or a correct protocol would fail. So it
+//! has no timeouts if the scenario has none, and it keeps the limits on crashes, which often are
+//! the number of faults that the protocol tolerates.
 
 use holdfast_cluster::{
     Ask, Client, Environment, FaultBudget, Narrate, NetworkKind, Stability, Step, Symmetry,
@@ -18,7 +20,8 @@ const REQUESTS: usize = 340;
 /// New values of writes. They fit into a byte.
 const VALUES: std::ops::Range<u8> = 10..250;
 
-/// The cluster of the run of `seed`, and the indices of the `claimed` properties that still have to hold in it.
+/// The cluster of the run of `seed`, and the indices of the `claimed` properties that still have to
+/// hold in it.
 pub(super) fn extended(scenario: &Cluster, claimed: &[usize], seed: u64) -> (Cluster, Vec<usize>) {
     let (mut random, mut kept) = (Random(seed), claimed.to_vec());
     let (mut environment, mut clients) =
@@ -77,8 +80,8 @@ fn environment(scenario: Environment, random: &mut Random) -> Environment {
     Environment { network, ..environment.with_losses(FaultBudget::UNLIMITED) }
 }
 
-/// Returns copies of `clients` that repeat their requests until the new values run out. The scripts are leaked, and take about 20
-/// kilobytes.
+/// Returns copies of `clients` that repeat their requests until the new values run out. The scripts
+/// are leaked, and take about 20 kilobytes.
 fn repeated(clients: &[Client]) -> &'static [Client] {
     let is_used = |value: &str| {
         clients

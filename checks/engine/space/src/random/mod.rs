@@ -1,8 +1,8 @@
 //! Takes one long random run through a cluster, and checks its properties.
 //!
-//! The run takes the steps of the same cluster model as every search. It does not use the search's tables, because a long run hardly
-//! ever meets a state twice. [`swarm`] is the runner, which also serves the generation of test vectors. `driven` connects it to the cluster
-//! model.
+//! The run takes the steps of the same cluster model as every search. It does not use the search's
+//! tables, because a long run hardly ever meets a state twice. [`swarm`] is the runner, which also
+//! serves the generation of test vectors. `driven` connects it to the cluster model.
 
 mod driven;
 mod extended;
@@ -29,16 +29,18 @@ use crate::shrinker::{self, BUDGET, Goal};
 pub use own::LongRun;
 use swarm::Pace;
 
-/// Checking the invariants costs as much as dozens of steps, and a violation usually lasts. So they are checked at this interval.
+/// Checking the invariants costs as much as dozens of steps, and a violation usually lasts. So they
+/// are checked at this interval.
 const INVARIANT_INTERVAL: usize = 64;
 
-/// The interval, in steps, at which all keys are read in a copy of the cluster. The reads start right after a client gets a reply, when a
-/// premature acknowledgement is most likely to show. Every other time, all replicas crash first, so that the reads show what is on the
-/// disks.
+/// The interval, in steps, at which all keys are read in a copy of the cluster. The reads start
+/// right after a client gets a reply, when a premature acknowledgement is most likely to show.
+/// Every other time, all replicas crash first, so that the reads show what is on the disks.
 const FINAL_READS_INTERVAL: usize = 80;
 
-/// The interval, in steps, at which a copy of the run restores a disk from an older backup. The run itself can do so only a few times
-/// within the guarantees. The fault comes right after a peer has received a message that depends on data which the disk could lose.
+/// The interval, in steps, at which a copy of the run restores a disk from an older backup. The run
+/// itself can do so only a few times within the guarantees. The fault comes right after a peer has
+/// received a message that depends on data which the disk could lose.
 const PUT_BACK_INTERVAL: usize = 24;
 
 /// A finished run.
@@ -123,7 +125,8 @@ impl AnyCluster {
         Run { is_undecided, ..run }
     }
 
-    /// Takes the same run, and passes each input that a replica handles to `observe`, with the replica's clocks.
+    /// Takes the same run, and passes each input that a replica handles to `observe`, with the
+    /// replica's clocks.
     pub fn inputs(
         &self,
         seed: u64,
@@ -167,15 +170,16 @@ impl AnyCluster {
     }
 }
 
-/// Runs `work` without printing panics of handlers, which are reported as findings. Any other panic is passed on.
+/// Runs `work` without printing panics of handlers, which are reported as findings. Any other panic
+/// is passed on.
 fn quietly<T>(seed: u64, work: impl FnOnce() -> T) -> T {
     let (result, _) = noting_undecided(|| silently(|| catch_unwind(AssertUnwindSafe(work))));
     result
         .unwrap_or_else(|payload| panic!("the run with seed {seed} failed: {}", message(&*payload)))
 }
 
-/// Takes the run of `seed`, and also returns the steps to its failure. The run continues after a violation, because a wrong step may harm
-/// clients only later.
+/// Takes the run of `seed`, and also returns the steps to its failure. The run continues after a
+/// violation, because a wrong step may harm clients only later.
 fn take(cluster: &Cluster, seed: u64, longest: usize) -> (Run, Vec<Action>) {
     let mut checks = Checks { cluster, worst: None, copies: 0, copied_at: 0 };
     let (state, actions) =
@@ -218,7 +222,8 @@ impl Checks<'_> {
                 if since >= PUT_BACK_INTERVAL
                     && (state.place(from).disk.copied.is_some() || state.budget.forgets > 0) =>
             {
-                // Without an earlier copy, the replica recovers from a current one, as after a move to another machine.
+                // Without an earlier copy, the replica recovers from a current one, as after a move
+                // to another machine.
                 let faults = [
                     Action::Copy { replica: from },
                     Action::Crash { replica: from, crash: Crash::Forgetful },
@@ -235,7 +240,8 @@ impl Checks<'_> {
         }
     }
 
-    /// Checks `properties` in a copy of the run, after as many of these faults as the budget allows, the worst first.
+    /// Checks `properties` in a copy of the run, after as many of these faults as the budget
+    /// allows, the worst first.
     fn check_after(
         &mut self,
         is_fault: impl Fn(&Action) -> bool,
@@ -270,8 +276,8 @@ impl Checks<'_> {
     }
 }
 
-/// Whether `property` is violated or panics in `state`. Unlimited losses stand for messages that are still in flight, so a violation that
-/// needs a quiescent cluster does not count then.
+/// Whether `property` is violated or panics in `state`. Unlimited losses stand for messages that
+/// are still in flight, so a violation that needs a quiescent cluster does not count then.
 fn is_violated(cluster: &Cluster, property: usize, state: &State) -> bool {
     let holds = || {
         cluster.judge_end(property, state)

@@ -1,7 +1,7 @@
 //! Takes a long run of a user's protocol or library.
 //!
-//! A user's package is built with little optimisation and has few invariants. So its run checks them after each step, and ends at the
-//! first violation.
+//! A user's package is built with little optimisation and has few invariants. So its run checks
+//! them after each step, and ends at the first violation.
 
 use std::ops::ControlFlow;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -15,10 +15,12 @@ use super::{Counterexample, Failure, Run, driven, is_violated, quietly};
 use crate::any::AnyCluster;
 use crate::model::{Action, State};
 
-/// A wrong answer stays in the history, and checking a long history is slow. So it is checked at this interval.
+/// A wrong answer stays in the history, and checking a long history is slow. So it is checked at
+/// this interval.
 const HISTORY_INTERVAL: usize = 100;
 
-/// The number of steps that shrinking may replay. A user's package takes several thousand in a second.
+/// The number of steps that shrinking may replay. A user's package takes several thousand in a
+/// second.
 const BUDGET: usize = 30_000;
 
 /// A longer trace is tried again, with runs of `SHORT_RUN` steps.
@@ -36,7 +38,8 @@ pub struct LongRun {
 }
 
 impl LongRun {
-    /// The run of `seed` that checks these `properties` of `scenario`. Its steps do not depend on the properties.
+    /// The run of `seed` that checks these `properties` of `scenario`. Its steps do not depend on
+    /// the properties.
     #[must_use]
     pub fn new(scenario: &AnyCluster, properties: &[usize], seed: u64) -> Self {
         let (cluster, properties) = extended(&scenario.0, properties, seed);
@@ -57,7 +60,8 @@ impl LongRun {
             let (failure, cluster) = (run.failure?, &self.cluster.0);
             let (mut budget, mut seeds) = (BUDGET, Random(self.seed));
             let mut best = failure.shrunk(cluster, steps, &mut budget)?;
-            // No step can be removed from some long traces. Another run may reach the same failure in a simpler way.
+            // No step can be removed from some long traces. Another run may reach the same failure
+            // in a simpler way.
             while best.trace.steps() > SHORT_TRACE && budget > 0 {
                 let (run, steps) = self.steps(seeds.next(), SHORT_RUN);
                 budget = budget.saturating_sub(run.steps + 1);

@@ -1,8 +1,11 @@
-//! The random runner. It chooses the class of each step, and leaves the step itself to the [`System`] that it drives.
+//! The random runner. It chooses the class of each step, and leaves the step itself to the
+//! [`System`] that it drives.
 //!
-//! With uniformly chosen steps, a cluster would hardly ever commit anything. So a run mostly delivers messages, and its timers fire
-//! when nothing else is left to do. The run consists of *phases*. Each phase has its own rates of faults and its own stalled links, so
-//! that quiet periods alternate with bursts of one or two kinds of faults (Groce et al., *Swarm Testing*, 2012).
+//! With uniformly chosen steps, a cluster would hardly ever commit anything. So a run mostly
+//! delivers messages, and its timers fire when nothing else is left to do. The run consists of
+//! *phases*. Each phase has its own rates of faults and its own stalled links, so that quiet
+//! periods alternate with bursts of one or two kinds of faults (Groce et al., *Swarm Testing*,
+//! 2012).
 
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_search::walk::Random;
@@ -61,7 +64,8 @@ const CLASSES: usize = Class::Drop as usize + 1;
 /// The weight of [`Class::Work`], to which all other weights are relative.
 const WORK: usize = 1_000;
 
-/// For each class, the weights from which a phase draws one: at a patient pace, and at a stormy one.
+/// For each class, the weights from which a phase draws one: at a patient pace, and at a stormy
+/// one.
 const WEIGHTS: [(Class, [&[usize]; 2]); CLASSES] = [
     (Class::Work, [&[WORK], &[WORK]]),
     (Class::Stalled, [&[0, 0, 100], &[0, 0, 100]]),
@@ -86,7 +90,8 @@ const WEIGHTS: [(Class, [&[usize]; 2]); CLASSES] = [
 pub enum Pace {
     /// Rarely, so that clients get through long scripts.
     Patient,
-    /// Often, and in short phases that mostly have a partition. This finds more bugs in each step, which matters where steps are slow.
+    /// Often, and in short phases that mostly have a partition. This finds more bugs in each step,
+    /// which matters where steps are slow.
     Stormy,
 }
 
@@ -120,7 +125,8 @@ struct Phase {
     steps_left: usize,
     /// The weights of the classes while the cluster has work.
     weights: [usize; CLASSES],
-    /// For each replica, the replicas that its messages reach late or not at all. The replica itself stands for its disk.
+    /// For each replica, the replicas that its messages reach late or not at all. The replica
+    /// itself stands for its disk.
     stalled: Vec<ReplicaSet>,
     /// How many of eight requests go to a random replica.
     roaming: usize,

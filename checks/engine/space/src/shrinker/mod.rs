@@ -1,6 +1,7 @@
 //! Turns a failed run into a small scenario with a short trace.
 //!
-//! [`delta`] is the algorithm, which also serves the generation of test vectors. This module gives it a run of the cluster model.
+//! [`delta`] is the algorithm, which also serves the generation of test vectors. This module gives
+//! it a run of the cluster model.
 
 pub mod delta;
 mod replay;
@@ -20,7 +21,8 @@ use replay::{Find, Move, Replay, can_skip};
 /// The number of steps that shrinking one run may replay.
 pub(crate) const BUDGET: usize = 300_000;
 
-/// The cost of one check of the property, in steps of the budget. The steps of a black box are slower.
+/// The cost of one check of the property, in steps of the budget. The steps of a black box are
+/// slower.
 const CHECK: usize = 20;
 const CHECK_OF_A_BLACK_BOX: usize = 2;
 
@@ -61,7 +63,8 @@ struct Shrinker {
     best: Replay,
 }
 
-/// Shrinks `steps` to a trace of `cluster` that violates `property`, or else that panics. `None` if the steps do not end that way.
+/// Shrinks `steps` to a trace of `cluster` that violates `property`, or else that panics. `None` if
+/// the steps do not end that way.
 pub(crate) fn shortened(
     cluster: &Cluster,
     steps: Vec<Action>,
@@ -74,7 +77,8 @@ pub(crate) fn shortened(
     describe_path(cluster, &path, Then::Found, property)
 }
 
-/// Shrinks `steps` and their scenario, and takes the replayed steps from `budget`. `None` if they do not reach `goal`.
+/// Shrinks `steps` and their scenario, and takes the replayed steps from `budget`. `None` if they
+/// do not reach `goal`.
 pub(crate) fn counterexample(
     cluster: &Cluster,
     steps: Vec<Action>,
@@ -83,7 +87,8 @@ pub(crate) fn counterexample(
 ) -> Option<Counterexample> {
     let moves = Move::all(steps);
     let best = Shrinker::new(cluster, goal, can_skip(cluster)).shrink(&moves, budget)?;
-    // A smaller budget can change what is possible. For example, disks are synced at once after the last power failure.
+    // A smaller budget can change what is possible. For example, disks are synced at once after the
+    // last power failure.
     let most = cluster.environment.faults.at_most(FaultBudget::UNLIMITED - 1);
     let prices = best.iter().map(|it| price_of(cluster, &it.action));
     let left =
@@ -256,7 +261,8 @@ impl Shrinker {
         }
     }
 
-    /// Moves each delivery as close behind its causes as possible, so that the trace tells an election or a request in one piece.
+    /// Moves each delivery as close behind its causes as possible, so that the trace tells an
+    /// election or a request in one piece.
     fn gather(&mut self) {
         let Some((last, earlier)) = self.best.moves.split_last() else { return };
         let mut order: Vec<Move> = Vec::new();

@@ -1,7 +1,8 @@
 //! Replays the steps of a run after some of them were removed.
 //!
-//! Removing a timeout or a request changes the terms, ids and log positions in all later messages. So a delivery does not name its
-//! message by content. It names the link, the kind, the step that sent the message, and how many newer such messages were in flight.
+//! Removing a timeout or a request changes the terms, ids and log positions in all later messages.
+//! So a delivery does not name its message by content. It names the link, the kind, the step that
+//! sent the message, and how many newer such messages were in flight.
 
 use std::rc::Rc;
 
@@ -10,7 +11,8 @@ use holdfast_cluster::{Address, Kind, NetworkKind, Shared, Step, Stimulus};
 use crate::action::{envelope, next_state, possible};
 use crate::model::{Action, Cluster, Envelope, State};
 
-/// Identifies a step across replays. It is the number that the step had in the original run, or 0 for the start.
+/// Identifies a step across replays. It is the number that the step had in the original run, or 0
+/// for the start.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct StepId(usize);
 
@@ -38,7 +40,8 @@ pub(super) struct Name {
 pub(super) enum Find {
     /// By the step that sent it. So the consequences of a removed step are removed too.
     BySender,
-    /// As the one with as many newer ones, or else the oldest. This repairs a run whose steps now send other messages.
+    /// As the one with as many newer ones, or else the oldest. This repairs a run whose steps now
+    /// send other messages.
     ByAge,
 }
 
@@ -65,7 +68,8 @@ impl Move {
         (1..).zip(actions).map(exact).collect()
     }
 
-    /// Whether this is a delivery that does not depend on the step `before` it. The order of clients' steps is part of the history.
+    /// Whether this is a delivery that does not depend on the step `before` it. The order of
+    /// clients' steps is part of the history.
     pub(super) fn can_overtake(&self, before: &Self) -> bool {
         let are_apart = match (self.action.place(), before.action.place()) {
             (None, _) | (_, None) | (Some(Address::Client(_)), Some(Address::Client(_))) => false,
@@ -106,7 +110,8 @@ impl Replay {
         }
     }
 
-    /// Takes `wanted` if it is possible. With `skips`, a client leaves out the requests before this one.
+    /// Takes `wanted` if it is possible. With `skips`, a client leaves out the requests before this
+    /// one.
     pub(super) fn take(&mut self, cluster: &Cluster, wanted: &Move, find: Find, skips: bool) {
         let Some(mut action) = self.resolved(wanted, find) else { return };
         let (mut request, mut skipped) = (None, None);
@@ -202,7 +207,8 @@ impl Sent {
     }
 }
 
-/// `wanted` if it is possible, or else the delivery of the message that it waits behind on an ordered link.
+/// `wanted` if it is possible, or else the delivery of the message that it waits behind on an
+/// ordered link.
 fn towards(cluster: &Cluster, state: &State, wanted: &Action) -> Option<Action> {
     let possible = possible(cluster, state);
     if possible.contains(wanted) {

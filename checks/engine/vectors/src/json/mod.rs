@@ -1,10 +1,12 @@
 //! Converts a protocol's values to and from JSON that a person can read.
 //!
-//! `serde_json` alone would write keys and values as arrays of numbers, and it rejects maps whose keys are not strings. In this format,
-//! bytes are written as a string if they are valid UTF-8, and a map is written as an array of pairs.
+//! `serde_json` alone would write keys and values as arrays of numbers, and it rejects maps whose
+//! keys are not strings. In this format, bytes are written as a string if they are valid UTF-8, and
+//! a map is written as an array of pairs.
 //!
-//! When a value is read, a missing field becomes zero or empty, so that recorded inputs still work after a message has gained a field.
-//! If the JSON lacks a field and has one unknown field instead, the reader assumes that the field was renamed.
+//! When a value is read, a missing field becomes zero or empty, so that recorded inputs still work
+//! after a message has gained a field. If the JSON lacks a field and has one unknown field instead,
+//! the reader assumes that the field was renamed.
 
 mod read;
 mod write;

@@ -9,7 +9,8 @@ use serde_json::Value;
 
 use super::{Error, variant};
 
-/// Reads a JSON value. Without one, it yields zero, `None`, an empty collection, or the first variant.
+/// Reads a JSON value. Without one, it yields zero, `None`, an empty collection, or the first
+/// variant.
 #[derive(Clone, Copy)]
 pub(super) struct Reader<'a>(pub(super) Option<&'a Value>);
 

@@ -1,15 +1,18 @@
-//! Builds workloads in which the members change while a client writes, and in which one replica is suspected to have failed.
+//! Builds workloads in which the members change while a client writes, and in which one replica is
+//! suspected to have failed.
 
 use holdfast_cluster::{Ask, Narrate, NetworkKind};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::{FEW, Plan, Promises, Question, Workload};
 
-/// The number of operators, who do not wait for each other. Two changes that are each safe can be unsafe together.
+/// The number of operators, who do not wait for each other. Two changes that are each safe can be
+/// unsafe together.
 const OPERATORS: usize = 2;
 
 impl<P: Narrate> Plan<'_, P> {
-    /// A workload in which each operator adds a replica that is no member or, if there is none, removes the last member.
+    /// A workload in which each operator adds a replica that is no member or, if there is none,
+    /// removes the last member.
     pub(super) fn changes_of_members(&self) -> Option<Workload> {
         let Question { replicas, members, about_changes, .. } = &self.question;
         let suspecting = members.iter().last().filter(|_| *replicas < FEW)?;

@@ -1,5 +1,5 @@
-//! Builds the small scenarios (workloads) that test consistency guarantees. They differ in which replicas the clients contact, and in
-//! which order.
+//! Builds the small scenarios (workloads) that test consistency guarantees. They differ in which
+//! replicas the clients contact, and in which order.
 
 use holdfast_cluster::{Ask, At, Client, Narrate, NetworkKind, Property, Session, Step};
 use holdfast_contract::consistency::Guarantee;
@@ -25,12 +25,14 @@ impl<P: Narrate> Plan<'_, P> {
         workloads
     }
 
-    /// A replica other than the first, to which reads are sent. If followers do not answer reads, it is the next leader.
+    /// A replica other than the first, to which reads are sent. If followers do not answer reads,
+    /// it is the next leader.
     fn away(&self) -> u8 {
         if self.question.followers_answer { 1.min(self.last) } else { self.next_leader() }
     }
 
-    /// One client writes and then reads: at another replica, at the same one, and back at the first after a failover.
+    /// One client writes and then reads: at another replica, at the same one, and back at the first
+    /// after a failover.
     fn own_updates(&self) -> Vec<Workload> {
         let mut places = vec![("own-update", 0, self.away())];
         if self.last > 0 && !self.world.anywhere {
@@ -51,7 +53,8 @@ impl<P: Narrate> Plan<'_, P> {
         }
         let with_writers = |name, readers| self.reading(name, [self.writers(), readers].concat());
         let mut workloads = Vec::new();
-        // With too few replicas, the reader returns to the first one: a follower may show an update before its leader.
+        // With too few replicas, the reader returns to the first one: a follower may show an update
+        // before its leader.
         let [here, there] = places.moving.map(|place| if place <= self.last { place } else { 0 });
         let reads = [(READ, here), (READ, there)];
         if followers_answer {
@@ -88,8 +91,8 @@ impl<P: Narrate> Plan<'_, P> {
         places.into_iter().map(workload).collect()
     }
 
-    /// A writer at the replica that may take over, and a reader at the first leader that the writer notifies
-    /// before it reads.
+    /// A writer at the replica that may take over, and a reader at the first leader that the writer
+    /// notifies before it reads.
     fn told(&self) -> Vec<Client> {
         let session = self.question.session;
         let script = |steps: [Step; 2]| Client { session, script: Box::leak(Box::new(steps)) };

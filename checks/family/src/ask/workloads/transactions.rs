@@ -7,9 +7,9 @@ use super::{Plan, REGISTER, Workload};
 const OTHER_REGISTER: &str = "y";
 
 impl<P: Narrate> Plan<'_, P> {
-    /// Workloads with transactions over two registers: two that each read the register that the other writes; two of
-    /// which one does, with a reader of both; and two independent writes, with a reader of both at each of two
-    /// replicas.
+    /// Workloads with transactions over two registers: two that each read the register that the
+    /// other writes; two of which one does, with a reader of both; and two independent writes, with
+    /// a reader of both at each of two replicas.
     pub(super) fn transactions(&self) -> Vec<Workload> {
         const BOTH: &[&str] = &[REGISTER, OTHER_REGISTER];
         const LOOK: Ask = Ask::Transact(BOTH, &[]);

@@ -1,4 +1,5 @@
-//! Draws the keys and values of a random run: mostly short ones, but also empty, long and reserved ones, and numbers at their limits.
+//! Draws the keys and values of a random run: mostly short ones, but also empty, long and reserved
+//! ones, and numbers at their limits.
 
 use holdfast_cluster::answers::is_special;
 use holdfast_cluster::interned;
@@ -6,10 +7,12 @@ use holdfast_contract::vocabulary::{Key, Reserved};
 
 use crate::explore::Random;
 
-/// With few keys, requests conflict. With many, replicas hold different keys, and a lost update is not soon overwritten.
+/// With few keys, requests conflict. With many, replicas hold different keys, and a lost update is
+/// not soon overwritten.
 const KEYS: &[&str] = &["x", "y", "z", "w", "k", "l", "m", "n", "p", "q", "r", "s"];
 
-/// The lengths of long keys, up to the limit of nodes, and of long values. Every step hashes them, so most are not very long.
+/// The lengths of long keys, up to the limit of nodes, and of long values. Every step hashes them,
+/// so most are not very long.
 const LONG_KEYS: [usize; 4] = [40, 300, 300, 4_096];
 const LONG_VALUES: [usize; 8] = [40, 40, 300, 300, 300, 1_100, 5_000, 70_000];
 
@@ -21,7 +24,8 @@ pub(super) struct Data {
     pub(super) keys: Vec<&'static str>,
     /// Whether the run has unusual values, sums that overflow, and extreme TTLs.
     has_edge_cases: bool,
-    /// The keys and values written so far. Each value is different, so that a read shows which write it has seen.
+    /// The keys and values written so far. Each value is different, so that a read shows which
+    /// write it has seen.
     values: Vec<(&'static str, &'static str)>,
     has_long_value: bool,
 }

@@ -1,7 +1,8 @@
 //! Draws the requests of a random run from the type [`Operation`].
 //!
-//! [`operations`] has an example of every variant, and [`Requests::redraw`] draws all fields of an example anew. Both match on the type
-//! without a wildcard, so a new variant does not compile until it can be drawn.
+//! [`operations`] has an example of every variant, and [`Requests::redraw`] draws all fields of an
+//! example anew. Both match on the type without a wildcard, so a new variant does not compile until
+//! it can be drawn.
 
 use std::mem::discriminant;
 use std::sync::LazyLock;
@@ -176,9 +177,11 @@ impl Requests {
         (0..self.random.pick(counts)).map(|_| self.random.pick(&self.data.keys)).collect()
     }
 
-    /// Draws a transaction on any keys, possibly repeated. In a run with TTLs, it also uses the registers of TTLs, clocks and databases.
+    /// Draws a transaction on any keys, possibly repeated. In a run with TTLs, it also uses the
+    /// registers of TTLs, clocks and databases.
     fn transaction(&mut self) -> Transaction {
-        // A larger transaction mostly reads or writes the keys that it watches, which could hide that a watch is ignored.
+        // A larger transaction mostly reads or writes the keys that it watches, which could hide
+        // that a watch is ignored.
         if self.random.one_in(3) {
             let (key, watched) =
                 (self.random.pick(&["other", self.data.keys[0]]), self.some_keys(&[1, 2]));
@@ -220,7 +223,8 @@ impl Requests {
         Transaction::new(reads.leak(), writes.leak(), self.some_keys(&[0, 0, 0, 1, 1, 2]).leak())
     }
 
-    /// What a transaction writes to a TTL register: a TTL, an absolute deadline, the cluster time of a TTL that it keeps, or nothing.
+    /// What a transaction writes to a TTL register: a TTL, an absolute deadline, the cluster time
+    /// of a TTL that it keeps, or nothing.
     fn written_ttl(&mut self) -> Option<&'static str> {
         let value = match self.random.below(8) {
             0 => return None,

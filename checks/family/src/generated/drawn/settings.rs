@@ -8,7 +8,8 @@ use crate::generated::features::Features;
 /// The name of a setting, and its value.
 pub(in crate::generated) type Choice = (&'static str, &'static str);
 
-/// Changes `count` settings, and all `sizes`, such as the length of the log at which it is compacted.
+/// Changes `count` settings, and all `sizes`, such as the length of the log at which it is
+/// compacted.
 pub(in crate::generated) fn draw_settings(
     features: &Features,
     sizes: &[&'static str],

@@ -1,4 +1,5 @@
-//! Draws the fields of a [`Request`] other than its operation: the session token, the quorums and the causal context.
+//! Draws the fields of a [`Request`] other than its operation: the session token, the quorums and
+//! the causal context.
 
 use holdfast_cluster::script::Amended;
 use holdfast_cluster::{Ask, Custom, Session};
@@ -13,9 +14,11 @@ const FOREIGN_TOKENS: [u64; 3] = [1_000, (1 << 32) + 1_000, (1 << 60) - 1];
 pub(super) struct Amendments<'a> {
     supports: &'a dyn Fn(&Request) -> bool,
     has_foreign_tokens: bool,
-    /// The write quorum and the read quorum that clients choose. A read quorum of 1 also forces the removal of a member.
+    /// The write quorum and the read quorum that clients choose. A read quorum of 1 also forces the
+    /// removal of a member.
     quorums: (Option<u8>, Option<u8>),
-    /// Whether a causal context is added to some requests, or else removed from them. `None` leaves that to the session.
+    /// Whether a causal context is added to some requests, or else removed from them. `None` leaves
+    /// that to the session.
     context: Option<bool>,
 }
 
@@ -26,7 +29,8 @@ impl<'a> Amendments<'a> {
         session: Session,
         supports: &'a dyn Fn(&Request) -> bool,
     ) -> Self {
-        // A new field does not compile until it is named here. The cluster numbers the requests, and `requests` draws the operation.
+        // A new field does not compile until it is named here. The cluster numbers the requests,
+        // and `requests` draws the operation.
         let _ = |Request {
                      id: _,
                      token: Token(_),

@@ -1,5 +1,5 @@
-//! Derives mutants (deliberately inserted bugs) from a protocol's source code. Each mutation operator imitates one common kind of bug,
-//! such as an off-by-one comparison.
+//! Derives mutants (deliberately inserted bugs) from a protocol's source code. Each mutation
+//! operator imitates one common kind of bug, such as an off-by-one comparison.
 
 mod operators;
 mod switches;
@@ -26,7 +26,8 @@ pub(crate) struct Switched {
     pub(crate) counters: Vec<Place>,
 }
 
-/// Derives the mutants of `file`, numbered from `first`. Places that the compiler has `refused` are left out.
+/// Derives the mutants of `file`, numbered from `first`. Places that the compiler has `refused` are
+/// left out.
 pub(crate) fn derive(
     file: &Path,
     text: &str,

@@ -1,4 +1,5 @@
-//! Collects the mutants of one source file, together with the text edits that put each mutant behind a run-time switch.
+//! Collects the mutants of one source file, together with the text edits that put each mutant
+//! behind a run-time switch.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -51,7 +52,8 @@ impl<'a> Switches<'a> {
         }
     }
 
-    /// Adds mutants at `node`, described by `told`. Returns the number of the first, or nothing if the compiler refuses them.
+    /// Adds mutants at `node`, described by `told`. Returns the number of the first, or nothing if
+    /// the compiler refuses them.
     pub(super) fn add(
         &mut self,
         node: &impl Spanned,
@@ -65,7 +67,8 @@ impl<'a> Switches<'a> {
         }
         let first = self.first + u32::try_from(self.switched.faults.len()).ok()?;
         let start = node.span().start();
-        // `a && b` and its operand `a` begin at the same column. Results are looked up by name, so their variants are numbered together.
+        // `a && b` and its operand `a` begin at the same column. Results are looked up by name, so
+        // their variants are numbered together.
         let is_namesake = |other: &&Place| other.start == place.start && other.operator == operator;
         let taken = self.switched.places.iter().filter(is_namesake).count();
         for (variant, what) in (taken..).zip(told) {
@@ -85,7 +88,8 @@ impl<'a> Switches<'a> {
         Some(first)
     }
 
-    /// Begins `block` with the statement `counter`, unless the compiler refuses it there, for example in a constant.
+    /// Begins `block` with the statement `counter`, unless the compiler refuses it there, for
+    /// example in a constant.
     pub(super) fn count(&mut self, block: &Block, counter: &str) {
         let brace = block.brace_token.span.open().byte_range();
         let place = Place { start: brace.start, end: brace.end, operator: "counter".to_owned() };

@@ -1,4 +1,5 @@
-//! Helper functions that inspect syntax trees for the mutation operators, for example to find out what a function returns.
+//! Helper functions that inspect syntax trees for the mutation operators, for example to find out
+//! what a function returns.
 
 use syn::{Attribute, BinOp, Expr, ExprPath, Lit, ReturnType, Stmt, Type};
 
@@ -56,7 +57,8 @@ pub(super) fn binds(condition: &Expr) -> bool {
     }
 }
 
-/// Whether a value is written as its type's default, so that replacing it by the default would change nothing.
+/// Whether a value is written as its type's default, so that replacing it by the default would
+/// change nothing.
 pub(super) fn is_default(value: &Expr) -> bool {
     let ends_in = |it: &ExprPath, names: &[&str]| {
         it.path.segments.last().is_some_and(|last| names.iter().any(|name| last.ident == name))

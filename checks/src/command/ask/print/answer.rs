@@ -1,4 +1,5 @@
-//! Prints the answer as text: yes, no or not decided for each guarantee, the settings to change, and the shortest trace to a violation.
+//! Prints the answer as text: yes, no or not decided for each guarantee, the settings to change,
+//! and the shortest trace to a violation.
 
 use std::collections::BTreeSet;
 use std::io::Write;
@@ -109,7 +110,8 @@ pub(super) fn write(
     if has_gaps { ask_again(report, out) } else { Ok(()) }
 }
 
-/// Prints what the search cannot show: a known bug of the release, or that no scenario checks what was asked.
+/// Prints what the search cannot show: a known bug of the release, or that no scenario checks what
+/// was asked.
 fn unchecked(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let mut kept = report.asked.iter().filter(|name| report.decision.holds(name));
     if let Some(bug) = kept.find_map(|name| report.known_bug(name)) {
@@ -125,7 +127,8 @@ fn unchecked(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Prints the deciding settings of a *yes* about a product, grouped by the query that confirms them.
+/// Prints the deciding settings of a *yes* about a product, grouped by the query that confirms
+/// them.
 fn deciding(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     if report.words.product.is_none() {
         return Ok(());

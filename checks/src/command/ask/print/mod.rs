@@ -85,8 +85,8 @@ pub(super) struct Report<'a> {
     pub(super) options: &'a Options,
 }
 
-/// Whether the property follows from a theorem's statements by an argument that no machine checks. Guarantees are about
-/// histories, and statements about states.
+/// Whether the property follows from a theorem's statements by an argument that no machine checks.
+/// Guarantees are about histories, and statements about states.
 fn is_on_paper(property: &str) -> bool {
     Guarantee::called(property).is_some()
 }
@@ -157,7 +157,8 @@ impl Report<'_> {
         judged.map(status).max().unwrap_or(Status::Truncated)
     }
 
-    /// Whether the answer about `name` depends on missing information. If the answer about writes does, the other answers wait for it.
+    /// Whether the answer about `name` depends on missing information. If the answer about writes
+    /// does, the other answers wait for it.
     fn depends_on_gaps(&self, name: &str) -> bool {
         let Some(gaps) = self.unknown.gaps() else { return false };
         let is_open = |name| gaps.certain.iter().all(|it| in_family(it, self.family.name) != name);
@@ -170,7 +171,8 @@ impl Report<'_> {
         self.decision.is_violated(name) && !self.depends_on_gaps(name)
     }
 
-    /// Whether a product's reads miss lost writes, in runs that the worlds for `name` may be too small for.
+    /// Whether a product's reads miss lost writes, in runs that the worlds for `name` may be too
+    /// small for.
     fn misses_lost_writes(&self, name: &str) -> bool {
         let has_one_log = !["leaderless", "multi-leader"].contains(&self.family.name);
         let is_lost = self.is_broken(Promise::Kept.property(self.family.name));
@@ -182,7 +184,8 @@ impl Report<'_> {
         self.unknown.matters() || self.misses_lost_writes(name) || self.known_bug(name).is_some()
     }
 
-    /// A known bug of the release that can violate `name`, unless the user has accepted the release.
+    /// A known bug of the release that can violate `name`, unless the user has accepted the
+    /// release.
     fn known_bug(&self, name: &str) -> Option<&'static str> {
         self.unknown
             .bug_in_reads

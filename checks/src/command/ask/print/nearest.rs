@@ -1,4 +1,5 @@
-//! Selects and prints counterexamples. The *nearest* counterexample is the shortest one for the most important violated property.
+//! Selects and prints counterexamples. The *nearest* counterexample is the shortest one for the
+//! most important violated property.
 
 use std::io::Write;
 use std::path::Path;
@@ -53,8 +54,8 @@ impl Report<'_> {
         open(Exhibit { case, question, situation, findings: vec![(*judged).clone()] }, out)
     }
 
-    /// Writes the smallest scenario with the nearest counterexample; if nothing is violated, the world with the most
-    /// states.
+    /// Writes the smallest scenario with the nearest counterexample; if nothing is violated, the
+    /// world with the most states.
     pub(super) fn save(&self, name: &str, out: &mut dyn Write) -> Result<(), Failure> {
         let saved = Saved::new(name, self.configuration);
         let smallest = |Nearest { workload, judged, trace, .. }: Nearest<'_>| {

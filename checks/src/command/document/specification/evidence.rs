@@ -1,5 +1,6 @@
-//! Generates the tables of evidence for a protocol's guarantees and safety mechanisms (safeguards). The evidence comes from the
-//! theorems, and from the verdicts that the scenarios expect. Every `check` run verifies those verdicts.
+//! Generates the tables of evidence for a protocol's guarantees and safety mechanisms (safeguards).
+//! The evidence comes from the theorems, and from the verdicts that the scenarios expect. Every
+//! `check` run verifies those verdicts.
 
 use holdfast_cluster::{Environment, Tier, Verdict};
 use holdfast_family::family::Protocols;
@@ -9,11 +10,13 @@ use crate::describe::faults;
 use crate::report::{cell, markdown_table};
 use crate::syntax::Syntax;
 
-/// The kinds of faults that a theorem must cover to be cited for nodes. A theorem holds for any number of each kind.
+/// The kinds of faults that a theorem must cover to be cited for nodes. A theorem holds for any
+/// number of each kind.
 const FAULTS: Environment =
     Environment::CALM.with_suspicions(1).with_crashes(1).with_unclean_crashes(1);
 
-/// A table for each guarantee, with the evidence for its properties. `nodes` is the default configuration of nodes.
+/// A table for each guarantee, with the evidence for its properties. `nodes` is the default
+/// configuration of nodes.
 pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
     let (mut tables, alone) = (Vec::new(), family.alone());
     for promise in P::promises() {
@@ -47,8 +50,8 @@ fn proved<P: Protocols>(nodes: &P, family: &Family, property: &str) -> Option<St
     })
 }
 
-/// A sentence that counts the quick scenarios in which `property` holds. It names the one with the fewest changed settings,
-/// and among those the one with the most kinds of faults.
+/// A sentence that counts the quick scenarios in which `property` holds. It names the one with the
+/// fewest changed settings, and among those the one with the most kinds of faults.
 fn explored(family: &Family, property: &str) -> Option<String> {
     let holds = |entry: &&Entry| {
         let mut claims = entry.claims.iter();
@@ -67,7 +70,8 @@ fn explored(family: &Family, property: &str) -> Option<String> {
     Some(format!("Explored in `{}`{others}.", entry.name))
 }
 
-/// A table with the function that implements each safeguard, and a scenario that fails without the safeguard.
+/// A table with the function that implements each safeguard, and a scenario that fails without the
+/// safeguard.
 pub(super) fn safeguards<P: Protocols>(family: &Family, sources: &Syntax) -> String {
     let rows = P::SAFEGUARDS.iter().zip(P::ABOUT_SAFEGUARDS).zip(&family.safeguards);
     let rows = rows.map(|((safeguard, about), name)| {

@@ -1,5 +1,5 @@
-//! Generates parts of the specifications. Types and rules are read from the source code, while settings, evidence and theorems come from
-//! the compiled protocols. No part needs a search.
+//! Generates parts of the specifications. Types and rules are read from the source code, while
+//! settings, evidence and theorems come from the compiled protocols. No part needs a search.
 
 mod evidence;
 mod rules;
@@ -90,12 +90,13 @@ fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<S
     }
 }
 
-/// The settings that "Other settings" must describe: each named value that differs from the default in `nodes`, and each
-/// setting whose values have no names, such as a number.
+/// The settings that "Other settings" must describe: each named value that differs from the default
+/// in `nodes`, and each setting whose values have no names, such as a number.
 fn other_settings<P: Protocols>(nodes: &P) -> Vec<String> {
     let settings = P::table().map(|table| table.settings).unwrap_or_default();
     let mut others = Vec::new();
-    // Safeguards have a table of their own, and the log below another protocol has its own specification.
+    // Safeguards have a table of their own, and the log below another protocol has its own
+    // specification.
     for setting in settings.iter().filter(|of| of.name != "without" && !of.is_of_part) {
         let values = setting.names.iter().filter(|value| **value != setting.text(nodes));
         others.extend(values.map(|value| format!("{} {value}", setting.name)));

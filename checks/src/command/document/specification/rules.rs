@@ -1,4 +1,5 @@
-//! Extracts the rules of a protocol's specification from the doc comments of its handlers. Such a comment looks like this:
+//! Extracts the rules of a protocol's specification from the doc comments of its handlers. Such a
+//! comment looks like this:
 //!
 //! ```text
 //! # Rule 2.5: On message `RequestVote`, unless it is recovering
@@ -8,8 +9,9 @@
 //! - `election fenced`: how this setting changes the rules.
 //! ```
 //!
-//! A heading that begins with `# Core rule` puts the rule on the specification's first page. In the specification, each rule links
-//! to the shortest test vector that exercises it. `seed-faults --rules` tests that the vectors reach every handler.
+//! A heading that begins with `# Core rule` puts the rule on the specification's first page. In the
+//! specification, each rule links to the shortest test vector that exercises it.
+//! `seed-faults --rules` tests that the vectors reach every handler.
 
 use std::collections::BTreeMap;
 
@@ -35,7 +37,8 @@ struct Rule<'a> {
 }
 
 impl<'a> Rules<'a> {
-    /// Collects the rules. Each input and each handler has to have one, and each rule that is named has to exist.
+    /// Collects the rules. Each input and each handler has to have one, and each rule that is named
+    /// has to exist.
     pub(super) fn of(sources: &'a Syntax) -> Result<Self, Failure> {
         let mut all =
             Self { rules: BTreeMap::new(), differences: Vec::new(), examples: BTreeMap::new() };
@@ -97,7 +100,8 @@ impl<'a> Rules<'a> {
         }
     }
 
-    /// Lists the rules of the first page. Fails if one of them refers to another rule by number instead of by name.
+    /// Lists the rules of the first page. Fails if one of them refers to another rule by number
+    /// instead of by name.
     pub(super) fn first_page(&self) -> Result<String, Failure> {
         let mut steps =
             self.rules.values().filter(|it| it.is_on_first_page).flat_map(|it| &it.steps);
@@ -129,7 +133,8 @@ impl<'a> Rules<'a> {
         text
     }
 
-    /// Lists how other settings change the rules. Fails if one of `settings` (a name, or a name and a value) is not described.
+    /// Lists how other settings change the rules. Fails if one of `settings` (a name, or a name and
+    /// a value) is not described.
     pub(super) fn differences(&self, settings: &[String]) -> Result<String, Failure> {
         let is_described = |setting: &&String| {
             let heads = self.differences.iter().filter_map(|(text, _)| text.split_once("`: "));
@@ -148,7 +153,8 @@ impl<'a> Rules<'a> {
     }
 }
 
-/// Checks that each `on_*` function documents a rule, a part of a rule, or the effect of another setting.
+/// Checks that each `on_*` function documents a rule, a part of a rule, or the effect of another
+/// setting.
 fn check_handlers(sources: &Syntax) -> Result<(), Failure> {
     let is_handler =
         |it: &&Function| it.name.starts_with("on_") && !DISPATCHERS.contains(&&*it.name);

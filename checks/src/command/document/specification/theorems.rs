@@ -1,4 +1,5 @@
-//! Presents each theorem in a specification: what it guarantees, its assumptions, its actions, and the central statements of its proof.
+//! Presents each theorem in a specification: what it guarantees, its assumptions, its actions, and
+//! the central statements of its proof.
 
 use std::collections::BTreeSet;
 
@@ -7,8 +8,9 @@ use holdfast_prove::theorem::Theorem;
 use crate::catalog::Family;
 use crate::error::Failure;
 
-/// Summarises all theorems of `family`, in the order of `chosen`. Each theorem needs an entry `NAME:PART,PART` there. A `PART`
-/// selects a statement to show by a piece of its text, with dashes for spaces.
+/// Summarises all theorems of `family`, in the order of `chosen`. Each theorem needs an entry
+/// `NAME:PART,PART` there. A `PART` selects a statement to show by a piece of its text, with dashes
+/// for spaces.
 pub(super) fn presented(family: &Family, chosen: &[String]) -> Result<String, Failure> {
     let (mut text, mut told) = (Vec::new(), BTreeSet::new());
     let place = |name| chosen.iter().position(|word| word.split(':').next() == Some(name));
@@ -45,7 +47,8 @@ pub(super) fn presented(family: &Family, chosen: &[String]) -> Result<String, Fa
     Ok(text.join("\n"))
 }
 
-/// The actions as a nested list. An action that an earlier theorem has described (it is in `told`) is only named.
+/// The actions as a nested list. An action that an earlier theorem has described (it is in `told`)
+/// is only named.
 fn actions(theorem: &Theorem, told: &mut BTreeSet<String>) -> String {
     let (notation, mut new, mut known) = (theorem.notation(), Vec::new(), Vec::new());
     let headings = notation.lines().map(|line| line.trim_start_matches("obliged "));

@@ -9,7 +9,8 @@ use crate::syntax::{Member, Syntax, Type, listed};
 /// Types that the page on formats describes in words.
 const PRIMITIVE: [&str; 4] = ["Bytes", "Map", "Sequence", "Entries"];
 
-/// A row for each field or variant. `Type:a,b` selects only these, with the first sentence of each, and `Type!a,b` all others.
+/// A row for each field or variant. `Type:a,b` selects only these, with the first sentence of each,
+/// and `Type!a,b` all others.
 pub(super) fn fields(sources: &Syntax, selections: &[String]) -> Result<String, Failure> {
     let mut rows = Vec::new();
     for selection in selections {
@@ -34,7 +35,8 @@ pub(super) fn fields(sources: &Syntax, selections: &[String]) -> Result<String, 
     Ok(markdown_table(&["of", "name", "content", "meaning"], 0..0, rows))
 }
 
-/// A row for each type of `sources` that `roots` refer to, directly or not, and for each root that begins with `+`.
+/// A row for each type of `sources` that `roots` refer to, directly or not, and for each root that
+/// begins with `+`.
 pub(super) fn referred(sources: &Syntax, roots: &[String]) -> Result<String, Failure> {
     let open = roots.iter().map(|root| sources.find(root.trim_start_matches('+')));
     let mut open = open.collect::<Result<Vec<_>, _>>()?;

@@ -1,4 +1,5 @@
-//! The document of `kv edit`. The editor shares it with the background thread that sends the edits to a node.
+//! The document of `kv edit`. The editor shares it with the background thread that sends the edits
+//! to a node.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -11,8 +12,8 @@ use crate::cli::kv::Problem;
 /// How often the text is read from the node.
 const LOOKED_AT_EVERY: Duration = Duration::from_millis(200);
 
-/// The deadline for one edit: as long as a user may leave an editor open. After a timeout it would be unknown whether
-/// the edit took effect.
+/// The deadline for one edit: as long as a user may leave an editor open. After a timeout it would
+/// be unknown whether the edit took effect.
 const ASKED_FOR: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The deadline for one read.
@@ -108,8 +109,8 @@ impl Desk {
         Ok(self.wait(patience, |shared| shared.looks > 0)?.is_none())
     }
 
-    /// Waits until all edits are acknowledged and the text was read after that. On a timeout, returns the number of
-    /// unacknowledged edits.
+    /// Waits until all edits are acknowledged and the text was read after that. On a timeout,
+    /// returns the number of unacknowledged edits.
     pub(super) fn synchronise(&self, patience: Duration) -> Result<Option<usize>, Problem> {
         let deadline = Instant::now() + patience;
         let left = || deadline.saturating_duration_since(Instant::now());

@@ -1,8 +1,8 @@
 //! `kv edit`: an editor for a shared text. It runs either full-screen or from a list of commands.
 //!
-//! The editor shows each edit immediately, and queues it in memory. A background thread sends the queued edits to one node, one at a
-//! time. That node recognises retries, even after it restarts. So typing never waits for the network, and no edit takes effect
-//! twice.
+//! The editor shows each edit immediately, and queues it in memory. A background thread sends the
+//! queued edits to one node, one at a time. That node recognises retries, even after it restarts.
+//! So typing never waits for the network, and no edit takes effect twice.
 
 mod commands;
 mod desk;
@@ -34,7 +34,8 @@ pub(crate) struct Edit {
 }
 
 impl Edit {
-    /// Runs the editor, and then waits up to `patience` for acknowledgements. Prints any edits that remain unacknowledged.
+    /// Runs the editor, and then waits up to `patience` for acknowledgements. Prints any edits that
+    /// remain unacknowledged.
     pub(crate) fn execute(self, client: Client, patience: Duration) -> Result<(), Problem> {
         let desk = Desk::new(Document::new(Key::from(self.key.as_str())));
         let edited = match &self.script {

@@ -21,7 +21,8 @@ pub(super) struct Spot {
 }
 
 impl Page {
-    /// Wraps a text into rows of at most `width` columns. A cursor at the end of a row takes one more.
+    /// Wraps a text into rows of at most `width` columns. A cursor at the end of a row takes one
+    /// more.
     pub(super) fn of(elements: &[Value], width: usize) -> Self {
         let mut page = Self { rows: vec![String::new()], places: Vec::new() };
         let mut at = Spot::default();
@@ -60,8 +61,8 @@ impl Page {
     }
 }
 
-/// The character shown for `character`, how often, and its width. Control characters of other users must not reach
-/// the terminal.
+/// The character shown for `character`, how often, and its width. Control characters of other users
+/// must not reach the terminal.
 fn shown(character: char) -> (char, usize, usize) {
     match (character, character.width()) {
         ('\n', _) => (character, 0, 0),

@@ -97,7 +97,8 @@ impl View {
     }
 }
 
-/// The status line for `pending` unacknowledged edits and a node that has been silent for `silence`.
+/// The status line for `pending` unacknowledged edits and a node that has been silent for
+/// `silence`.
 pub(super) fn status(key: &str, pending: usize, silence: Duration) -> String {
     if silence < SILENCE {
         return format!("{key}   Ctrl-Q leaves");

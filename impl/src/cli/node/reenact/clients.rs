@@ -43,7 +43,8 @@ impl Call {
     }
 }
 
-/// The first response in `text` as `redis-cli` prints it, and the rest of the text. `None` if the response is incomplete.
+/// The first response in `text` as `redis-cli` prints it, and the rest of the text. `None` if the
+/// response is incomplete.
 fn shown(text: &str) -> Option<(String, &str)> {
     let (line, rest) = text.split_once("\r\n")?;
     let (kind, line) = line.split_at_checked(1)?;

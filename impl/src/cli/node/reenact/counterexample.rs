@@ -1,5 +1,5 @@
-//! Reads the input file of `node reenact`, which holds a configuration and the steps of a counterexample. `check reenact` writes
-//! that file.
+//! Reads the input file of `node reenact`, which holds a configuration and the steps of a
+//! counterexample. `check reenact` writes that file.
 
 use std::path::Path;
 

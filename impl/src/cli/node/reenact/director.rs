@@ -19,7 +19,8 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(20);
 /// The longest time for the start of a node.
 const READY_WITHIN: Duration = Duration::from_secs(60);
 
-/// The pause after each step. A node sends its messages within it, also those that it encodes on another thread.
+/// The pause after each step. A node sends its messages within it, also those that it encodes on
+/// another thread.
 const REST: Duration = Duration::from_millis(150);
 
 /// Clients of the trace have numbers up to this one, readers at the end have greater ones.
@@ -181,7 +182,8 @@ impl Director {
         Ok(())
     }
 
-    /// Receives the answers that have come. Clients get them at once, also where the trace delivers them later.
+    /// Receives the answers that have come. Clients get them at once, also where the trace delivers
+    /// them later.
     pub(super) fn listen_to_clients(&mut self) {
         for (client, replica) in self.awaited.clone() {
             let call = self.calls.get_mut(&(client, replica));

@@ -1,5 +1,5 @@
-//! Finishes the reproduction of a counterexample on real nodes. It reads from every replica, heals the network, and reads from
-//! every replica again.
+//! Finishes the reproduction of a counterexample on real nodes. It reads from every replica, heals
+//! the network, and reads from every replica again.
 
 use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};
@@ -11,7 +11,8 @@ use super::history::NO_ANSWER;
 /// The time between the end of all faults and the last reads: longer than an election takes.
 const HEALED_FOR: Duration = Duration::from_secs(3);
 
-/// The time limit for a read before the network heals. It is short, because only replicas that need no peer can answer then.
+/// The time limit for a read before the network heals. It is short, because only replicas that need
+/// no peer can answer then.
 const AT_ONCE: Duration = Duration::from_millis(500);
 
 /// Errors of a cluster that is still electing a leader or catching up.
@@ -40,7 +41,8 @@ impl Director {
             println!("\nPress Enter to let the network heal.");
             self.await_enter()?;
         }
-        // A node retries the requests of waiting clients, and so would repeat a write that the trace has lost.
+        // A node retries the requests of waiting clients, and so would repeat a write that the
+        // trace has lost.
         let is_over = |of: &mut Self| {
             of.listen_to_clients();
             of.awaited.is_empty().then_some(())
@@ -65,7 +67,8 @@ impl Director {
         Ok(())
     }
 
-    /// New clients read from every running replica. While there is no leader, they ask again within `limit`.
+    /// New clients read from every running replica. While there is no leader, they ask again within
+    /// `limit`.
     fn look(&mut self, commands: &[Vec<String>], limit: Duration) -> Result<(), Failure> {
         let count = self.nodes.count();
         let places = commands.iter().flat_map(|command| (0..count).map(move |id| (command, id)));

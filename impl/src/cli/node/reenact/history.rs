@@ -1,4 +1,5 @@
-//! Records the clients' requests and replies, in the format that `check judge` reads to check their consistency.
+//! Records the clients' requests and replies, in the format that `check judge` reads to check their
+//! consistency.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,9 @@
 //! `node reenact`: reproduces a counterexample from `check reenact` on real nodes.
 //!
-//! The nodes are ordinary processes with disks, sockets and clients. A relay between them delivers the messages of the
-//! counterexample in their order, and drops all others. Each timer is delayed until the step in which it fires. Nothing else is
-//! manipulated, so a slow machine with a bad network could produce the same run.
+//! The nodes are ordinary processes with disks, sockets and clients. A relay between them delivers
+//! the messages of the counterexample in their order, and drops all others. Each timer is delayed
+//! until the step in which it fires. Nothing else is manipulated, so a slow machine with a bad
+//! network could produce the same run.
 
 mod clients;
 mod counterexample;

@@ -1,5 +1,5 @@
-//! Runs the nodes that reproduce a counterexample. Each node is a process of this program, with its own cluster file in a temporary
-//! folder.
+//! Runs the nodes that reproduce a counterexample. Each node is a process of this program, with its
+//! own cluster file in a temporary folder.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -39,7 +39,8 @@ struct Place {
 }
 
 impl Nodes {
-    /// Writes the files of a cluster whose replicas are connected by a relay, and starts none of them.
+    /// Writes the files of a cluster whose replicas are connected by a relay, and starts none of
+    /// them.
     pub(super) fn new(told: &Counterexample, program: Program) -> Result<(Self, Relay), Failure> {
         let folder = std::env::temp_dir().join(format!("holdfast-reenact-{}", std::process::id()));
         std::fs::create_dir_all(&folder).map_err(Failure::of)?;
@@ -211,7 +212,8 @@ impl Count {
 struct Synced {
     /// The number of syncs until then, if known.
     syncs: Option<u64>,
-    /// The content of each file. Lengths would not do: records are written over the zeros at the end of a log.
+    /// The content of each file. Lengths would not do: records are written over the zeros at the
+    /// end of a log.
     contents: BTreeMap<PathBuf, Vec<u8>>,
 }
 

@@ -1,5 +1,6 @@
-//! The relay that acts as the network between the replicas. It holds each datagram until the counterexample delivers it, and drops
-//! the others. Once the network heals, it forwards all datagrams.
+//! The relay that acts as the network between the replicas. It holds each datagram until the
+//! counterexample delivers it, and drops the others. Once the network heals, it forwards all
+//! datagrams.
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};

@@ -36,12 +36,12 @@ impl Default for Limits {
     }
 }
 
-/// The longest argument that is accepted at all, as in Redis. An argument that exceeds only a lower limit is skipped, and the connection
-/// stays open.
+/// The longest argument that is accepted at all, as in Redis. An argument that exceeds only a lower
+/// limit is skipped, and the connection stays open.
 const LONGEST_BULK: usize = 512 << 20;
 
-/// Why the data is not a valid command. Except after [`Self::TooLarge`] the connection has to be closed, since the beginning of the next
-/// command is unknown.
+/// Why the data is not a valid command. Except after [`Self::TooLarge`] the connection has to be
+/// closed, since the beginning of the next command is unknown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProtocolError {
     /// The number of arguments is invalid or above the limit.

@@ -1,4 +1,5 @@
-//! `ZINTERSTORE` and `ZUNIONSTORE`. Semaphores use the first to drop the holders that have timed out.
+//! `ZINTERSTORE` and `ZUNIONSTORE`. Semaphores use the first to drop the holders that have timed
+//! out.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,8 @@ pub(crate) enum Combination {
 }
 
 impl Combination {
-    /// Combines the entries of sorted sets. The options are `[WEIGHTS weight ...] [AGGREGATE SUM | MIN | MAX]`.
+    /// Combines the entries of sorted sets. The options are
+    /// `[WEIGHTS weight ...] [AGGREGATE SUM | MIN | MAX]`.
     pub(super) fn of<'a>(
         self,
         sets: &[&'a [u8]],
@@ -38,7 +40,8 @@ impl Combination {
                 (_, _) => return Err(syntax_error()),
             };
         }
-        // Redis begins with the smallest set, and the order matters for rounding and for infinite scores.
+        // Redis begins with the smallest set, and the order matters for rounding and for infinite
+        // scores.
         let mut sets: Vec<_> = sets.iter().map(|set| members(set)).zip(weights).collect();
         sets.sort_by_key(|(members, _)| members.len());
         let defined = |score: f64| if score.is_nan() { 0.0 } else { score };

@@ -1,7 +1,8 @@
-//! The stored form of a collection after its tag: names and values in turn, each after its length in three bytes, lowest first.
+//! The stored form of a collection after its tag: names and values in turn, each after its length
+//! in three bytes, lowest first.
 //!
-//! The fields of a hash are in the order in which they were added. The members of a sorted set are in ascending order, and their
-//! values are their scores in IEEE 754.
+//! The fields of a hash are in the order in which they were added. The members of a sorted set are
+//! in ascending order, and their values are their scores in IEEE 754.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +25,8 @@ pub(super) fn encode<'a>(entries: impl Iterator<Item = (&'a [u8], impl AsRef<[u8
     bytes
 }
 
-/// The index of each `wanted` name that is among the entries. One pass serves a command with many names.
+/// The index of each `wanted` name that is among the entries. One pass serves a command with many
+/// names.
 pub(super) fn locate<'a, V>(
     entries: &[(&'a [u8], V)],
     wanted: impl IntoIterator<Item = &'a Vec<u8>>,

@@ -32,7 +32,8 @@ pub(crate) enum OnHash {
 }
 
 impl OnHash {
-    /// The response, and the new entries if there are any to write. `words` are the arguments after the key.
+    /// The response, and the new entries if there are any to write. `words` are the arguments after
+    /// the key.
     pub(super) fn run(
         self,
         entries: &[u8],
@@ -134,7 +135,8 @@ impl<'a> Hash<'a> {
     }
 }
 
-/// Redis adds with more precision than it prints, so 0.1 + 0.2 is 0.3. Rounding to the operands' decimal places has that effect too.
+/// Redis adds with more precision than it prints, so 0.1 + 0.2 is 0.3. Rounding to the operands'
+/// decimal places has that effect too.
 fn decimal_sum(number: Option<&[u8]>, amount: &[u8]) -> Result<String, &'static str> {
     if let (Some(number), Some(amount)) = (number.map_or(Some(0), decimal), decimal(amount)) {
         return Ok((i128::from(number) + i128::from(amount)).to_string());

@@ -1,4 +1,5 @@
-//! Hashes and sorted sets. Each is one value of the store, which a transaction reads, changes and writes back as a whole.
+//! Hashes and sorted sets. Each is one value of the store, which a transaction reads, changes and
+//! writes back as a whole.
 
 mod combination;
 mod entries;
@@ -19,7 +20,8 @@ use super::view::View;
 use crate::native::{MAX_OUTCOME, MAX_VALUE};
 use crate::redis::codec::Response;
 
-/// The most bytes of a collection's entries. This leaves room for other writes in the same transaction.
+/// The most bytes of a collection's entries. This leaves room for other writes in the same
+/// transaction.
 const LARGEST: usize = MAX_VALUE / 2;
 
 /// A command that has to know the types of its keys, and so always runs in a transaction.
@@ -40,8 +42,8 @@ impl Typed {
     /// Executes the command. `words` are the arguments after the keys.
     ///
     /// # Errors
-    /// If it exceeds a limit that Redis lacks. Then the whole transaction has to fail: a rate limiter that went on after a failed
-    /// `ZADD` would admit a request without counting it.
+    /// If it exceeds a limit that Redis lacks. Then the whole transaction has to fail: a rate
+    /// limiter that went on after a failed `ZADD` would admit a request without counting it.
     pub(super) fn on(
         self,
         keys: &[Key],

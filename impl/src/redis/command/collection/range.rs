@@ -62,7 +62,8 @@ impl By {
     }
 }
 
-/// `ZRANGE key from to [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES]`. Its older relatives have a fixed `form`.
+/// `ZRANGE key from to [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES]`. Its older
+/// relatives have a fixed `form`.
 pub(super) fn select(
     members: &[Member<'_>],
     form: Option<(By, Order)>,

@@ -40,7 +40,8 @@ pub(super) fn entries(mut members: Vec<Member<'_>>) -> Vec<u8> {
 }
 
 impl OnSortedSet {
-    /// The response, and the new entries if there are any to write. `words` are the arguments after the key.
+    /// The response, and the new entries if there are any to write. `words` are the arguments after
+    /// the key.
     pub(super) fn run(
         self,
         stored: &[u8],

@@ -1,4 +1,5 @@
-//! Commands for the expiry of keys: `EXPIRE`, `TTL`, `SETEX` and their variants, and the expiry options of `SET` and `GETEX`.
+//! Commands for the expiry of keys: `EXPIRE`, `TTL`, `SETEX` and their variants, and the expiry
+//! options of `SET` and `GETEX`.
 
 use holdfast_models::vocabulary::{Key, Only, Operation, Timed, Until, Value};
 

@@ -11,7 +11,8 @@ use super::step::Answered;
 use crate::native::{Failure, context_token};
 use crate::redis::codec::Response;
 
-/// The maximum length of the values in one response, in bytes. A short request can name a long value many times.
+/// The maximum length of the values in one response, in bytes. A short request can name a long
+/// value many times.
 pub(super) const MAX_RESPONSE: usize = 128 << 20;
 
 /// The error for a response that exceeds [`MAX_RESPONSE`].
@@ -44,7 +45,8 @@ pub(super) fn found_length(outcome: &Outcome) -> usize {
     if let Outcome::Found(Some(value)) = outcome { value.as_bytes().len() } else { 0 }
 }
 
-/// The length of the longest value in an outcome, in bytes. Siblings and the elements of a set are one value.
+/// The length of the longest value in an outcome, in bytes. Siblings and the elements of a set are
+/// one value.
 pub(crate) fn longest_in(outcome: &Outcome) -> usize {
     let length = |value: &Value| value.as_bytes().len();
     match outcome {
@@ -134,7 +136,8 @@ impl Gather {
         )
     }
 
-    /// The response to a command, with its key if it has one. `shown` is the causal context of the values.
+    /// The response to a command, with its key if it has one. `shown` is the causal context of the
+    /// values.
     pub(super) fn answer(
         &self,
         key: Option<&Key>,
@@ -202,7 +205,8 @@ impl Gather {
     }
 }
 
-/// The outcomes, if every operation has one. Otherwise returns the most severe error, which for updates is an indeterminate result.
+/// The outcomes, if every operation has one. Otherwise returns the most severe error, which for
+/// updates is an indeterminate result.
 pub(super) fn all(answers: Vec<Answered>, is_update: bool) -> Result<Vec<Outcome>, Response> {
     let keys = answers.len();
     let mut outcomes = Vec::with_capacity(keys);
@@ -313,8 +317,8 @@ fn is_there(outcome: &Outcome) -> bool {
     }
 }
 
-/// Whether elements are those of a text. Only reads of texts return a causal context, since places in a text refer to
-/// a version of it.
+/// Whether elements are those of a text. Only reads of texts return a causal context, since places
+/// in a text refer to a version of it.
 fn is_text(shown: &Context) -> bool {
     !shown.is_empty()
 }

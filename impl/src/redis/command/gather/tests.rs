@@ -4,7 +4,8 @@ use super::super::tests::task;
 use crate::redis::commands::Step;
 use crate::redis::resp::Response;
 
-/// Executes a command on a key with the outcome `found`, and answers further operations with `then`.
+/// Executes a command on a key with the outcome `found`, and answers further operations with
+/// `then`.
 fn carried_out(
     words: &str,
     found: &Outcome,

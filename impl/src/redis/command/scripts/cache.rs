@@ -1,5 +1,5 @@
-//! The cache of compiled scripts on one node. As in Redis, a restart empties it, and a client that gets `NOSCRIPT` sends the source
-//! again.
+//! The cache of compiled scripts on one node. As in Redis, a restart empties it, and a client that
+//! gets `NOSCRIPT` sends the source again.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::AtomicBool;

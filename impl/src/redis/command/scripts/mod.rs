@@ -1,5 +1,6 @@
-//! Implements `EVAL` and the related commands. Like the commands in `EXEC`, a script runs on a transaction's [view](super::view):
-//! the values that the transaction has read, plus its own writes.
+//! Implements `EVAL` and the related commands. Like the commands in `EXEC`, a script runs on a
+//! transaction's [view](super::view): the values that the transaction has read, plus its own
+//! writes.
 
 mod cache;
 
@@ -27,7 +28,8 @@ pub(super) struct Invocation {
     pub(super) database: Database,
     /// The error for the script's commands that write, if it must not write.
     pub(super) read_only: Option<&'static str>,
-    /// The seed of `math.random`. It is the same for every run, or a script that draws the name of a key would never find it read.
+    /// The seed of `math.random`. It is the same for every run, or a script that draws the name of
+    /// a key would never find it read.
     pub(super) seed: u64,
 }
 

@@ -1,8 +1,9 @@
 //! Keeps plain commands such as `GET` from taking a collection for a string.
 //!
-//! Only a transaction can tell a value's type. So a command that meets a marked value starts again as a transaction. `GETDEL` and
-//! `GETEX` would have changed the key by then, so they first *probe* it with a read. They are not always transactions, because the
-//! increments of a busy counter would starve them.
+//! Only a transaction can tell a value's type. So a command that meets a marked value starts again
+//! as a transaction. `GETDEL` and `GETEX` would have changed the key by then, so they first *probe*
+//! it with a read. They are not always transactions, because the increments of a busy counter would
+//! starve them.
 
 use holdfast_models::vocabulary::{Outcome, Refusal, Value};
 

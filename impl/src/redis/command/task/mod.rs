@@ -1,8 +1,9 @@
 //! Executes commands on keys as successive batches (rounds) of operations on the store.
 //!
-//! A simple command is one operation of the store. A command on several keys is one operation too if the store supports transactions,
-//! and otherwise is executed separately for each key. A command such as `APPEND` becomes a [transaction](super::transaction) if it can.
-//! In other stores it reads the key and then compare-and-sets it, until no concurrent change comes between the two.
+//! A simple command is one operation of the store. A command on several keys is one operation too
+//! if the store supports transactions, and otherwise is executed separately for each key. A command
+//! such as `APPEND` becomes a [transaction](super::transaction) if it can. In other stores it reads
+//! the key and then compare-and-sets it, until no concurrent change comes between the two.
 
 mod guard;
 mod transactional;
@@ -89,7 +90,8 @@ impl<'a> Footprint<'a> {
         Self { keys: std::slice::from_ref(key), is_update: false }
     }
 
-    /// Whether its command may start before `earlier` has finished: both read or both update, and they have no key in common.
+    /// Whether its command may start before `earlier` has finished: both read or both update, and
+    /// they have no key in common.
     pub(crate) fn may_overlap(self, earlier: Footprint<'_>) -> bool {
         self.is_update == earlier.is_update
             && !self.keys.is_empty()
@@ -229,7 +231,8 @@ impl Task {
             }
     }
 
-    /// The length of the values that the task's response copies, in bytes, given the `outcomes` of its last operations.
+    /// The length of the values that the task's response copies, in bytes, given the `outcomes` of
+    /// its last operations.
     pub(crate) fn weight(&self, outcomes: &[&Outcome]) -> usize {
         let found = || outcomes.iter().map(|outcome| longest_in(outcome)).sum::<usize>();
         let weight = match &self.form {

@@ -36,8 +36,8 @@ impl Task {
         }
     }
 
-    /// Adds the keys of an answered `WATCH`. A key that is watched already keeps its older position. Returns whether
-    /// the limit is kept.
+    /// Adds the keys of an answered `WATCH`. A key that is watched already keeps its older
+    /// position. Returns whether the limit is kept.
     #[must_use]
     pub(crate) fn put_watched(&self, watched: &mut Watched) -> bool {
         if let Form::Watch { at } = &self.form {
@@ -123,7 +123,8 @@ impl Task {
         })
     }
 
-    /// Whether the command needs the time of day, if its key has the deadline that `deadline` returns.
+    /// Whether the command needs the time of day, if its key has the deadline that `deadline`
+    /// returns.
     pub(in crate::redis::command) fn needs_time_of_day(
         &self,
         deadline: impl Fn(&Key) -> Option<Deadline>,
@@ -140,7 +141,8 @@ impl Task {
             .any(|it| matches!(it.until, Until::At(_)) || is_absolute() == Some(true))
     }
 
-    /// Executes the command on the transaction's view. After an error, the whole transaction has to fail.
+    /// Executes the command on the transaction's view. After an error, the whole transaction has to
+    /// fail.
     pub(in crate::redis::command) fn on(&self, view: &mut View) -> Result<Response, Response> {
         self.keys.iter().for_each(|key| view.expire(key));
         let before: Vec<_> = self.keys.iter().map(|key| view.at(key).cloned()).collect();
@@ -204,8 +206,9 @@ impl Task {
             .map_or_else(|failure| failure, |outcomes| gather.answer(first, outcomes, &self.shown))
     }
 
-    /// A read whose answer has the log position for all watched keys. It names their TTLs, so that keys which have already expired are
-    /// deleted before that position, and do not count as changed.
+    /// A read whose answer has the log position for all watched keys. It names their TTLs, so that
+    /// keys which have already expired are deleted before that position, and do not count as
+    /// changed.
     pub(super) fn look(&self) -> Operation {
         let mut room = LEAST_VALUE;
         let fits =

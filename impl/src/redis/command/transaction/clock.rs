@@ -1,8 +1,9 @@
 //! Gives the transactions at all nodes the leader's time of day.
 //!
-//! If a batch needs the time, its lane first asks the leader to log it, and then finds it in the snapshot. Each script gets one
-//! microsecond more than the one before, and the commit raises the logged time to the last of them. So two scripts that update one key
-//! never see the same time. Sliding windows rely on that when they use the time as the name of a member.
+//! If a batch needs the time, its lane first asks the leader to log it, and then finds it in the
+//! snapshot. Each script gets one microsecond more than the one before, and the commit raises the
+//! logged time to the last of them. So two scripts that update one key never see the same time.
+//! Sliding windows rely on that when they use the time as the name of a member.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +16,8 @@ use crate::time;
 pub(super) struct Clock {
     /// Whether the leader can be asked. Otherwise this node's clock is used.
     is_shared: bool,
-    /// The jobs that began before the time was last requested. That time is too old for any other job.
+    /// The jobs that began before the time was last requested. That time is too old for any other
+    /// job.
     served: BTreeSet<Ticket>,
     /// The position of the last request.
     logged_at: Option<LogPosition>,
@@ -85,7 +87,8 @@ impl Clock {
         self.position(batch) > Some(snapshot)
     }
 
-    /// The time for a batch whose snapshot has these values, unless the leader has to be asked first.
+    /// The time for a batch whose snapshot has these values, unless the leader has to be asked
+    /// first.
     pub(super) fn read<'a>(
         &self,
         batch: &[Job],

@@ -27,7 +27,8 @@ pub(crate) struct Ticket {
     pub(crate) command: u64,
 }
 
-/// How a transaction may be batched. It only moves to later variants, as a lane learns more about the transaction.
+/// How a transaction may be batched. It only moves to later variants, as a lane learns more about
+/// the transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Manner {
     /// In a batch with others, also behind unfinished transactions of its connection.
@@ -43,8 +44,8 @@ pub(crate) enum Manner {
 /// The length that the values in a job's response may have, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Room {
-    /// The response is the next one to be sent. The limit applies to the length that is known before the transaction runs, so that a
-    /// script need not run twice.
+    /// The response is the next one to be sent. The limit applies to the length that is known
+    /// before the transaction runs, so that a script need not run twice.
     Next(usize),
     /// The response waits behind others.
     Behind(usize),
@@ -55,8 +56,10 @@ pub(crate) enum Room {
 pub(crate) enum Ended {
     /// The job has finished, with its response, its session token and its update.
     Answered(Response, Token, Option<Updated>),
-    /// Nothing was changed. Its connection starts it again when its manner allows, with this deadline or else a new one.
+    /// Nothing was changed. Its connection starts it again when its manner allows, with this
+    /// deadline or else a new one.
     Returned(Box<Transaction>, Option<Instant>),
-    /// Nothing was changed. Its connection starts it again when there is room for a response of this length.
+    /// Nothing was changed. Its connection starts it again when there is room for a response of
+    /// this length.
     Postponed(Box<Transaction>, usize),
 }

@@ -1,10 +1,11 @@
 //! A *lane* is a queue of transactions that would conflict with each other. It does no I/O itself.
 //!
-//! If many clients read and wrote one key independently, as with a rate limiter, all but one would fail on each attempt. So a lane runs
-//! a batch of transactions one after another on the same snapshot, and commits their writes together.
+//! If many clients read and wrote one key independently, as with a rate limiter, all but one would
+//! fail on each attempt. So a lane runs a batch of transactions one after another on the same
+//! snapshot, and commits their writes together.
 //!
-//! The transactions of one connection take effect in order. Whenever one of them drops out of a batch unanswered, the lane returns the
-//! later ones to their connection.
+//! The transactions of one connection take effect in order. Whenever one of them drops out of a
+//! batch unanswered, the lane returns the later ones to their connection.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
@@ -31,8 +32,9 @@ const MOST_JOBS: usize = 64;
 /// The number of keys to read at which a batch is full.
 const MOST_READS: usize = 1_024;
 
-/// The number of attempts after which a batch is split, so that jobs on other keys do not starve with those on a contended one. Turns
-/// usually settle conflicts between lanes earlier, but plain writes ignore turns.
+/// The number of attempts after which a batch is split, so that jobs on other keys do not starve
+/// with those on a contended one. Turns usually settle conflicts between lanes earlier, but plain
+/// writes ignore turns.
 const MOST_ATTEMPTS: u32 = 32;
 
 /// The processor time after which a batch runs no more jobs, because all other clients wait.
@@ -76,7 +78,8 @@ pub(crate) struct Lane {
     seen: Token,
     /// The position of the last snapshot.
     read_at: LogPosition,
-    /// The time of day in the last snapshot, and whether the next one keeps it because it only adds keys.
+    /// The time of day in the last snapshot, and whether the next one keeps it because it only adds
+    /// keys.
     time: Option<Reading>,
     keeps_time: bool,
     ended: Vec<(Ticket, Ended)>,
@@ -119,7 +122,8 @@ impl Lane {
         Some(Operation::Transact { reads: Vec::new(), writes, unchanged: Vec::new() })
     }
 
-    /// Begins an attempt with the jobs that are left, and with as many waiting ones as fit into the batch.
+    /// Begins an attempt with the jobs that are left, and with as many waiting ones as fit into the
+    /// batch.
     pub(crate) fn begin(&mut self, now: Instant) -> Next {
         loop {
             self.fill(now);
@@ -175,7 +179,8 @@ impl Lane {
             (self.attempts, self.has_writes) = (0, false);
             self.turns.forget_conflicts();
         }
-        // A commit ends at the earliest deadline of its batch, so a job does not join one that has much less time.
+        // A commit ends at the earliest deadline of its batch, so a job does not join one that has
+        // much less time.
         let left = |job: &Job| job.deadline.saturating_duration_since(now);
         let fits =
             |job: &Job, batch: &[Job]| batch.first().is_none_or(|it| left(it) >= left(job) / 4);
@@ -224,7 +229,8 @@ impl Lane {
             return self.begin(now);
         }
         self.seen = self.seen.max(seen);
-        // Another node could not send such a long answer, and the result must not depend on the node.
+        // Another node could not send such a long answer, and the result must not depend on the
+        // node.
         let answered =
             answered.and_then(|it| fits_answer(&it).then_some(it).ok_or(Failure::AnswerTooLong));
         let is_watching = self.batch.iter().any(|job| !job.transaction.watched.is_empty());
@@ -259,9 +265,11 @@ impl Lane {
             (Phase::Reading(_), Err(CONFLICT)) if is_watching && !self.keeps_time => {
                 self.fail(&Response::NoArray)
             }
-            // The conditions that keep the time have made the read too long. A new attempt needs none.
+            // The conditions that keep the time have made the read too long. A new attempt needs
+            // none.
             (Phase::Reading(_), Err(Failure::TooLong)) if self.keeps_time => {}
-            // Under certification, a read can conflict too, because it deletes the expired keys that it finds.
+            // Under certification, a read can conflict too, because it deletes the expired keys
+            // that it finds.
             (_, Err(CONFLICT)) => self.on_conflict(),
             (Phase::Writing, Ok(Outcome::Transacted(_))) => {
                 self.turns.on_committed();
@@ -278,7 +286,8 @@ impl Lane {
         self.batch.iter_mut().for_each(|job| job.transaction.conflicts += 1);
     }
 
-    /// Returns the jobs that do not read the contended key, or all if that is unknown and their keys differ.
+    /// Returns the jobs that do not read the contended key, or all if that is unknown and their
+    /// keys differ.
     fn split(&mut self) {
         self.attempts = 0;
         if let Some(key) = self.turns.blamed().cloned() {
@@ -322,7 +331,8 @@ impl Lane {
         }
     }
 
-    /// Runs the jobs one after another on the snapshot. If this returns `None`, a new attempt begins.
+    /// Runs the jobs one after another on the snapshot. If this returns `None`, a new attempt
+    /// begins.
     fn run(&mut self, mut snapshot: Snapshot) -> Option<Next> {
         if !self.keeps_time {
             self.time = self.clock.read(&self.batch, |key| snapshot.at(key));
@@ -362,7 +372,8 @@ impl Lane {
                 self.give_back(job, Manner::Slow);
             }
             RunResult::Long(length) => {
-                // The later responses are probably long too, and each attempt would read all their values in vain.
+                // The later responses are probably long too, and each attempt would read all their
+                // values in vain.
                 self.give_back_later(job.ticket, Manner::Batched);
                 self.ended.push((job.ticket, Ended::Postponed(job.transaction, length)));
             }
@@ -385,8 +396,8 @@ impl Lane {
         self.begin(now)
     }
 
-    /// Submits the writes of the batch. Without writes, the responses hold at the snapshot. If a job has run incompletely, the
-    /// whole batch reads and runs again instead.
+    /// Submits the writes of the batch. Without writes, the responses hold at the snapshot. If a
+    /// job has run incompletely, the whole batch reads and runs again instead.
     fn write(&mut self, snapshot: Snapshot) -> Option<Next> {
         if self.responses.len() < self.batch.len() {
             self.responses.clear();
@@ -396,7 +407,8 @@ impl Lane {
         let first = &self.batch.first()?.transaction;
         let (mut writes, mut unchanged) = snapshot.into_update(self.read_at);
         writes.extend(self.turns.release());
-        // A follower's snapshot may lack the client's own writes. Then only the leader can confirm that an update changes nothing.
+        // A follower's snapshot may lack the client's own writes. Then only the leader can confirm
+        // that an update changes nothing.
         let is_stale = !unchanged.is_empty() && self.seen.0 > self.read_at && first.is_repeatable();
         if writes.is_empty() && is_stale {
             writes.push((Reserved::Barrier.key(), None));

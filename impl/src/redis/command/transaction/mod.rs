@@ -1,7 +1,9 @@
-//! Transactions: `EXEC`, scripts, and commands such as `APPEND` that read a key before they write it.
+//! Transactions: `EXEC`, scripts, and commands such as `APPEND` that read a key before they write
+//! it.
 //!
-//! A transaction reads a snapshot, runs on it, and then writes on the condition that nothing it has read has changed. After a
-//! conflict it starts again, unless a key that its client watches has changed. A [`Lane`] takes transactions through these phases.
+//! A transaction reads a snapshot, runs on it, and then writes on the condition that nothing it has
+//! read has changed. After a conflict it starts again, unless a key that its client watches has
+//! changed. A [`Lane`] takes transactions through these phases.
 
 mod clock;
 mod job;
@@ -99,7 +101,8 @@ impl Transaction {
         let mut reads: BTreeSet<_> = commands.iter().flat_map(Queued::reads).collect();
         // A command with such a key is refused when a script calls it.
         reads.retain(|key| key.in_database().is_some() && key.as_bytes().len() <= MAX_KEY);
-        // A reader causes no conflict. In a batch, it would wait for the others' commit, and share their failures.
+        // A reader causes no conflict. In a batch, it would wait for the others' commit, and share
+        // their failures.
         let may_write = commands.iter().any(Queued::may_write);
         let manner = if may_write { Manner::Pipelined } else { Manner::Alone };
         let (watched, needs_time) = (Watched::new(), commands.iter().any(Queued::needs_time));
@@ -134,7 +137,8 @@ impl Transaction {
         self.manner
     }
 
-    /// The transaction's manner on a connection that watches these keys. A watched key that has changed would fail a whole batch.
+    /// The transaction's manner on a connection that watches these keys. A watched key that has
+    /// changed would fail a whole batch.
     pub(crate) fn manner_with(&self, watched: &Watched) -> Manner {
         if self.is_exec && !watched.is_empty() {
             self.manner.max(Manner::Alone)
@@ -163,7 +167,8 @@ impl Transaction {
         task.names().first().filter(|_| task.keys() == 1 && task.is_update() == is_update)
     }
 
-    /// The equivalent compare-and-set loop, if the transaction is a single command that need not end a TTL.
+    /// The equivalent compare-and-set loop, if the transaction is a single command that need not
+    /// end a TTL.
     pub(crate) fn as_task(&self) -> Option<&Task> {
         let ([Queued::Task(task)], false) = (&self.commands[..], self.is_exec) else { return None };
         (!task.replaces() || self.scope.expiry != Expiry::Possible).then_some(task)

@@ -1,7 +1,8 @@
 //! Runs the commands and scripts of one transaction on a snapshot.
 //!
-//! A script may access any key, so the keys to read are not known in advance. The first snapshot has the keys that the script
-//! declares. If the script accesses another key, its run is discarded, and it runs again on a snapshot that includes that key.
+//! A script may access any key, so the keys to read are not known in advance. The first snapshot
+//! has the keys that the script declares. If the script accesses another key, its run is discarded,
+//! and it runs again on a snapshot that includes that key.
 
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
@@ -19,10 +20,12 @@ use crate::redis::command::scripts::Invocation;
 use crate::redis::command::table::{Kind, Local, Meaning, find};
 use crate::redis::lua::{Limits, Stop, Time, Timer};
 
-/// What a script may use on the gateway's own thread, while all other clients wait. One that needs more runs again on another thread.
+/// What a script may use on the gateway's own thread, while all other clients wait. One that needs
+/// more runs again on another thread.
 const INLINE: Limits = Limits { time: Time::Processor(Duration::from_millis(5)), memory: 2 << 20 };
 
-/// The most processor time for a transaction's scripts. The deadline of its command may end it earlier.
+/// The most processor time for a transaction's scripts. The deadline of its command may end it
+/// earlier.
 const TIME: Duration = Duration::from_secs(2);
 
 /// The most memory of one script, in bytes.
@@ -33,7 +36,8 @@ pub(super) enum RunResult {
     Done(Response),
     /// The transaction needs another snapshot.
     Again,
-    /// The transaction needs further keys, and the same time of day, from which it may have computed their names.
+    /// The transaction needs further keys, and the same time of day, from which it may have
+    /// computed their names.
     Incomplete,
     /// The transaction needs a thread.
     Slow,
@@ -106,7 +110,8 @@ fn exceeded(stop: Stop) -> Response {
 }
 
 impl Transaction {
-    /// The length of the values that its commands copy from the snapshot into the response, in bytes. Scripts are not counted.
+    /// The length of the values that its commands copy from the snapshot into the response, in
+    /// bytes. Scripts are not counted.
     fn weight(&self, snapshot: &Snapshot) -> usize {
         let returned = self.commands.iter().flat_map(|command| match command {
             Queued::Task(task) if task.returns_values() => task.names(),
@@ -118,7 +123,8 @@ impl Transaction {
 
     fn responses(&self, snapshot: &mut Snapshot, limits: Limits) -> Result<Response, Stop> {
         let (mut responses, mut length) = (Vec::new(), 0);
-        // The scripts of one `EXEC` share the limit, or else a thousand short ones would stall all other clients.
+        // The scripts of one `EXEC` share the limit, or else a thousand short ones would stall all
+        // other clients.
         let timer = Timer::new(limits.time);
         for command in &self.commands {
             snapshot.tick();
@@ -148,8 +154,9 @@ impl Transaction {
         Ok(responses.pop_if(|_| !self.is_exec).unwrap_or(Response::Array(responses)))
     }
 
-    /// `redis.call`. A command that scripts cannot use here ends the script even under `redis.pcall`: Redis might have executed it,
-    /// so going on without it would give a wrong result.
+    /// `redis.call`. A command that scripts cannot use here ends the script even under
+    /// `redis.pcall`: Redis might have executed it, so going on without it would give a wrong
+    /// result.
     fn call(
         invocation: &Invocation,
         words: Arguments,

@@ -51,7 +51,8 @@ impl Snapshot {
         }
     }
 
-    /// Without a time of day, no absolute deadline passes during the batch. The read has already checked those deadlines.
+    /// Without a time of day, no absolute deadline passes during the batch. The read has already
+    /// checked those deadlines.
     pub(super) fn set_time(&mut self, time: Option<Reading>) {
         self.time = time;
         self.view.set_time_of_day(Timestamp(time.map_or(0, |it| it.microseconds / 1_000)));
@@ -62,8 +63,8 @@ impl Snapshot {
         self.time.iter_mut().for_each(|time| time.microseconds += 1);
     }
 
-    /// Takes over the time of day of a discarded run, so that later transactions see the same time when it is repeated. Returns whether
-    /// there is a time of day.
+    /// Takes over the time of day of a discarded run, so that later transactions see the same time
+    /// when it is repeated. Returns whether there is a time of day.
     pub(super) const fn advance_to(&mut self, discarded: &Self) -> bool {
         self.time = discarded.time;
         self.time.is_some()
@@ -80,7 +81,8 @@ impl Snapshot {
         self.view.at(key)
     }
 
-    /// Executes a command. A key that was not read counts as absent, so that one run finds most of the keys that the script needs.
+    /// Executes a command. A key that was not read counts as absent, so that one run finds most of
+    /// the keys that the script needs.
     pub(super) fn execute(&mut self, task: &Task) -> Result<Response, Stop> {
         for key in task.reads().iter().filter(|key| !self.view.has_written(key)) {
             if self.view.has_found(key) { &mut self.read } else { &mut self.missing }
@@ -109,7 +111,8 @@ impl Snapshot {
         response.map_err(Stop::Refused)
     }
 
-    /// Whether the snapshot has so many writes that those of another transaction might not fit into the same commit.
+    /// Whether the snapshot has so many writes that those of another transaction might not fit into
+    /// the same commit.
     pub(super) fn is_full(&self) -> bool {
         self.view.written() > MOST_KEYS / 16 || self.view.written_bytes() > MAX_VALUE / 8 * 5
     }

@@ -1,8 +1,9 @@
 //! Lets the lanes of different nodes take turns on a key.
 //!
-//! Their batches conflict, and the node nearest to the leader would always win. So a lane that has lost two conflicts claims the *turn*
-//! of the contended key, by writing a reserved key with a short TTL. Other lanes then do not write until that lane has committed.
-//! Turns are only about fairness: the conditions of a commit keep it atomic with or without them.
+//! Their batches conflict, and the node nearest to the leader would always win. So a lane that has
+//! lost two conflicts claims the *turn* of the contended key, by writing a reserved key with a
+//! short TTL. Other lanes then do not write until that lane has committed. Turns are only about
+//! fairness: the conditions of a commit keep it atomic with or without them.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -29,7 +30,8 @@ pub(super) struct Turns {
     popular: Vec<(Key, Key)>,
     /// The values of the popular keys in the last snapshot.
     values: BTreeMap<Key, Option<Value>>,
-    /// The key that delays the batch, if that is known: another lane has its turn, or it differs between the last two snapshots.
+    /// The key that delays the batch, if that is known: another lane has its turn, or it differs
+    /// between the last two snapshots.
     blamed: Option<(Key, Key)>,
     /// The register that the lane has claimed.
     held: Option<Key>,
@@ -55,7 +57,8 @@ impl Turns {
         self.popular.iter().map(|(_, turn)| turn).chain(&self.held).cloned()
     }
 
-    /// Takes a new snapshot into account. Returns whether the batch has to wait for another lane before it writes.
+    /// Takes a new snapshot into account. Returns whether the batch has to wait for another lane
+    /// before it writes.
     pub(super) fn see(&mut self, snapshot: &Snapshot) -> bool {
         let values = self.popular.iter().map(|(key, _)| (key.clone(), snapshot.at(key).cloned()));
         let before = std::mem::replace(&mut self.values, values.collect());
@@ -94,7 +97,8 @@ impl Turns {
         self.held.as_ref().or(contended).cloned()
     }
 
-    /// Handles the answer to a claim. A claim that has failed may have taken effect, so it counts like one that found no holder.
+    /// Handles the answer to a claim. A claim that has failed may have taken effect, so it counts
+    /// like one that found no holder.
     pub(super) fn on_claimed(&mut self, holder: Option<&Value>) {
         let is_mine = holder.is_none() || holder == self.me.as_ref();
         self.held = self.wanted().filter(|_| is_mine);

@@ -1,7 +1,9 @@
-//! Reads every key once the cluster has recovered, and again whenever a TTL must have ended. The reference checks these reads
-//! together with the clients' history, so it detects a lost update or an endless TTL although no client has looked.
+//! Reads every key once the cluster has recovered, and again whenever a TTL must have ended. The
+//! reference checks these reads together with the clients' history, so it detects a lost update or
+//! an endless TTL although no client has looked.
 //!
-//! Recovery repairs an update that too few replicas hold. So if reads are linearizable, they are first tried with each replica cut off.
+//! Recovery repairs an update that too few replicas hold. So if reads are linearizable, they are
+//! first tried with each replica cut off.
 
 use std::collections::BTreeSet;
 
@@ -118,7 +120,8 @@ impl<P: Protocol> Calm<'_, P> {
         self.succeed_anywhere(&barrier()).ok()?;
         recovery(self).ok()?;
         (self.rules.has_recovered)(&self.run.view()).then_some(())?;
-        // Replicas that hold the same data may still have to learn that from each other before they show it.
+        // Replicas that hold the same data may still have to learn that from each other before they
+        // show it.
         self.run.repeat();
         self.run.repeat();
         self.succeed_anywhere(&barrier()).ok()

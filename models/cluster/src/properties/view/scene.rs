@@ -1,5 +1,5 @@
-//! Holds the cluster state that a checked property inspects through a `View`. The state either has the protocol's own types, or is
-//! type-erased and is converted back to those types.
+//! Holds the cluster state that a checked property inspects through a `View`. The state either has
+//! the protocol's own types, or is type-erased and is converted back to those types.
 
 use super::View;
 use crate::erased::{Erased, KeptPlace, Places};
@@ -27,8 +27,8 @@ pub(crate) struct Own<'a, P: Protocol> {
     pub(crate) runs: &'a Runs<P>,
 }
 
-/// The judgements that take steps of the cluster. Properties reach them by pointer: a call would compile the whole cluster
-/// with each protocol's properties.
+/// The judgements that take steps of the cluster. Properties reach them by pointer: a call would
+/// compile the whole cluster with each protocol's properties.
 pub(crate) struct Runs<P: Protocol> {
     pub(super) is_quiescent: fn(&Cluster<P>, &State<P>) -> bool,
     pub(crate) calm: CalmPeriod<P>,
@@ -45,7 +45,8 @@ pub(crate) enum Goal {
     FinalReads(Reference),
 }
 
-/// The items of [`Recovering`](crate::properties::calm::Recovering) as a value, since an erased protocol has them only for some properties.
+/// The items of [`Recovering`](crate::properties::calm::Recovering) as a value, since an erased
+/// protocol has them only for some properties.
 pub(crate) struct Rules<P: Protocol> {
     pub(crate) key: &'static str,
     pub(crate) ticks_per_round: u64,

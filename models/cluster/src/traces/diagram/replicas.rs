@@ -1,4 +1,5 @@
-//! Draws the replicas of one state as SVG. Each replica gets a row, and each of its items, such as a log entry, gets a box.
+//! Draws the replicas of one state as SVG. Each replica gets a row, and each of its items, such as
+//! a log entry, gets a box.
 
 use holdfast_text::escaped;
 
@@ -10,7 +11,8 @@ const LETTER: usize = 7;
 /// The room around a text.
 const PADDING: usize = 14;
 
-/// The elements of the table at the top left, with its width and height. Fields that differ from `before` are marked.
+/// The elements of the table at the top left, with its width and height. Fields that differ from
+/// `before` are marked.
 pub(super) fn draw(frame: &Frame, before: Option<&Frame>) -> (String, usize, usize) {
     let mut out = String::new();
     let baseline = |row: usize| (row + 1) * ROW + 19;

@@ -1,5 +1,6 @@
-//! Draws a narrated trace as a sequence diagram in SVG. Each participant has a lifeline. A message is an arrow with a label above it,
-//! and the resulting state changes appear in a note below the arrow.
+//! Draws a narrated trace as a sequence diagram in SVG. Each participant has a lifeline. A message
+//! is an arrow with a label above it, and the resulting state changes appear in a note below the
+//! arrow.
 
 use crate::{Address, Arrow, Moment, Story};
 use holdfast_text::{escaped, wrap_whole};

@@ -1,6 +1,7 @@
-//! Searches for a valid order of the operations in a very short history. The model checker checks millions of such histories, so
-//! the search avoids allocating memory. A set of operations is a bit mask in one integer. A dead end of the search is remembered
-//! only if many operations were still left to order.
+//! Searches for a valid order of the operations in a very short history. The model checker checks
+//! millions of such histories, so the search avoids allocating memory. A set of operations is a bit
+//! mask in one integer. A dead end of the search is remembered only if many operations were still
+//! left to order.
 
 use std::collections::BTreeSet;
 

@@ -1,11 +1,13 @@
 //! Searches for a single order of all operations that explains the reply that each client received.
 //!
-//! Checking linearizability is NP-complete (Gibbons & Korach 1997). Both searches in this module therefore try orders by
-//! backtracking (Wing & Gong 1993), and remember the search states that have failed (Lowe 2017). A search state consists of the
-//! operations that are already placed in the order, and the resulting values of the registers.
+//! Checking linearizability is NP-complete (Gibbons & Korach 1997). Both searches in this module
+//! therefore try orders by backtracking (Wing & Gong 1993), and remember the search states that
+//! have failed (Lowe 2017). A search state consists of the operations that are already placed in
+//! the order, and the resulting values of the registers.
 //!
-//! One rule makes the searches fast on the histories of real stores: an operation that changes nothing, such as a read, is placed
-//! as soon as its reply matches the registers. Placing it later could never help, because it does not affect any other operation.
+//! One rule makes the searches fast on the histories of real stores: an operation that changes
+//! nothing, such as a read, is placed as soon as its reply matches the registers. Placing it later
+//! could never help, because it does not affect any other operation.
 
 mod few;
 mod many;

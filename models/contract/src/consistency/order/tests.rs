@@ -1,5 +1,5 @@
-//! Compares the two searches for a valid order of operations (for short and for long histories) with a brute-force search over all
-//! permutations, and tests them on long histories.
+//! Compares the two searches for a valid order of operations (for short and for long histories)
+//! with a brute-force search over all permutations, and tests them on long histories.
 
 use proptest::prelude::*;
 

@@ -1,5 +1,5 @@
-//! Tests that the optimised checks give the same verdicts as the *oracles*, which are brute-force implementations of the
-//! definitions.
+//! Tests that the optimised checks give the same verdicts as the *oracles*, which are brute-force
+//! implementations of the definitions.
 
 use proptest::prelude::*;
 

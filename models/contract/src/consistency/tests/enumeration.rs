@@ -1,4 +1,5 @@
-//! Enumerates all small histories that can be built from a given list of operations and their possible outcomes.
+//! Enumerates all small histories that can be built from a given list of operations and their
+//! possible outcomes.
 
 use super::random::ONE_IN;
 use crate::consistency::{History, OperationId};
@@ -95,7 +96,8 @@ pub(crate) fn each_history(letters: &[Letter], bounds: Bounds, visit: &mut dyn F
     events.extend(&History::new(2), visit);
 }
 
-/// The same for every `stride`-th history, or for [a part](ONE_IN) of those. Returns the number of all histories.
+/// The same for every `stride`-th history, or for [a part](ONE_IN) of those. Returns the number of
+/// all histories.
 pub(crate) fn some_histories(
     letters: &[Letter],
     bounds: Bounds,

@@ -1,5 +1,5 @@
-//! Tests how verdicts react when a history is modified. Some modifications must not change any verdict, and others may only turn
-//! a violation into a pass.
+//! Tests how verdicts react when a history is modified. Some modifications must not change any
+//! verdict, and others may only turn a violation into a pass.
 
 use proptest::prelude::*;
 

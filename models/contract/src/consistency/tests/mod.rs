@@ -1,5 +1,5 @@
-//! Tests of the guarantees: which histories each one allows and forbids, which guarantees imply which, and which changes to a
-//! history must not affect a verdict.
+//! Tests of the guarantees: which histories each one allows and forbids, which guarantees imply
+//! which, and which changes to a history must not affect a verdict.
 
 mod enumeration;
 pub(super) mod order_oracle;

@@ -1,5 +1,6 @@
-//! A brute-force implementation of the guarantees that require a total order, to compare the real checks with. It executes every
-//! permutation of the operations on a real store. Its only optimisation is that it never tries the same search state twice.
+//! A brute-force implementation of the guarantees that require a total order, to compare the real
+//! checks with. It executes every permutation of the operations on a real store. Its only
+//! optimisation is that it never tries the same search state twice.
 
 use std::collections::BTreeSet;
 

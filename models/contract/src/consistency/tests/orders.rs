@@ -1,4 +1,5 @@
-//! Example histories for linearizability, sequential consistency, consistent prefixes and causal consistency.
+//! Example histories for linearizability, sequential consistency, consistent prefixes and causal
+//! consistency.
 
 use super::Guarantee::{
     Causal, CausalAcrossNotification, ConsistentPrefix, Linearizable, Sequential,

@@ -1,4 +1,5 @@
-//! Generates random histories from a toy store that serves stale data, drops replies, and sometimes returns wrong values.
+//! Generates random histories from a toy store that serves stale data, drops replies, and sometimes
+//! returns wrong values.
 
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -35,7 +36,8 @@ enum Kind {
 /// The part of the cases that a run takes.
 pub(crate) const ONE_IN: usize = if cfg!(feature = "long-tests") { 1 } else { 11 };
 
-/// So many cases, or [a part](ONE_IN), the same in every run unless `PROPTEST_RNG_SEED` chooses others.
+/// So many cases, or [a part](ONE_IN), the same in every run unless `PROPTEST_RNG_SEED` chooses
+/// others.
 pub(crate) fn cases(cases: u32) -> ProptestConfig {
     let cases = cases.div_ceil(ONE_IN as u32);
     let rng_seed = RngSeed::Fixed(1);

@@ -1,5 +1,6 @@
-//! Generates long histories from two kinds of store. One is linearizable, but leaves some operations unanswered, and can be made
-//! to return one stale read. The other serves reads from followers that lag behind.
+//! Generates long histories from two kinds of store. One is linearizable, but leaves some
+//! operations unanswered, and can be made to return one stale read. The other serves reads from
+//! followers that lag behind.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Example histories for regular and safe registers, for bounded staleness, and for updates that take effect twice.
+//! Example histories for regular and safe registers, for bounded staleness, and for updates that
+//! take effect twice.
 
 use super::Guarantee::{
     self, BoundedStaleness, ConsistentPrefix, ExactlyOnce, Linearizable, Regular, Safe,

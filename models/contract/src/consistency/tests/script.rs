@@ -1,4 +1,5 @@
-//! A text notation in which tests write histories, with one event on each line. A and B are clients.
+//! A text notation in which tests write histories, with one event on each line. A and B are
+//! clients.
 //!
 //! ```text
 //! A: x = 1 -> done        A writes x, and gets the reply at once
@@ -7,9 +8,10 @@
 //! B: -> nothing           B's read returns no value
 //! ```
 //!
-//! The other operations are written `delete x`, `take x -> 1`, `clear`, `x + 1 -> 3` (an addition that returns the sum 3) and
-//! `x nothing => 1 -> changed` (a compare-and-set). Further outcomes are `-> unchanged` and `-> refused`. A transaction that
-//! reads x and y and writes z is written `[x, y, z = 1] -> nothing, 2`.
+//! The other operations are written `delete x`, `take x -> 1`, `clear`, `x + 1 -> 3` (an addition
+//! that returns the sum 3) and `x nothing => 1 -> changed` (a compare-and-set). Further outcomes
+//! are `-> unchanged` and `-> refused`. A transaction that reads x and y and writes z is written
+//! `[x, y, z = 1] -> nothing, 2`.
 
 use crate::consistency::{History, OperationId};
 use crate::vocabulary::{Key, Operation, Outcome, Refusal, Value};

@@ -1,4 +1,5 @@
-//! Tests of the predicates that compare the clients' history with the updates that are still in the store.
+//! Tests of the predicates that compare the clients' history with the updates that are still in the
+//! store.
 
 use super::script::history;
 use crate::consistency::{

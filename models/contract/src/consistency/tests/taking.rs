@@ -1,4 +1,5 @@
-//! Example histories with `Take`, which reads and deletes a key, and with `Clear`, which deletes all keys.
+//! Example histories with `Take`, which reads and deletes a key, and with `Clear`, which deletes
+//! all keys.
 
 use super::Guarantee::{Causal, ExactlyOnce, Linearizable, ReadYourWrites};
 use super::{forbids, permits};

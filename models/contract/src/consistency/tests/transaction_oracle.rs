@@ -1,5 +1,5 @@
-//! A brute-force implementation of the guarantees about transactions, which follows their definitions literally. The real checks
-//! are compared with it.
+//! A brute-force implementation of the guarantees about transactions, which follows their
+//! definitions literally. The real checks are compared with it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -117,8 +117,8 @@ pub(super) fn serializable(history: &History) -> bool {
     })
 }
 
-/// Whether some interleaving of beginnings and commits leads to what each found, and no two that overlap
-/// write the same.
+/// Whether some interleaving of beginnings and commits leads to what each found, and no two that
+/// overlap write the same.
 pub(super) fn snapshot_isolated(history: &History) -> bool {
     choices(history).iter().any(|transactions| {
         let running = BTreeMap::new();
@@ -161,8 +161,8 @@ fn interleaving_exists(
         })
 }
 
-/// Whether some transitive relation without cycles, in which writers to the same register see each other one way, leads to
-/// what each found.
+/// Whether some transitive relation without cycles, in which writers to the same register see each
+/// other one way, leads to what each found.
 pub(super) fn parallel_snapshot_isolated(history: &History) -> bool {
     choices(history).iter().any(|transactions| {
         let count = transactions.len();

@@ -1,4 +1,5 @@
-//! Example histories for the transaction anomalies from the literature, each with the weakest guarantee that forbids it.
+//! Example histories for the transaction anomalies from the literature, each with the weakest
+//! guarantee that forbids it.
 
 use proptest::prelude::*;
 
@@ -26,8 +27,8 @@ const LOST_UPDATE: &str = "
     B: -> nothing
 ";
 
-/// Fekete, O'Neil & O'Neil 2004: a deposit of 20 to y, a withdrawal of 10 from x with a penalty of 1 if the sum was too low, and a
-/// look at both.
+/// Fekete, O'Neil & O'Neil 2004: a deposit of 20 to y, a withdrawal of 10 from x with a penalty of
+/// 1 if the sum was too low, and a look at both.
 const READ_ONLY_ANOMALY: &str = "
     A: [x, y, x = -11]
     B: [y, y = 20] -> nothing
@@ -43,7 +44,8 @@ const LONG_FORK: &str = "
     D: [x, y] -> nothing, 1
 ";
 
-/// A transaction is visible as a whole or not at all: Bailis et al. 2014 call its opposite a fractured read.
+/// A transaction is visible as a whole or not at all: Bailis et al. 2014 call its opposite a
+/// fractured read.
 const FRACTURED_READ: &str = "
     A: [x = 1, y = 1] -> done
     B: [x, y] -> 1, nothing
@@ -249,7 +251,8 @@ fn transactions() -> Vec<Letter> {
     ]
 }
 
-/// Panics if a guarantee judges otherwise than its definition tried out, or something stronger holds alone.
+/// Panics if a guarantee judges otherwise than its definition tried out, or something stronger
+/// holds alone.
 fn assert_agrees(history: &History) {
     let verdicts: Vec<bool> =
         Guarantee::OF_TRANSACTIONS.iter().map(|guarantee| guarantee.holds(history)).collect();

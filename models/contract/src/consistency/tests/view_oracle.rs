@@ -1,5 +1,5 @@
-//! A brute-force implementation of the session guarantees and of causal consistency, to compare the real checks with. It tries
-//! every set and order of updates that a session could have seen.
+//! A brute-force implementation of the session guarantees and of causal consistency, to compare the
+//! real checks with. It tries every set and order of updates that a session could have seen.
 
 use std::collections::BTreeSet;
 

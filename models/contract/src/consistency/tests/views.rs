@@ -1,4 +1,5 @@
-//! Enumerates every view that a session could have had of the updates, by trying all permutations and subsets.
+//! Enumerates every view that a session could have had of the updates, by trying all permutations
+//! and subsets.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,15 +1,15 @@
 //! Checks the isolation guarantees, which restrict what transactions may see of each other.
 //!
-//! Every operation counts as a transaction, even if it involves only one register. These checks ignore sessions and real time.
-//! For example, it is up to the session guarantees to require that a session sees its own earlier writes. Snapshot isolation
-//! therefore means generalized snapshot isolation (Elnikety, Pedone & Zwaenepoel 2005), in which a snapshot may be arbitrarily
-//! old.
+//! Every operation counts as a transaction, even if it involves only one register. These checks
+//! ignore sessions and real time. For example, it is up to the session guarantees to require that a
+//! session sees its own earlier writes. Snapshot isolation therefore means generalized snapshot
+//! isolation (Elnikety, Pedone & Zwaenepoel 2005), in which a snapshot may be arbitrarily old.
 //!
-//! Serializability, snapshot isolation and parallel snapshot isolation are all checked by trying the possible orders of the
-//! writing transactions, so the histories have to be short.
+//! Serializability, snapshot isolation and parallel snapshot isolation are all checked by trying
+//! the possible orders of the writing transactions, so the histories have to be short.
 //!
-//! Guarantees about transactions are checked separately from the other guarantees, because trying all orders of the transactions is too
-//! slow for long histories.
+//! Guarantees about transactions are checked separately from the other guarantees, because trying
+//! all orders of the transactions is too slow for long histories.
 
 mod parallel;
 mod snapshot;
@@ -25,29 +25,30 @@ pub(super) fn is_serializable(facts: &[Fact<'_>]) -> bool {
     commit_order_exists(&transactions(facts), Snapshot::Latest)
 }
 
-/// Transactions are committed one after the other. Each found what some moment before held, and none was committed
-/// since then that writes where it writes (Berenson et al. 1995).
+/// Transactions are committed one after the other. Each found what some moment before held, and
+/// none was committed since then that writes where it writes (Berenson et al. 1995).
 pub(super) fn is_snapshot_isolated(facts: &[Fact<'_>]) -> bool {
     commit_order_exists(&transactions(facts), Snapshot::Earlier)
 }
 
-/// What may be wrong with a history though every transaction sees a snapshot. Each is a name for what lies between
-/// two guarantees.
+/// What may be wrong with a history though every transaction sees a snapshot. Each is a name for
+/// what lies between two guarantees.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Anomaly {
-    /// Two transactions read what the other writes, and neither sees it: snapshot isolation, and the transactions that
-    /// write are not serializable (Berenson et al. 1995, A5B).
+    /// Two transactions read what the other writes, and neither sees it: snapshot isolation, and
+    /// the transactions that write are not serializable (Berenson et al. 1995, A5B).
     WriteSkew,
-    /// Transactions that write are serializable, and one that only reads shows that the others were not
-    /// in that order: snapshot isolation, and not serializable (Fekete, O'Neil & O'Neil 2004).
+    /// Transactions that write are serializable, and one that only reads shows that the others were
+    /// not in that order: snapshot isolation, and not serializable (Fekete, O'Neil & O'Neil 2004).
     ReadOnlyAnomaly,
-    /// Two transactions that do not see each other are seen by two others in different orders: parallel snapshot isolation, and
-    /// not snapshot isolation (Sovran et al. 2011).
+    /// Two transactions that do not see each other are seen by two others in different orders:
+    /// parallel snapshot isolation, and not snapshot isolation (Sovran et al. 2011).
     LongFork,
 }
 
 impl Anomaly {
-    /// The anomaly of `history`. `None` if it is serializable, and also if it is worse than any of these.
+    /// The anomaly of `history`. `None` if it is serializable, and also if it is worse than any of
+    /// these.
     #[must_use]
     pub fn of(history: &History) -> Option<Self> {
         let facts = facts_of(history)?;

@@ -1,13 +1,16 @@
-//! Checks parallel snapshot isolation, which requires an order of the commits for each register, but no single order of all
-//! commits.
+//! Checks parallel snapshot isolation, which requires an order of the commits for each register,
+//! but no single order of all commits.
 //!
-//! A history satisfies parallel snapshot isolation if there is an acyclic and transitive relation "sees" between its transactions,
-//! with two properties. Of any two transactions that write the same register, one sees the other. And each read returns the value
-//! of the register's last writer among the transactions that the reader sees (Sovran et al. 2011; Cerone, Bernardi & Gotsman 2015).
+//! A history satisfies parallel snapshot isolation if there is an acyclic and transitive relation
+//! "sees" between its transactions, with two properties. Of any two transactions that write the
+//! same register, one sees the other. And each read returns the value of the register's last writer
+//! among the transactions that the reader sees (Sovran et al. 2011; Cerone, Bernardi & Gotsman
+//! 2015).
 //!
-//! The check tries each order of every register's writers, and each choice of the writer that a read saw. These choices determine
-//! the smallest possible relation "sees" between the transactions. It then suffices to check that this relation has no cycle, and
-//! that it does not make a reader see a later writer than the chosen one.
+//! The check tries each order of every register's writers, and each choice of the writer that a
+//! read saw. These choices determine the smallest possible relation "sees" between the
+//! transactions. It then suffices to check that this relation has no cycle, and that it does not
+//! make a reader see a later writer than the chosen one.
 
 use super::{Transaction, registers, transactions};
 use crate::consistency::facts::Fact;
@@ -35,16 +38,16 @@ struct Order<'h> {
     contents: Vec<Content<'h>>,
 }
 
-/// A transaction that tells what a register held to which it does not write, and of how many writers it may have seen the
-/// last.
+/// A transaction that tells what a register held to which it does not write, and of how many
+/// writers it may have seen the last.
 struct Reader {
     transaction: usize,
     register: usize,
     choices: Vec<usize>,
 }
 
-/// Tries every order of the writers that are not in `orders` yet, from `register` on. Each writer saw all earlier writers
-/// of the register, and found what they left.
+/// Tries every order of the writers that are not in `orders` yet, from `register` on. Each writer
+/// saw all earlier writers of the register, and found what they left.
 fn orders_exist<'h>(
     transactions: &[&Transaction<'h>],
     orders: &mut [Order<'h>],

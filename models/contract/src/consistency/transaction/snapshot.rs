@@ -13,10 +13,11 @@ pub(super) enum Snapshot {
     Earlier,
 }
 
-/// Whether all settled transactions and some of the others can be committed in some order, each on a snapshot that
-/// holds what it found.
+/// Whether all settled transactions and some of the others can be committed in some order, each on
+/// a snapshot that holds what it found.
 ///
-/// Those that write nothing change nothing for the others: each needs some moment that holds what it found.
+/// Those that write nothing change nothing for the others: each needs some moment that holds what
+/// it found.
 pub(super) fn commit_order_exists(transactions: &[Transaction<'_>], snapshot: Snapshot) -> bool {
     let (updates, readers): (Vec<_>, Vec<_>) =
         transactions.iter().partition(|transaction| transaction.is_update());

@@ -1,7 +1,8 @@
 //! Deserializes the persistent collections one element at a time.
 //!
-//! The deserializers of `im` first reserve memory for as many elements as the encoded length claims. With them, a few bytes of
-//! input could make a node allocate an arbitrary amount of memory.
+//! The deserializers of `im` first reserve memory for as many elements as the encoded length
+//! claims. With them, a few bytes of input could make a node allocate an arbitrary amount of
+//! memory.
 
 use std::fmt;
 use std::marker::PhantomData;

@@ -1,11 +1,12 @@
 //! Avoids false conflicts on keys that do not exist.
 //!
-//! A transaction can require that a key has not changed since some log position. The store keeps no tombstones. So if the key is
-//! absent, and any key was deleted after that position, the store has to assume a conflict.
+//! A transaction can require that a key has not changed since some log position. The store keeps no
+//! tombstones. So if the key is absent, and any key was deleted after that position, the store has
+//! to assume a conflict.
 //!
-//! The leader can avoid such a false conflict while its log still has the entries since the position that the transaction names.
-//! Those entries show whether the key has really changed. If it has not, the leader relaxes the transaction's condition before it
-//! appends the transaction.
+//! The leader can avoid such a false conflict while its log still has the entries since the
+//! position that the transaction names. Those entries show whether the key has really changed. If
+//! it has not, the leader relaxes the transaction's condition before it appends the transaction.
 
 use std::collections::BTreeMap;
 
@@ -14,13 +15,15 @@ use super::flush::flushed;
 use crate::vocabulary::{Command, Executed, Key, Log, LogPosition, Operation};
 
 impl StateMachine {
-    /// Like [`Self::discount_deletions`], but needs no snapshot, and so treats every `Clear` and every flush of the key's database as a conflict.
+    /// Like [`Self::discount_deletions`], but needs no snapshot, and so treats every `Clear` and
+    /// every flush of the key's database as a conflict.
     pub fn discount_other_deletions(&self, log: &Log, operation: &mut Operation) {
         self.discount(log, operation, |_, _| true);
     }
 
-    /// Relaxes the conditions of a transaction that only deletions of other registers would violate. `log` leads from `snapshot`
-    /// to this store, and may go on after it. A `Clear` or a flush does not count for a register that was absent anyway.
+    /// Relaxes the conditions of a transaction that only deletions of other registers would
+    /// violate. `log` leads from `snapshot` to this store, and may go on after it. A `Clear` or a
+    /// flush does not count for a register that was absent anyway.
     pub fn discount_deletions(&self, snapshot: &Self, log: &Log, operation: &mut Operation) {
         let mut earlier = BTreeMap::new();
         self.discount(log, operation, |key, since| {
@@ -34,8 +37,8 @@ impl StateMachine {
         });
     }
 
-    /// Relaxes the conditions on absent keys. After a `Clear` or a flush, it calls `may_have_existed` to learn whether a key could have existed at
-    /// a position.
+    /// Relaxes the conditions on absent keys. After a `Clear` or a flush, it calls
+    /// `may_have_existed` to learn whether a key could have existed at a position.
     fn discount(
         &self,
         log: &Log,

@@ -1,4 +1,5 @@
-//! Empties one Redis database. A transaction asks for this by deleting the database's [`Reserved::Flush`] key.
+//! Empties one Redis database. A transaction asks for this by deleting the database's
+//! [`Reserved::Flush`] key.
 
 use super::StateMachine;
 #[cfg(doc)]

@@ -1,5 +1,6 @@
-//! Leaders record the [cluster time](crate::vocabulary::Clocks) in a reserved key, so that the log replicates it to
-//! all replicas. On request, they also record their time of day, so that scripts at all nodes see one clock.
+//! Leaders record the [cluster time](crate::vocabulary::Clocks) in a reserved key, so that the log
+//! replicates it to all replicas. On request, they also record their time of day, so that scripts
+//! at all nodes see one clock.
 
 use super::StateMachine;
 use super::expiry::from_now;
@@ -7,13 +8,14 @@ use crate::vocabulary::{
     Clocks, Deadline, Key, LogPosition, Operation, Reserved, Timestamp, Value,
 };
 
-/// The longest step back of the time of day that the log hides, in microseconds. Without a limit, one leader whose clock is a year
-/// ahead would stop the logged time for a year.
+/// The longest step back of the time of day that the log hides, in microseconds. Without a limit,
+/// one leader whose clock is a year ahead would stop the logged time for a year.
 const HIDDEN_STEP: i64 = 1_000_000;
 
 impl StateMachine {
-    /// Completes an update that a leader is about to append to the log of this store. It is [stamped](Operation::stamp), and a
-    /// [request for the time of day](Reserved::TimeRequest) in it is answered.
+    /// Completes an update that a leader is about to append to the log of this store. It is
+    /// [stamped](Operation::stamp), and a [request for the time of day](Reserved::TimeRequest) in
+    /// it is answered.
     pub fn stamp(&self, operation: &mut Operation, clocks: Clocks) {
         if let Some(writes) = operation.writes_mut() {
             self.log_time_of_day(writes, clocks);
@@ -55,7 +57,8 @@ impl StateMachine {
         store
     }
 
-    /// Makes the time of day the cluster time, where the cluster time was `lag` ticks behind it. Every key keeps its time of expiry.
+    /// Makes the time of day the cluster time, where the cluster time was `lag` ticks behind it.
+    /// Every key keeps its time of expiry.
     pub fn reset_cluster_time(&mut self, lag: i64) {
         let before = self.clone();
         for (name, _) in before.deadlines_after(None, Timestamp(0)) {
@@ -68,7 +71,8 @@ impl StateMachine {
         self.registers.set(Key::cluster_time(), None);
     }
 
-    /// The store on which to execute an `operation` that reads the cluster time. Returns `None` if this store can be used unchanged.
+    /// The store on which to execute an `operation` that reads the cluster time. Returns `None` if
+    /// this store can be used unchanged.
     #[must_use]
     pub fn shown_to(&self, operation: &Operation, clocks: Clocks) -> Option<Self> {
         operation.reads_cluster_time().then(|| self.showing(clocks))
@@ -86,11 +90,12 @@ impl Operation {
         self.writes().iter().any(|(key, _)| key.is_cluster_time())
     }
 
-    /// Completes an update that a leader is about to append: each TTL in it counts from the leader's cluster time, and that time is
-    /// logged with it.
+    /// Completes an update that a leader is about to append: each TTL in it counts from the
+    /// leader's cluster time, and that time is logged with it.
     ///
-    /// A settled TTL is a pair of writes to its register: the duration, and then the deadline by the clock of the replica that has
-    /// settled it. A leader of an earlier release applies both in order, so the key still gets a deadline.
+    /// A settled TTL is a pair of writes to its register: the duration, and then the deadline by
+    /// the clock of the replica that has settled it. A leader of an earlier release applies both in
+    /// order, so the key still gets a deadline.
     pub fn stamp(&mut self, clocks: Clocks) {
         if let Some(writes) = self.writes_mut() {
             stamp(writes, clocks);

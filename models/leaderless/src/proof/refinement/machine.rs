@@ -1,5 +1,5 @@
-//! Extracts from a step of the real state machine the facts that are needed to translate the step into actions of the proved
-//! abstract protocol.
+//! Extracts from a step of the real state machine the facts that are needed to translate the step
+//! into actions of the proved abstract protocol.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -224,7 +224,8 @@ impl<'a> Step<'a> {
             && (self.is.stage(author).is_some() || is_answered || is_stored)
     }
 
-    /// The register that the coordinator stores for a request. One that is done within the step shows in messages or on disk.
+    /// The register that the coordinator stores for a request. One that is done within the step
+    /// shows in messages or on disk.
     pub(super) fn storing(&self, attempt: Attempt, key: &Key) -> Option<&'a Register> {
         let staged = [self.was, self.is].into_iter().find_map(|it| {
             let Stage::Storing { register, .. } = it.stage(attempt.author)? else { return None };

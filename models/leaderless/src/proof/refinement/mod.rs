@@ -1,9 +1,11 @@
-//! Defines the refinement mapping, which translates a step of the real state machine into actions of the abstract protocol that was
-//! proved correct. The step is valid if the abstract protocol allows these actions.
+//! Defines the refinement mapping, which translates a step of the real state machine into actions
+//! of the abstract protocol that was proved correct. The step is valid if the abstract protocol
+//! allows these actions.
 //!
-//! The abstract protocol has only one key, so a step gets a separate translation (an `Account`) for each key that it touches.
-//! `machine` extracts the facts of a step, and `things` maps its versions, requests and quorums to abstract objects. `relations`
-//! translates states and messages into abstract relations. `required` lists the required actions, which a step must not omit, and
+//! The abstract protocol has only one key, so a step gets a separate translation (an `Account`) for
+//! each key that it touches. `machine` extracts the facts of a step, and `things` maps its
+//! versions, requests and quorums to abstract objects. `relations` translates states and messages
+//! into abstract relations. `required` lists the required actions, which a step must not omit, and
 //! `results` checks the values that requests write and return.
 
 mod machine;
@@ -145,7 +147,8 @@ impl Actions<'_, '_> {
         }
     }
 
-    /// The answers that the coordinator has or hears, if it waits for any. It answers itself when it begins.
+    /// The answers that the coordinator has or hears, if it waits for any. It answers itself when
+    /// it begins.
     fn ask(&mut self, attempt: Attempt) -> Option<Answers> {
         let (step, mut answers) = (self.step, Answers::new());
         if step.begins(attempt.author) {
@@ -191,7 +194,8 @@ impl Actions<'_, '_> {
         things.take("issue", &[request, found, new, value]);
     }
 
-    /// The replicas that have said that they hold `version`. The coordinator stores it if it counts itself.
+    /// The replicas that have said that they hold `version`. The coordinator stores it if it counts
+    /// itself.
     fn holders(
         &mut self,
         attempt: Attempt,

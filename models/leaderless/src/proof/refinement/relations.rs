@@ -1,5 +1,6 @@
-//! Translates states and messages into logical predicates (relations) of the abstract protocol that the theorems are about. These
-//! predicates are the facts that a replica may assume before a step, and those that it asserts after the step.
+//! Translates states and messages into logical predicates (relations) of the abstract protocol that
+//! the theorems are about. These predicates are the facts that a replica may assume before a step,
+//! and those that it asserts after the step.
 
 use holdfast_contract::vocabulary::{Outcome, ReplicaId};
 use holdfast_prove::refinement::{Side, Thing};

@@ -1,5 +1,6 @@
-//! Finds the actions that the abstract protocol requires in response to an input, but that the replica's real step has not taken.
-//! Omitting such an action is correct only if its precondition in the abstract protocol is false.
+//! Finds the actions that the abstract protocol requires in response to an input, but that the
+//! replica's real step has not taken. Omitting such an action is correct only if its precondition
+//! in the abstract protocol is false.
 
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Author, ReplicaId, Version};

@@ -1,5 +1,6 @@
-//! Checks the values that requests write and return. The theorems allow a request to write any value, so this module executes the
-//! operation on the value that the request has found, and compares the results.
+//! Checks the values that requests write and return. The theorems allow a request to write any
+//! value, so this module executes the operation on the value that the request has found, and
+//! compares the results.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +11,8 @@ use holdfast_contract::vocabulary::{Author, Key, Outcome, Refusal, Value};
 
 use crate::{Leaderless, Message, Register, Replica, Stage};
 
-/// Whether each request that has found a register writes and answers what its operation gives on that.
+/// Whether each request that has found a register writes and answers what its operation gives on
+/// that.
 pub(crate) fn are_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
     let Some((was, is)) = step.replicas().filter(|_| !step.protocol.keeps_siblings()) else {
         return Ok(());

@@ -1,5 +1,6 @@
-//! Maps the replicas, versions, requests and quorums of a step to the objects of the abstract protocol. It also states the fixed
-//! relations among them, such as the order of versions. The proofs assume that these relations are right.
+//! Maps the replicas, versions, requests and quorums of a step to the objects of the abstract
+//! protocol. It also states the fixed relations among them, such as the order of versions. The
+//! proofs assume that these relations are right.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -68,7 +69,8 @@ impl<'a> Things<'a> {
         self.account.thing::<Value>(Named::Value(outcome))
     }
 
-    /// A read quorum with the homes among `replicas`. If they are too few, the guard names a home that is missing.
+    /// A read quorum with the homes among `replicas`. If they are too few, the guard names a home
+    /// that is missing.
     pub(super) fn read_quorum(&mut self, replicas: ReplicaSet) -> Thing {
         let policy = self.step.handled.protocol;
         let homes = policy.homes(self.key);

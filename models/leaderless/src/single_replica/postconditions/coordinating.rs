@@ -1,4 +1,5 @@
-//! Defines the postconditions that each step of a coordinator must satisfy in the single-replica check.
+//! Defines the postconditions that each step of a coordinator must satisfy in the single-replica
+//! check.
 
 use holdfast_cluster::demand;
 use holdfast_contract::protocol::Input;
@@ -133,7 +134,8 @@ impl Postconditions<'_> {
         )
     }
 
-    /// A request counts exactly the answers to its present question, and goes on exactly with a quorum of them.
+    /// A request counts exactly the answers to its present question, and goes on exactly with a
+    /// quorum of them.
     fn goes_on(&self, author: Author, pending: &Pending) -> Verdict {
         let (Some(key), Some(question)) = (pending.operation.key(), self.question(author, pending))
         else {

@@ -1,6 +1,7 @@
-//! Defines the postconditions of the single-replica check. That check runs one replica in isolation. The
-//! postconditions test the requirements that the correctness proof leaves out: which replicas get a message, and which answers
-//! count. They also cover all of recovery, hinted handoff, anti-entropy and Paxos.
+//! Defines the postconditions of the single-replica check. That check runs one replica in
+//! isolation. The postconditions test the requirements that the correctness proof leaves out: which
+//! replicas get a message, and which answers count. They also cover all of recovery, hinted
+//! handoff, anti-entropy and Paxos.
 
 mod coordinating;
 mod recovering;

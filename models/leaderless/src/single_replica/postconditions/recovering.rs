@@ -1,4 +1,5 @@
-//! Defines the postconditions for a recovering replica, and for the replicas that it copies data from.
+//! Defines the postconditions for a recovering replica, and for the replicas that it copies data
+//! from.
 
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;

@@ -1,4 +1,5 @@
-//! Defines the postconditions for a replica that stores a key, and for a fallback replica that keeps hints.
+//! Defines the postconditions for a replica that stores a key, and for a fallback replica that
+//! keeps hints.
 
 use std::mem::discriminant;
 
@@ -122,7 +123,8 @@ impl Postconditions<'_> {
         }
     }
 
-    /// Whether it has the cells of its register and of `heard` that the other does not replace, and no others.
+    /// Whether it has the cells of its register and of `heard` that the other does not replace, and
+    /// no others.
     pub(super) fn holds(&self, key: &Key, heard: &Register) -> Verdict {
         let (was, policy) = (held(self.was, key), self.policy);
         let mut cells: Vec<&Cell> = was.cells.iter().chain(&heard.cells).collect();

@@ -1,4 +1,5 @@
-//! Describes messages, timeouts and changes of state in words, for the model checker's traces and sequence diagrams.
+//! Describes messages, timeouts and changes of state in words, for the model checker's traces and
+//! sequence diagrams.
 
 use super::predicates::{leads_to, memories};
 use super::properties::{
@@ -112,7 +113,8 @@ impl Narrate for Certification {
     }
 }
 
-/// Transactions that readers see decided in `after` and not in `before`, and the registers that changed.
+/// Transactions that readers see decided in `after` and not in `before`, and the registers that
+/// changed.
 fn decided(before: &StateMachine, after: &StateMachine) -> Vec<String> {
     let difference = before.difference(after);
     let clients = difference.clients.into_iter().filter_map(|(client, last)| {

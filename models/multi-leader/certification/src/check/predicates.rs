@@ -1,4 +1,5 @@
-//! Helper predicates over the replicas' states, from which the checked properties and reachability checks are built.
+//! Helper predicates over the replicas' states, from which the checked properties and reachability
+//! checks are built.
 
 use crate::{Certification, Replica};
 use holdfast_cluster::View;
@@ -28,7 +29,8 @@ pub(crate) fn is_kept(view: &Moment<'_>, id: ReplicaId, replica: &Replica) -> bo
     })
 }
 
-/// Whether a running replica still has a request: waiting to be executed, or executed and to be submitted.
+/// Whether a running replica still has a request: waiting to be executed, or executed and to be
+/// submitted.
 pub(crate) fn is_in_hand(view: &Moment<'_>, id: OperationId) -> bool {
     let author = Author { client: id.client(), request: id.request() };
     view.running().any(|(_, replica)| {
@@ -77,7 +79,8 @@ pub(crate) fn decisions(durable: &Durable) -> Vec<Decision<'_>> {
     decided.collect()
 }
 
-/// Whether two replicas have decided alike about each transaction that both have applied and still have in their logs.
+/// Whether two replicas have decided alike about each transaction that both have applied and still
+/// have in their logs.
 pub(crate) fn decide_alike(one: &Replica, other: &Replica) -> bool {
     let Some(copies) = one.copy().zip(other.copy()) else { return true };
     let [these, those] = <[_; 2]>::from(copies).map(|copy| {
@@ -92,7 +95,8 @@ pub(crate) fn decide_alike(one: &Replica, other: &Replica) -> bool {
     })
 }
 
-/// Whether a transaction commits although another one wrote `key` after the snapshot `since` and before it.
+/// Whether a transaction commits although another one wrote `key` after the snapshot `since` and
+/// before it.
 pub(crate) fn misses(
     decisions: &[Decision<'_>],
     later: &Decision<'_>,

@@ -1,5 +1,5 @@
-//! The invariants and liveness properties that the model checker checks for transactions. The properties of the log itself are in
-//! [`holdfast_single_leader::properties`].
+//! The invariants and liveness properties that the model checker checks for transactions. The
+//! properties of the log itself are in [`holdfast_single_leader::properties`].
 
 use super::predicates::{
     decide_alike, decisions, is_in_hand, is_kept, leads_to, memories, misses, stores,
@@ -14,7 +14,8 @@ common_properties! { for Certification;
     ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY KEYS_LAST_THEIR_TTL QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
-/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the
+/// theorem.
 pub const STEPS_ARE_PROVED: Property<Certification> = Property {
     name: "steps-are-proved",
     ..Property::refinement(|view| view.every_step(Certification::proof_allows))
@@ -33,7 +34,8 @@ properties! { for Certification;
         })
     });
 
-    /// Every set of replicas that can now elect a leader includes one that holds each acknowledged write.
+    /// Every set of replicas that can now elect a leader includes one that holds each acknowledged
+    /// write.
     pub const QUORUMS_INTERSECT = invariant("quorums-intersect", |view| {
         holdfast_single_leader::properties::quorums_intersect(&view.protocol().log, view, |it| &it.log)
     });
@@ -49,7 +51,8 @@ properties! { for Certification;
         })
     });
 
-    /// A transaction commits only if no transaction in the log has changed a key that it requires unchanged.
+    /// A transaction commits only if no transaction in the log has changed a key that it requires
+    /// unchanged.
     pub const WATCHED_REGISTERS_ARE_UNCHANGED = invariant(
         "watched-registers-are-unchanged",
         |view| {
@@ -108,12 +111,14 @@ properties! { for Certification;
         !view.clients_are_done() || is_counted() || !view.is_quiescent()
     });
 
-    /// Where snapshot isolation holds, no two committed transactions each read a key that the other writes, and miss that write.
+    /// Where snapshot isolation holds, no two committed transactions each read a key that the other
+    /// writes, and miss that write.
     pub const NO_WRITE_SKEW = invariant("no-write-skew", |view| {
         Anomaly::of(view.history()) != Some(Anomaly::WriteSkew)
     });
 
-    /// Where snapshot isolation holds, no read-only transaction sees a state that no serial order of the writing transactions explains.
+    /// Where snapshot isolation holds, no read-only transaction sees a state that no serial order
+    /// of the writing transactions explains.
     pub const NO_READ_ONLY_ANOMALY = invariant("no-read-only-anomaly", |view| {
         Anomaly::of(view.history()) != Some(Anomaly::ReadOnlyAnomaly)
     });

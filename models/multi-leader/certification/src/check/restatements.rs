@@ -1,5 +1,5 @@
-//! Lists the properties that only restate how this protocol works, and are not guarantees to clients. A correct change to the
-//! protocol may violate them. See `Narrate::RESTATEMENTS`.
+//! Lists the properties that only restate how this protocol works, and are not guarantees to
+//! clients. A correct change to the protocol may violate them. See `Narrate::RESTATEMENTS`.
 
 use super::properties;
 use crate::Certification;

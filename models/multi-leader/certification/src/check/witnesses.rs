@@ -1,5 +1,6 @@
-//! Defines the reachability checks (*witnesses*), which are events that a scenario must be able to reach. They show that the
-//! scenario's properties do not hold merely because nothing interesting happens.
+//! Defines the reachability checks (*witnesses*), which are events that a scenario must be able to
+//! reach. They show that the scenario's properties do not hold merely because nothing interesting
+//! happens.
 
 use super::predicates::memories;
 use crate::Certification;

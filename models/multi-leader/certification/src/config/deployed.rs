@@ -1,5 +1,6 @@
-//! The configuration of nodes that run certification. Their log has the same defaults as single-leader nodes. Nodes reject log
-//! settings that are unsafe for transactions. For example, a transaction must not read an entry that a new leader may truncate.
+//! The configuration of nodes that run certification. Their log has the same defaults as
+//! single-leader nodes. Nodes reject log settings that are unsafe for transactions. For example, a
+//! transaction must not read an entry that a new leader may truncate.
 
 use crate::{Certification, SnapshotRule};
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};

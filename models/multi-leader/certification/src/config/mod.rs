@@ -1,4 +1,5 @@
-//! The protocol's configuration: its policies, their names on command lines and in cluster files, and the defaults of nodes.
+//! The protocol's configuration: its policies, their names on command lines and in cluster files,
+//! and the defaults of nodes.
 
 pub(crate) mod policy;
 pub mod spelling;

@@ -1,4 +1,5 @@
-//! The names of the settings of certification and of its log, as they appear on command lines, in cluster files and in reports.
+//! The names of the settings of certification and of its log, as they appear on command lines, in
+//! cluster files and in reports.
 
 use crate::Certification;
 use holdfast_contract::settings;
@@ -10,9 +11,11 @@ impl Configured for Certification {
         let own = settings![
             /// The number of replicas.
             log.replicas: "replicas <N>" in 1..=16,
-            /// Which of a transaction's keys are checked for conflicts with concurrent transactions.
+            /// Which of a transaction's keys are checked for conflicts with concurrent
+            /// transactions.
             certificate: "certificate <WHAT>",
-            /// Which snapshot a transaction reads: the replica's local state, or a state that includes every acknowledged write.
+            /// Which snapshot a transaction reads: the replica's local state, or a state that
+            /// includes every acknowledged write.
             snapshot: "snapshot <RULE>",
         ];
         let of_log = SingleLeader::policies_of_a_log().into_iter();

@@ -1,18 +1,19 @@
-//! Decides which requests a node accepts. Scenarios of the model checker can bypass this check, to show what would go wrong
-//! without it.
+//! Decides which requests a node accepts. Scenarios of the model checker can bypass this check, to
+//! show what would go wrong without it.
 
 use holdfast_contract::vocabulary::{Operation, Request, Timed};
 
 use crate::Certification;
 
 impl Certification {
-    /// Whether the protocol supports `request`. A node refuses all other requests before they reach its replica.
+    /// Whether the protocol supports `request`. A node refuses all other requests before they reach
+    /// its replica.
     ///
     /// # Core rule 1.4: Before the rule of any request
-    /// 1. Refuse the request with `Unsupported` if its options (`terms`) ask for a quorum, or carry a causal context that is not
-    ///    empty.
-    /// 2. Refuse the request with `Unsupported` if its operation is `Clear`, `Edit`, `AddReplica`, `RemoveReplica` or `Certify`,
-    ///    or is a `Custom` operation other than a `Timed` update.
+    /// 1. Refuse the request with `Unsupported` if its options (`terms`) ask for a quorum, or carry
+    ///    a causal context that is not empty.
+    /// 2. Refuse the request with `Unsupported` if its operation is `Clear`, `Edit`, `AddReplica`,
+    ///    `RemoveReplica` or `Certify`, or is a `Custom` operation other than a `Timed` update.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let is_possible = match &request.operation {
@@ -24,9 +25,10 @@ impl Certification {
             | Operation::Take { .. }
             | Operation::Transact { .. } => true,
             Operation::Custom(_) => Timed::of(&request.operation).is_some(),
-            // These operations are unsupported. `Clear` cannot list the keys that it writes, because other replicas may be creating
-            // keys concurrently. A key holds a plain value rather than a set or a text. The members are fixed by the cluster file.
-            // Only replicas may submit `Certify`.
+            // These operations are unsupported. `Clear` cannot list the keys that it writes,
+            // because other replicas may be creating keys concurrently. A key holds a plain value
+            // rather than a set or a text. The members are fixed by the cluster file. Only replicas
+            // may submit `Certify`.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::AddReplica(_)

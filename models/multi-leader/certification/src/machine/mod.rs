@@ -1,5 +1,5 @@
-//! The protocol's state machine: a replica's state, its messages, and a handler for each input. A node needs only this module and
-//! the configuration.
+//! The protocol's state machine: a replica's state, its messages, and a handler for each input. A
+//! node needs only this module and the configuration.
 
 pub(crate) mod state;
 pub(crate) mod message;

@@ -1,6 +1,6 @@
-//! Passes requests to the log, and handles its replies. There are two kinds of request: an executed transaction that is to be
-//! appended, and a read barrier, which asks for a log position that covers every write acknowledged to a client (like Raft's read
-//! index).
+//! Passes requests to the log, and handles its replies. There are two kinds of request: an executed
+//! transaction that is to be appended, and a read barrier, which asks for a log position that
+//! covers every write acknowledged to a client (like Raft's read index).
 
 use super::step::Turn;
 use crate::{Message, SnapshotRule, Timer};
@@ -10,20 +10,22 @@ use holdfast_contract::vocabulary::{
 };
 
 impl Turn<'_> {
-    /// Sends a message to the replica that this replica believes to be the leader. If no leader is known, or the belief is wrong,
-    /// the message is lost, and the `Repeat` timer sends it again.
+    /// Sends a message to the replica that this replica believes to be the leader. If no leader is
+    /// known, or the belief is wrong, the message is lost, and the `Repeat` timer sends it again.
     pub(crate) fn send_to_leader(&mut self, message: Message) {
         if let Some(leader) = self.replica.copy().and_then(|copy| copy.leader) {
             self.send(leader, message);
         }
     }
 
-    /// Resends the messages that the leader may not have received, for example because the leader has changed.
+    /// Resends the messages that the leader may not have received, for example because the leader
+    /// has changed.
     ///
     /// # Core rule 2.6: On timer `Repeat`
-    /// 1. If a leader is known, resend `Submit` to it for the transactions in `pending`, in order, up to a limit of `batch`
-    ///    transactions. With the setting `snapshot barrier`, also resend `End` for the requests in `asked` whose `end` is still
-    ///    unknown, in order and with the same limit. Arm the timer again.
+    /// 1. If a leader is known, resend `Submit` to it for the transactions in `pending`, in order,
+    ///    up to a limit of `batch` transactions. With the setting `snapshot barrier`, also resend
+    ///    `End` for the requests in `asked` whose `end` is still unknown, in order and with the
+    ///    same limit. Arm the timer again.
     pub(crate) fn on_repeat(&mut self) {
         let at_once = usize::from(self.policy.log.batch);
         let pending = self.replica.pending.iter().take(at_once);
@@ -37,25 +39,27 @@ impl Turn<'_> {
         self.effects.arm.push(Timer::Repeat);
     }
 
-    /// Passes a submitted transaction to the log. No checks are needed here, because the log detects duplicates, and refuses the
-    /// request if this replica is not the leader.
+    /// Passes a submitted transaction to the log. No checks are needed here, because the log
+    /// detects duplicates, and refuses the request if this replica is not the leader.
     ///
     /// # Core rule 2.4: On message `Submit`
-    /// 1. Pass the transaction to the log as a `Certify` request, with the original client's id and request number. The log
-    ///    accepts this request, although it refuses a `Certify` that comes directly from a client. Every replica certifies the
-    ///    transaction when it applies the entry. The outcome is `Conflict` if a key in `compared` was written after the
+    /// 1. Pass the transaction to the log as a `Certify` request, with the original client's id and
+    ///    request number. The log accepts this request, although it refuses a `Certify` that comes
+    ///    directly from a client. Every replica certifies the transaction when it applies the
+    ///    entry. The outcome is `Conflict` if a key in `compared` was written after the
     ///    transaction's `snapshot`, or if one of its conditions fails.
     pub(crate) fn on_submit(&mut self, author: Author, executed: Executed) {
         self.ask_log(author, Operation::Certify(Box::new(executed)));
     }
 
-    /// Handles a read barrier, which is like Raft's read index. The leader passes an empty read to the log, to learn a log position
-    /// that covers every acknowledged write.
+    /// Handles a read barrier, which is like Raft's read index. The leader passes an empty read to
+    /// the log, to learn a log position that covers every acknowledged write.
     ///
     /// # Rule 3.1: On message `End`
-    /// 1. Record in `ends` that the sender waits for this request's read barrier, and remove the same client's earlier requests
-    ///    from `ends`. Pass the log a `Transact` without any keys, with the original client's id and request number. The log
-    ///    treats it as a read, and replies with a token, which is the log position that the sender's snapshot must reach.
+    /// 1. Record in `ends` that the sender waits for this request's read barrier, and remove the
+    ///    same client's earlier requests from `ends`. Pass the log a `Transact` without any keys,
+    ///    with the original client's id and request number. The log treats it as a read, and
+    ///    replies with a token, which is the log position that the sender's snapshot must reach.
     pub(crate) fn on_end(&mut self, from: ReplicaId, author: Author) {
         let is_later = |other: &Author| other.client != author.client || *other >= author;
         self.replica.ends.retain(|other, _| is_later(other));
@@ -73,13 +77,14 @@ impl Turn<'_> {
         self.step_log(Input::Request { from: client, request });
     }
 
-    /// Handles a reply that the log addresses to a client. Only replies to read barriers are used. A client gets the outcome of
-    /// an update from the replica that it contacted, once that replica has applied the entry.
+    /// Handles a reply that the log addresses to a client. Only replies to read barriers are used.
+    /// A client gets the outcome of an update from the replica that it contacted, once that replica
+    /// has applied the entry.
     ///
     /// # Core rule 2.5: When the log replies to a request
-    /// 1. Never pass the log's reply on to the client. If the request is in `ends`, remove it from there. Then, unless the reply
-    ///    is a refusal, send the reply's token in `EndsAt` to each replica that was waiting for the barrier. Drop any other
-    ///    reply.
+    /// 1. Never pass the log's reply on to the client. If the request is in `ends`, remove it from
+    ///    there. Then, unless the reply is a refusal, send the reply's token in `EndsAt` to each
+    ///    replica that was waiting for the barrier. Drop any other reply.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
         let Some(asking) = self.replica.ends.remove(&author) else { return };

@@ -1,5 +1,6 @@
-//! The life cycle of a client's request at the replica that receives it. The request waits until the replica has applied enough of
-//! the log, is then executed, and is answered once its log entry has been committed and checked for conflicts.
+//! The life cycle of a client's request at the replica that receives it. The request waits until
+//! the replica has applied enough of the log, is then executed, and is answered once its log entry
+//! has been committed and checked for conflicts.
 
 use std::ops::RangeInclusive;
 
@@ -12,17 +13,20 @@ use holdfast_contract::vocabulary::{
 use holdfast_single_leader::{self as single_leader, Participant};
 
 impl Turn<'_> {
-    /// Queues a client's request. `settle` executes the request as soon as this replica has applied enough of the log.
+    /// Queues a client's request. `settle` executes the request as soon as this replica has applied
+    /// enough of the log.
     ///
     /// # Core rule 2.1: On request
-    /// 1. Drop the request if it, or a later request of the same client, is already in `asked` or `pending`. Otherwise remove the
-    ///    client's earlier requests from both tables, because the client no longer waits for them.
+    /// 1. Drop the request if it, or a later request of the same client, is already in `asked` or
+    ///    `pending`. Otherwise remove the client's earlier requests from both tables, because the
+    ///    client no longer waits for them.
     /// 2. Add the request to `asked`, with its token as `seen`.
     ///
     /// # Other settings
-    /// - `snapshot barrier`: when a request arrives (rule 2.1), the replica also sends the leader a read barrier (`End`), like
-    ///   Raft's read index. The log position in the answer is stored as the request's `end`. The request is executed (rule 2.2)
-    ///   only once `exposed` has also reached that position. So the request sees every write that was acknowledged before it
+    /// - `snapshot barrier`: when a request arrives (rule 2.1), the replica also sends the leader a
+    ///   read barrier (`End`), like Raft's read index. The log position in the answer is stored as
+    ///   the request's `end`. The request is executed (rule 2.2) only once `exposed` has also
+    ///   reached that position. So the request sees every write that was acknowledged before it
     ///   arrived.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let Request { id, token, operation, .. } = request;
@@ -39,7 +43,8 @@ impl Turn<'_> {
         self.ask_for_end(author);
     }
 
-    /// The reason to refuse `operation`, if this protocol does not support it or this replica has no store to execute it on.
+    /// The reason to refuse `operation`, if this protocol does not support it or this replica has
+    /// no store to execute it on.
     fn refusal(&self, operation: &Operation) -> Option<Refusal> {
         if self.replica.copy().is_none() {
             let Participant::Controller(controller) = &self.replica.log else {
@@ -56,8 +61,9 @@ impl Turn<'_> {
             | Operation::Take { .. }
             | Operation::Transact { .. } => None,
             Operation::Custom(_) if Timed::of(operation).is_some() => None,
-            // `Clear` cannot list the keys that it writes, because other replicas may be creating keys concurrently. A key holds
-            // a plain value rather than a set or a text. Only replicas may submit `Certify`.
+            // `Clear` cannot list the keys that it writes, because other replicas may be creating
+            // keys concurrently. A key holds a plain value rather than a set or a text. Only
+            // replicas may submit `Certify`.
             Operation::Clear
             | Operation::Edit { .. }
             | Operation::Certify(_)
@@ -77,8 +83,9 @@ impl Turn<'_> {
         pending.max(asked.map(|(author, _)| author.request))
     }
 
-    /// Discards the client's requests that are older than the request that `author` identifies, because the client no longer waits
-    /// for them. They are not resent, but a transaction that was already submitted may still reach the log.
+    /// Discards the client's requests that are older than the request that `author` identifies,
+    /// because the client no longer waits for them. They are not resent, but a transaction that was
+    /// already submitted may still reach the log.
     fn give_up_before(&mut self, author: Author) {
         let Some(last) = author.request.0.checked_sub(1) else { return };
         let earlier = || of(author.client, RequestId(last));
@@ -92,8 +99,9 @@ impl Turn<'_> {
         }
     }
 
-    /// If a read barrier is configured, asks the leader for a log position that covers every write acknowledged to a client. The
-    /// request then waits until this replica has applied the log that far, so that its snapshot includes those writes.
+    /// If a read barrier is configured, asks the leader for a log position that covers every write
+    /// acknowledged to a client. The request then waits until this replica has applied the log that
+    /// far, so that its snapshot includes those writes.
     pub(crate) fn ask_for_end(&mut self, author: Author) {
         match self.policy.snapshot {
             SnapshotRule::Local => {}
@@ -101,10 +109,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Records the leader's answer to a read barrier: the log position that the request's snapshot has to include.
+    /// Records the leader's answer to a read barrier: the log position that the request's snapshot
+    /// has to include.
     ///
     /// # Rule 3.2: On message `EndsAt`
-    /// 1. If the request is still in `asked` and has no `end` yet, set `end` to the position in the message.
+    /// 1. If the request is still in `asked` and has no `end` yet, set `end` to the position in the
+    ///    message.
     pub(crate) fn on_ends_at(&mut self, author: Author, position: LogPosition) {
         if let Some(asked) = self.replica.asked.get_mut(&author) {
             asked.end.get_or_insert(position);
@@ -112,17 +122,19 @@ impl Turn<'_> {
         // ignored otherwise: the request is no longer waiting to be executed.
     }
 
-    /// Answers the requests whose log entries are committed and applied, and executes the waiting requests for which this replica
-    /// has applied enough of the log.
+    /// Answers the requests whose log entries are committed and applied, and executes the waiting
+    /// requests for which this replica has applied enough of the log.
     ///
     /// # Core rule 2.2: After every input, and after each message that the replica sends to itself
-    /// 1. Look up each request of `pending` and `asked` in the client table of `exposed`. If the table has the request, and the
-    ///    request's log entry is committed, answer the client with the recorded outcome and token, and remove the request. If the
-    ///    table has a later request of the same client, remove the request without an answer. A read in `asked` whose recorded
-    ///    outcome is `Behind` counts as not in the table, because its entry has only deleted expired keys.
-    /// 2. For each request in `asked` that is not in the client table, check whether `exposed` has reached the position `seen`.
-    ///    If so, remove the request from `asked`, and *execute* it. This wait ensures that a client never reads an older state
-    ///    than it has already seen.
+    /// 1. Look up each request of `pending` and `asked` in the client table of `exposed`. If the
+    ///    table has the request, and the request's log entry is committed, answer the client with
+    ///    the recorded outcome and token, and remove the request. If the table has a later request
+    ///    of the same client, remove the request without an answer. A read in `asked` whose
+    ///    recorded outcome is `Behind` counts as not in the table, because its entry has only
+    ///    deleted expired keys.
+    /// 2. For each request in `asked` that is not in the client table, check whether `exposed` has
+    ///    reached the position `seen`. If so, remove the request from `asked`, and *execute* it.
+    ///    This wait ensures that a client never reads an older state than it has already seen.
     pub(crate) fn settle(&mut self) {
         let Some(copy) = self.replica.copy() else { return };
         let Replica { asked, pending, .. } = &*self.replica;
@@ -144,8 +156,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this replica has already applied this request, or a later one of the same client. Such a request is a retry, and
-    /// must not be executed again.
+    /// Whether this replica has already applied this request, or a later one of the same client.
+    /// Such a request is a retry, and must not be executed again.
     fn is_recognised(&self, copy: &single_leader::Replica, author: Author) -> bool {
         let last = copy.exposed.answered(author.client);
         let is_read =
@@ -155,8 +167,9 @@ impl Turn<'_> {
             && !(copy.exposed.has_deferred(author) && is_read())
     }
 
-    /// Whether this replica has applied the log far enough to execute a request: up to the position that the client has seen (its
-    /// session token), and up to the position of the read barrier if one is configured.
+    /// Whether this replica has applied the log far enough to execute a request: up to the position
+    /// that the client has seen (its session token), and up to the position of the read barrier if
+    /// one is configured.
     fn has_applied_enough(&self, copy: &single_leader::Replica, asked: &Asked) -> bool {
         let applied = copy.exposed.applied.position;
         let end = match self.policy.snapshot {
@@ -166,7 +179,8 @@ impl Turn<'_> {
         asked.seen <= applied && end.is_some_and(|end| end <= applied)
     }
 
-    /// Sends a client the outcome of its request, if the request's log entry is committed and this replica has applied it.
+    /// Sends a client the outcome of its request, if the request's log entry is committed and this
+    /// replica has applied it.
     fn answer(&mut self, author: Author) {
         let Some(copy) = self.replica.copy() else { return };
         let Some(last) = copy.exposed.answered(author.client) else { return };
@@ -174,7 +188,8 @@ impl Turn<'_> {
         if last.request < author.request || last.request == author.request && !is_due {
             return;
         }
-        // If the client table has a later request, the client no longer waits for this one, so no reply is sent.
+        // If the client table has a later request, the client no longer waits for this one, so no
+        // reply is sent.
         let answer = (last.request == author.request).then(|| (last.outcome.clone(), last.token));
         self.replica.asked.remove(&author);
         self.replica.pending.remove(&author);
@@ -184,7 +199,8 @@ impl Turn<'_> {
     }
 }
 
-/// The range of map keys that covers the requests of `client`, up to and including the number `last`.
+/// The range of map keys that covers the requests of `client`, up to and including the number
+/// `last`.
 fn of(client: ClientId, last: RequestId) -> RangeInclusive<Author> {
     Author { client, request: RequestId(0) }..=Author { client, request: last }
 }

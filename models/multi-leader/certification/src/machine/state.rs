@@ -12,12 +12,14 @@ use holdfast_single_leader::{self as single_leader, Participant, Role};
 pub struct Replica {
     /// This replica's state in the single-leader protocol that replicates the log.
     pub log: Participant,
-    /// The requests that have not been executed, because this replica has not applied enough of the log, or because they are
-    /// retries whose earlier attempt is not committed yet.
+    /// The requests that have not been executed, because this replica has not applied enough of the
+    /// log, or because they are retries whose earlier attempt is not committed yet.
     pub asked: BTreeMap<Author, Asked>,
-    /// The transactions that this replica has executed and submitted to the log, and whose clients still wait for the outcome.
+    /// The transactions that this replica has executed and submitted to the log, and whose clients
+    /// still wait for the outcome.
     pub pending: BTreeMap<Author, Executed>,
-    /// For each request with a read barrier, the replicas that wait for this leader to answer with a log position (`EndsAt`).
+    /// For each request with a read barrier, the replicas that wait for this leader to answer with
+    /// a log position (`EndsAt`).
     pub ends: BTreeMap<Author, ReplicaSet>,
 }
 
@@ -26,10 +28,11 @@ pub struct Replica {
 pub struct Asked {
     /// The operation that the client has requested.
     pub operation: Operation,
-    /// The log position that the client's session has already seen. The request's snapshot must not be older.
+    /// The log position that the client's session has already seen. The request's snapshot must not
+    /// be older.
     pub seen: LogPosition,
-    /// The position of the read barrier, which covers all writes that were acknowledged when the request arrived. It is `None`
-    /// until a leader has answered.
+    /// The position of the read barrier, which covers all writes that were acknowledged when the
+    /// request arrived. It is `None` until a leader has answered.
     pub end: Option<LogPosition>,
 }
 
@@ -44,8 +47,8 @@ pub enum Timer {
 }
 
 impl Replica {
-    /// This replica's copy of the log and of the store. It is `None` for a participant that stores no data, such as the
-    /// controller that appoints leaders.
+    /// This replica's copy of the log and of the store. It is `None` for a participant that stores
+    /// no data, such as the controller that appoints leaders.
     #[must_use]
     pub fn copy(&self) -> Option<&single_leader::Replica> {
         match &self.log {

@@ -1,5 +1,5 @@
-//! The entry points of the state machine. This module starts a replica, passes each input to its handler, and connects the
-//! replica to the single-leader protocol that replicates the log.
+//! The entry points of the state machine. This module starts a replica, passes each input to its
+//! handler, and connects the replica to the single-leader protocol that replicates the log.
 
 use std::collections::VecDeque;
 
@@ -26,7 +26,8 @@ impl Protocol for Certification {
         }
     }
 
-    /// Starts a replica from the log's durable state. Requests in progress are kept only in memory, so it starts with none.
+    /// Starts a replica from the log's durable state. Requests in progress are kept only in memory,
+    /// so it starts with none.
     ///
     /// # Core rule 1.1: On start
     /// 1. Start the replicated log, as the single-leader specification describes. Arm `Repeat`.
@@ -63,7 +64,8 @@ impl Protocol for Certification {
     fn is_obsolete(&self, message: &Message, from: ReplicaId, receiver: &Replica) -> bool {
         match message {
             Message::Log(message) => self.log.is_obsolete(message, from, &receiver.log),
-            // Treating a message as not obsolete is always correct, so a new kind of message needs no arm here.
+            // Treating a message as not obsolete is always correct, so a new kind of message needs
+            // no arm here.
             _ => false,
         }
     }
@@ -91,15 +93,16 @@ impl Protocol for Certification {
     }
 }
 
-/// The context in which a replica handles one input: its configuration, its state, and the effects collected so far.
+/// The context in which a replica handles one input: its configuration, its state, and the effects
+/// collected so far.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Certification,
     pub(crate) me: ReplicaId,
     pub(crate) now: Readings,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<Certification>,
-    /// The messages that the replica has sent to itself. They bypass the network, and are handled before the replica finishes with
-    /// the current input.
+    /// The messages that the replica has sent to itself. They bypass the network, and are handled
+    /// before the replica finishes with the current input.
     own: VecDeque<Message>,
 }
 
@@ -131,8 +134,9 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Whether a message has a valid sender. Any other member of the cluster is valid. This replica itself is valid only for a
-    /// `Log` message, because the log learns through a message to itself that the disk has finished a sync.
+    /// Whether a message has a valid sender. Any other member of the cluster is valid. This replica
+    /// itself is valid only for a `Log` message, because the log learns through a message to itself
+    /// that the disk has finished a sync.
     fn is_heard(&self, from: ReplicaId, message: &Message) -> bool {
         from.0 < self.policy.replicas() && (from != self.me || matches!(message, Message::Log(_)))
     }
@@ -149,12 +153,14 @@ impl<'a> Turn<'a> {
     /// Passes an input to the single-leader protocol that replicates the log.
     ///
     /// # Core rule 1.2: On message `Log`
-    /// 1. Pass the wrapped message to the log. Carry out the effects that the log returns, such as disk writes, and wrap its
-    ///    messages and timers in `Log`. The log's replies to clients are an exception: the rule "When the log replies to a
-    ///    request" handles them. If this replica is not the leader afterwards, clear `ends`.
+    /// 1. Pass the wrapped message to the log. Carry out the effects that the log returns, such as
+    ///    disk writes, and wrap its messages and timers in `Log`. The log's replies to clients are
+    ///    an exception: the rule "When the log replies to a request" handles them. If this replica
+    ///    is not the leader afterwards, clear `ends`.
     ///
     /// # Core rule 1.3: On timer `Log`
-    /// 1. Pass the wrapped timer to the log, and handle the resulting effects as for the message `Log`.
+    /// 1. Pass the wrapped timer to the log, and handle the resulting effects as for the message
+    ///    `Log`.
     ///
     /// # Other settings
     /// - `replicas N`: the number of replicas, which is also the number of replicas of the log.
@@ -163,12 +169,14 @@ impl<'a> Turn<'a> {
         self.policy.log.step_at(self.me, &mut self.replica.log, self.now, input, &mut effects);
         self.pass_on(effects);
         if !self.replica.leads() {
-            // Only a leader can answer read barriers. The replicas that are waiting will resend `End` to the new leader.
+            // Only a leader can answer read barriers. The replicas that are waiting will resend
+            // `End` to the new leader.
             self.replica.ends.clear();
         }
     }
 
-    /// Adds the log's effects to this replica's effects. Messages and timers are wrapped in `Log`, and replies go to `on_reply`.
+    /// Adds the log's effects to this replica's effects. Messages and timers are wrapped in `Log`,
+    /// and replies go to `on_reply`.
     fn pass_on(&mut self, effects: Effects<SingleLeader>) {
         let Effects { persist, send, reply, arm } = effects;
         if let Some(persist) = persist {

@@ -1,9 +1,11 @@
-//! The refinement mapping. It translates each step of the real state machine into the abstract actions of the protocol's safety
-//! theorem. To do so, it finds which transactions the step certifies and which outcomes it sends to clients.
+//! The refinement mapping. It translates each step of the real state machine into the abstract
+//! actions of the protocol's safety theorem. To do so, it finds which transactions the step
+//! certifies and which outcomes it sends to clients.
 //!
-//! A transaction is identified by its position in the log. The store records only the last transaction that wrote each key. That is
-//! enough, because any transaction that conflicts with an earlier write of the key also conflicts with the last one. If a replica
-//! starts from a snapshot, the mapping treats it as a new replica that has already certified the entries in the snapshot.
+//! A transaction is identified by its position in the log. The store records only the last
+//! transaction that wrote each key. That is enough, because any transaction that conflicts with an
+//! earlier write of the key also conflicts with the last one. If a replica starts from a snapshot,
+//! the mapping treats it as a new replica that has already certified the entries in the snapshot.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -29,7 +31,8 @@ impl Certification {
     pub(crate) fn proof_allows(step: &Handled<'_, Self>) -> Result<(), String> {
         let Some(is) = copy(step.after) else { return Ok(()) };
         let (snapshot, end) = (&is.durable.snapshot, is.exposed.applied.position);
-        // What is compacted in the step that applies it is still in the earlier log, or else stands for itself.
+        // What is compacted in the step that applies it is still in the earlier log, or else stands
+        // for itself.
         let was = copy(step.before).filter(|was| was.exposed.applied.position <= end);
         // But a leader's snapshot may replace the entries that were not committed.
         let is_kept = |was: &single_leader::Replica, at| {
@@ -114,8 +117,8 @@ struct Turn<'a> {
 }
 
 impl Turn<'_> {
-    /// The transaction at `position` meets the last writers of its keys in the store `before`. `between` are the entries since
-    /// its snapshot, as far as the log has them.
+    /// The transaction at `position` meets the last writers of its keys in the store `before`.
+    /// `between` are the entries since its snapshot, as far as the log has them.
     fn certify(
         &mut self,
         position: LogPosition,
@@ -135,7 +138,8 @@ impl Turn<'_> {
             return Ok(());
         }
         let thing = self.transaction(position, commits);
-        // For an absent key, the store knows only the last deletion of any key. The log shows whether that was this key.
+        // For an absent key, the store knows only the last deletion of any key. The log shows
+        // whether that was this key.
         let has_writer = |key: &&Key| {
             before.read(key).is_some() || between.iter().any(|entry| may_write(entry, key))
         };
@@ -148,7 +152,8 @@ impl Turn<'_> {
             *writers.entry(before.written(key)).or_insert(true) &= before.written(key) <= seen;
         }
         if executed.outcome == BEATEN {
-            // Its replica has found the conflict, perhaps with an expiry that no entry records. The start of the log stands for that write.
+            // Its replica has found the conflict, perhaps with an expiry that no entry records. The
+            // start of the log stands for that write.
             writers.insert(LogPosition::ZERO, false);
         }
         for (at, is_seen) in writers {

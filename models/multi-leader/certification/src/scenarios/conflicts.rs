@@ -2,7 +2,8 @@
 
 use super::*;
 
-/// Two doctors are on call, and each transaction requires that the other doctor's register is unchanged.
+/// Two doctors are on call, and each transaction requires that the other doctor's register is
+/// unchanged.
 const ON_CALL_AND_WATCHING: &[Client] = &[
     client(&[Step::Ask(Ask::TransactUnlessWritten(&["y"], &[("x", "off")]), At::Replica(0))]),
     client(&[Step::Ask(Ask::TransactUnlessWritten(&["x"], &[("y", "off")]), At::Replica(1))]),

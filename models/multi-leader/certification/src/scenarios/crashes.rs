@@ -15,8 +15,8 @@ const fn unflushed() -> Certification {
     Certification::over(SingleLeader { ack_means, persistence, ..flushed().log })
 }
 
-/// Two replicas whose leader confirms that it still leads, and then executes all requests that waited for
-/// that.
+/// Two replicas whose leader confirms that it still leads, and then executes all requests that
+/// waited for that.
 const fn beginning_together() -> Certification {
     let usual = barrier();
     Certification { log: SingleLeader { read: ReadRule::ReadIndex, ..usual.log }, ..usual }

@@ -1,4 +1,5 @@
-//! Scenarios about keys with TTLs, in which a replica finds an expired key and submits its deletion to the log.
+//! Scenarios about keys with TTLs, in which a replica finds an expired key and submits its deletion
+//! to the log.
 
 use super::*;
 use holdfast_cluster::script::{Expiring, Limited, call};
@@ -20,8 +21,8 @@ const ONE_IS_AHEAD: Environment = QUIET.with_ticks(1).with_skew(1);
 /// A lock for two ticks.
 const LOCK: Limited = Limited { key: "x", value: Some("1"), ticks: 2 };
 
-/// The clock of replica 1 is ahead, but its cluster time lags, because it has restarted long after the last timestamp. A client takes
-/// the lock there, and reads it at both replicas.
+/// The clock of replica 1 is ahead, but its cluster time lags, because it has restarted long after
+/// the last timestamp. A client takes the lock there, and reads it at both replicas.
 const CLOCKS_DIFFER: &[Client] = &[client(&[
     call(
         &Directive::Prepare(&[
@@ -38,7 +39,8 @@ const CLOCKS_DIFFER: &[Client] = &[client(&[
     read("x", 1),
 ])];
 
-/// A key has a deadline that only the clock of replica 1 has passed. A client reads it there, and at the leader.
+/// A key has a deadline that only the clock of replica 1 has passed. A client reads it there, and
+/// at the leader.
 const ONE_CLOCK_IS_PAST_THE_DEADLINE: &[Client] = &[client(&[
     call(&Directive::Prepare(&[Stage::SetClock(1, 5)]), 0),
     call(&Expiring::new("x", Some("1"), Until::At(Timestamp(3)), Only::Always, false), 0),

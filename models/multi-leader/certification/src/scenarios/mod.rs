@@ -1,8 +1,9 @@
-//! The scenarios that the model checker `check` explores for this protocol, and that `spec-docs/multi-leader-certification.md`
-//! cites. Each scenario has a configuration, the faults that may happen, and the expected verdict for each of its properties.
+//! The scenarios that the model checker `check` explores for this protocol, and that
+//! `spec-docs/multi-leader-certification.md` cites. Each scenario has a configuration, the faults
+//! that may happen, and the expected verdict for each of its properties.
 //!
-//! A scenario asks one question. It changes only the settings that the question is about, and uses the smallest cluster and
-//! workload that show the answer.
+//! A scenario asks one question. It changes only the settings that the question is about, and uses
+//! the smallest cluster and workload that show the answer.
 
 mod designs;
 mod conflicts;
@@ -48,7 +49,8 @@ const SNAPSHOT_ISOLATION: Property<Certification> =
 const PARALLEL_SNAPSHOT_ISOLATION: Property<Certification> =
     Property::guarantee(Guarantee::ParallelSnapshotIsolation);
 
-/// Write sets are compared, over an asynchronous log whose first leader stays: enough for most questions.
+/// Write sets are compared, over an asynchronous log whose first leader stays: enough for most
+/// questions.
 const fn write_sets(replicas: u8) -> Certification {
     Certification::over(SingleLeader {
         ack: AckRule::Asynchronous,

@@ -1,5 +1,5 @@
-//! Scenarios about the total order of transactions: every replica applies the same log, and readers do not see a transaction
-//! until it is applied from that log.
+//! Scenarios about the total order of transactions: every replica applies the same log, and readers
+//! do not see a transaction until it is applied from that log.
 
 use super::*;
 

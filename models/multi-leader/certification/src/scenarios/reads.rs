@@ -1,4 +1,5 @@
-//! Scenarios about reads at a single replica, with and without first waiting for that replica to catch up with the log.
+//! Scenarios about reads at a single replica, with and without first waiting for that replica to
+//! catch up with the log.
 
 use super::*;
 
@@ -23,8 +24,8 @@ const PACKET_WITH_TOKEN: &[Client] = &[
     client_with_token(&[Step::HearFrom(0), read("packet", 1)]),
 ];
 
-/// Every operation on one key, one after the other; then another client requires that the key was never
-/// written.
+/// Every operation on one key, one after the other; then another client requires that the key was
+/// never written.
 const ALL_SORTS: &[Client] = &[client(&[
     write("x", "1", 1),
     compare_and_set("x", Some("1"), "2", 1),

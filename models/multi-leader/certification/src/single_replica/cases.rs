@@ -1,5 +1,5 @@
-//! Lists the cases in which one replica is checked in isolation: the replica as a follower and as the leader, combined with each
-//! cluster size and each setting.
+//! Lists the cases in which one replica is checked in isolation: the replica as a follower and as
+//! the leader, combined with each cluster size and each setting.
 
 use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};
@@ -33,7 +33,8 @@ properties! { for Certification;
 const OF_ONE: &[Property<Certification>] =
     &[STEPS_ARE_RIGHT, PARTS_FIT_TOGETHER, FIRST_COMMITTER_WINS, IT_CERTIFIES];
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one, with their names.
+/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, Certification)>) -> Vec<Case> {
     let (three, read) = (nodes(3), [Ask::Read("x").operation()]);

@@ -1,4 +1,5 @@
-//! Generates the messages and requests that the other replicas and the clients may send to the replica under test.
+//! Generates the messages and requests that the other replicas and the clients may send to the
+//! replica under test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;
@@ -38,7 +39,8 @@ pub(super) fn blind_write(key: &str, value: i64) -> Executed {
 }
 
 impl Cast {
-    /// After the past, the leader appends and commits what the replica has submitted. It also tells where its log ends.
+    /// After the past, the leader appends and commits what the replica has submitted. It also tells
+    /// where its log ends.
     fn leader(&self, replica: &Replica, length: u64, sent: &mut Sent) {
         let Some((copy, from)) = replica.copy().and_then(|copy| Some((copy, copy.leader?))) else {
             return;

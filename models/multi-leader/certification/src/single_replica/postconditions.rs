@@ -1,6 +1,7 @@
-//! Defines what must be true after each step in the single-replica check (its postconditions). That check runs
-//! one replica in isolation. The postconditions cover the requirements of the specification that the safety theorem leaves out:
-//! which snapshot a transaction uses, which keys it compares, and who receives each message. The reference checks its results.
+//! Defines what must be true after each step in the single-replica check (its postconditions). That
+//! check runs one replica in isolation. The postconditions cover the requirements of the
+//! specification that the safety theorem leaves out: which snapshot a transaction uses, which keys
+//! it compares, and who receives each message. The reference checks its results.
 
 use std::collections::BTreeSet;
 

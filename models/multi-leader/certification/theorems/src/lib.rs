@@ -1,9 +1,11 @@
-//! The proof that only the first of two conflicting transactions commits, and that all replicas agree on which one that is. It
-//! holds for any number of replicas and transactions.
+//! The proof that only the first of two conflicting transactions commits, and that all replicas
+//! agree on which one that is. It holds for any number of replicas and transactions.
 //!
-//! All replicas certify transactions in the order of one log (Pedone, Guerraoui & Schiper, *The database state machine approach*,
-//! 2003). This proof assumes that all replicas apply the same log. A separate theorem, about replicated logs, proves that
-//! assumption. The protocol's `proof/refinement.rs` maps each step of the real state machine to the theorem's abstract actions.
+//! All replicas certify transactions in the order of one log (Pedone, Guerraoui & Schiper, *The
+//! database state machine approach*, 2003). This proof assumes that all replicas apply the same
+//! log. A separate theorem, about replicated logs, proves that assumption. The protocol's
+//! `proof/refinement.rs` maps each step of the real state machine to the theorem's abstract
+//! actions.
 
 use holdfast_prove::prelude::*;
 

@@ -1,5 +1,5 @@
-//! Defines predicates on the elements of sets and texts. The model checker's properties and reachability checks (witnesses) use
-//! them.
+//! Defines predicates on the elements of sets and texts. The model checker's properties and
+//! reachability checks (witnesses) use them.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -21,13 +21,14 @@ fn shown_in(cell: &Cell) -> impl Iterator<Item = Dot> {
     written.chain(cell.set.additions())
 }
 
-/// Whether every addition that disappeared between `before` and `after` was removed by an update that had
-/// seen it.
+/// Whether every addition that disappeared between `before` and `after` was removed by an update
+/// that had seen it.
 pub(crate) fn removes_knowingly(view: &Moment<'_>, before: &Replica, after: &Replica) -> bool {
     let (was_shown, is_shown) = (additions(before), additions(after));
     was_shown.difference(&is_shown).all(|gone| {
         if !exchanges_events(view) {
-            // States do not name their updates. The replica has taken the removal itself, or learns of it from one that had the addition.
+            // States do not name their updates. The replica has taken the removal itself, or learns
+            // of it from one that had the addition.
             return after.durable.taken > before.durable.taken || is_removed_somewhere(view, *gone);
         }
         let mut applied =
@@ -41,7 +42,8 @@ pub(crate) fn removes_knowingly(view: &Moment<'_>, before: &Replica, after: &Rep
     })
 }
 
-/// Whether some replica has applied `addition` and no longer shows it. One whose disk is gone may have.
+/// Whether some replica has applied `addition` and no longer shows it. One whose disk is gone may
+/// have.
 fn is_removed_somewhere(view: &Moment<'_>, addition: Dot) -> bool {
     view.ids().any(|id| {
         durable_of(view, id).is_none_or(|durable| {
@@ -131,8 +133,8 @@ pub(crate) fn erases_what_it_saw(session: &[Record]) -> bool {
     })
 }
 
-/// The replies about sets and texts that would surprise a client that knows of no other. It expects what it
-/// was last shown, with its own changes since.
+/// The replies about sets and texts that would surprise a client that knows of no other. It expects
+/// what it was last shown, with its own changes since.
 pub(crate) fn surprises(session: &[Record]) -> impl Iterator<Item = &Record> {
     let mut known = BTreeMap::new();
     session.iter().filter(move |record| !is_expected(record, &mut known))
@@ -217,8 +219,8 @@ fn names(replica: &Replica, key: &Key) -> Vec<Stamp> {
     elements.filter(|element| element.value.is_some()).map(|element| element.name).collect()
 }
 
-/// Forward non-interleaving (Weidner & Kleppmann 2023): every element with insertions after it has one of
-/// them right after it.
+/// Forward non-interleaving (Weidner & Kleppmann 2023): every element with insertions after it has
+/// one of them right after it.
 pub fn runs_forwards(text: &Text) -> bool {
     let elements: Vec<_> = text.elements().collect();
     elements.iter().enumerate().all(|(index, element)| {
@@ -227,8 +229,8 @@ pub fn runs_forwards(text: &Text) -> bool {
     })
 }
 
-/// Backward non-interleaving (Weidner & Kleppmann 2023): every element with insertions before it has one of
-/// them right before it, unless forward non-interleaving requires another element there.
+/// Backward non-interleaving (Weidner & Kleppmann 2023): every element with insertions before it
+/// has one of them right before it, unless forward non-interleaving requires another element there.
 pub fn runs_backwards(text: &Text) -> bool {
     let elements: Vec<_> = text.elements().collect();
     let places: BTreeMap<_, _> =

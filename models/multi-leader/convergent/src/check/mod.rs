@@ -1,5 +1,5 @@
-//! What the model checker needs for this protocol: the properties to check, the witnesses (states that a scenario must reach),
-//! and the wording of traces.
+//! What the model checker needs for this protocol: the properties to check, the witnesses (states
+//! that a scenario must reach), and the wording of traces.
 
 pub mod properties;
 pub mod witnesses;

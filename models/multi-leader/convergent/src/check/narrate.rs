@@ -1,4 +1,5 @@
-//! Describes messages, timeouts and state changes in words, for the model checker's traces and sequence diagrams.
+//! Describes messages, timeouts and state changes in words, for the model checker's traces and
+//! sequence diagrams.
 
 use super::predicates::{applied_writes, gives_way_knowingly};
 use super::properties::{

@@ -1,11 +1,12 @@
 //! Checks the rules that save and repeat the updates of an old copy.
 //!
-//! In a state in which a disk has a copy, the replica returns to that copy, executes a few updates alone, recovers and repeats them.
-//! The result has to be the same as if a further replica had started on the copy. That replica has ids of its own, so ordinary merging
-//! is right for it.
+//! In a state in which a disk has a copy, the replica returns to that copy, executes a few updates
+//! alone, recovers and repeats them. The result has to be the same as if a further replica had
+//! started on the copy. That replica has ids of its own, so ordinary merging is right for it.
 //!
-//! If the copy may have reached a peer, an update may also be set aside for the operator, but it must not be lost or applied twice. That
-//! is checked only where the copy reuses no id, because its updates can otherwise displace those of the lost disk.
+//! If the copy may have reached a peer, an update may also be set aside for the operator, but it
+//! must not be lost or applied twice. That is checked only where the copy reuses no id, because its
+//! updates can otherwise displace those of the lost disk.
 
 use std::collections::BTreeSet;
 
@@ -138,7 +139,8 @@ impl Trial<'_> {
     }
 }
 
-/// What clients can read. Texts are sorted, because the order of concurrent insertions depends on the ids of replicas.
+/// What clients can read. Texts are sorted, because the order of concurrent insertions depends on
+/// the ids of replicas.
 fn shown(durable: &Durable) -> Vec<(&Key, Outcome, i128, Vec<&Value>)> {
     let cells = durable.cells.iter().map(|(key, cell)| {
         let mut elements: Vec<_> = cell.set.elements().chain(cell.text.values()).collect();

@@ -1,4 +1,5 @@
-//! Defines predicates on the states of replicas. The model checker's properties and reachability checks (witnesses) use them.
+//! Defines predicates on the states of replicas. The model checker's properties and reachability
+//! checks (witnesses) use them.
 
 use crate::machine::event::{Change, Event};
 use crate::machine::register::Version;
@@ -46,8 +47,8 @@ pub(crate) fn all_cells<'a>(view: &'a Moment<'_>) -> impl Iterator<Item = &'a Ce
     view.running().flat_map(|(_, replica)| cells(replica))
 }
 
-/// The writes that `replica` has applied, as far as they can be told: from its updates, from the versions
-/// that it keeps, or from the replies to clients. Complete states contain no updates.
+/// The writes that `replica` has applied, as far as they can be told: from its updates, from the
+/// versions that it keeps, or from the replies to clients. Complete states contain no updates.
 pub(crate) fn applied_writes<'a>(
     view: &'a Moment<'_>,
     replica: &'a Replica,
@@ -114,8 +115,8 @@ pub(crate) fn gives_way_knowingly(replica: &Replica, dot: Dot, key: &Key) -> boo
     })
 }
 
-/// Whether an applied write is still there, or was replaced by one whose client had seen it. A client that
-/// has not been told yet what it took or compared also counts.
+/// Whether an applied write is still there, or was replaced by one whose client had seen it. A
+/// client that has not been told yet what it took or compared also counts.
 pub(crate) fn gives_way_shown(view: &Moment<'_>, replica: &Replica, event: &Event) -> bool {
     let is_kept = || {
         let cell = replica.durable.cells.get(&event.key);
@@ -157,7 +158,8 @@ const fn maker(author: Author) -> OperationId {
     OperationId::of(author.client, author.request)
 }
 
-/// Whether `replica` shows two registers, each written by a client that had last found the other empty.
+/// Whether `replica` shows two registers, each written by a client that had last found the other
+/// empty.
 pub(crate) fn shows_two_exceptions(view: &Moment<'_>, replica: &Replica) -> bool {
     let written = || {
         replica.durable.cells.iter().flat_map(|(key, cell)| {

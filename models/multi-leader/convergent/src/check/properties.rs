@@ -1,4 +1,5 @@
-//! The properties that the model checker checks for this protocol: invariants of states, invariants of transitions, and liveness.
+//! The properties that the model checker checks for this protocol: invariants of states, invariants
+//! of transitions, and liveness.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +22,8 @@ common_properties! { for Convergent;
     REPLICAS_AGREE_IN_THE_END
 }
 
-/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem `convergence`.
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem
+/// `convergence`.
 pub const STEPS_ARE_PROVED: Property<Convergent> = Property {
     name: "steps-are-proved",
     ..Property::refinement(|view| view.every_step(Convergent::theorem_allows))
@@ -40,7 +42,8 @@ properties! { for Convergent;
         }
     );
 
-    /// A replica that runs alone on an old copy of its disk repeats each of its updates exactly once after its recovery.
+    /// A replica that runs alone on an old copy of its disk repeats each of its updates exactly
+    /// once after its recovery.
     pub const OLD_COPY_KEEPS_ITS_UPDATES = invariant("old-copy-keeps-its-updates", super::old_copy::keeps_its_updates);
 
     /// A write is replaced only by one whose replica had seen it.
@@ -204,7 +207,8 @@ properties! { for Convergent;
         }
     );
 
-    /// A disk that stores only what each step has changed holds the same as one that stores everything.
+    /// A disk that stores only what each step has changed holds the same as one that stores
+    /// everything.
     pub const DISKS_CAN_KEEP_DIFFERENCES = transition("disks-can-keep-differences", |before, after| {
         before.running().filter_map(|(id, was)| Some((was, after.replica(id)?))).all(|(was, is)| {
             was.durable.cells.differences(&is.durable.cells).all(|(key, cell)| {

@@ -1,5 +1,6 @@
-//! The properties that only restate how this protocol works or stores its state, and are not guarantees to clients. A correct
-//! change of the protocol may violate them. See `Narrate::RESTATEMENTS`.
+//! The properties that only restate how this protocol works or stores its state, and are not
+//! guarantees to clients. A correct change of the protocol may violate them. See
+//! `Narrate::RESTATEMENTS`.
 
 use super::properties;
 use crate::Convergent;

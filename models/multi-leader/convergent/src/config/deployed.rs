@@ -1,5 +1,5 @@
-//! The default settings of convergent nodes, the combinations of settings that nodes refuse, and the guarantees that other
-//! settings give up.
+//! The default settings of convergent nodes, the combinations of settings that nodes refuse, and
+//! the guarantees that other settings give up.
 
 use crate::{
     Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule, Ties,
@@ -7,7 +7,8 @@ use crate::{
 };
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
-/// The default for the maximum number of updates in one message. It is large, so that a lagging replica catches up quickly.
+/// The default for the maximum number of updates in one message. It is large, so that a lagging
+/// replica catches up quickly.
 const BATCH: u16 = 1_024;
 
 impl Deployed for Convergent {
@@ -65,8 +66,8 @@ impl Deployed for Convergent {
     }
 }
 
-/// Finds a setting that the user chose explicitly (it is in `chosen`) and that cannot work together with the other settings.
-/// Returns its name and the reason.
+/// Finds a setting that the user chose explicitly (it is in `chosen`) and that cannot work together
+/// with the other settings. Returns its name and the reason.
 fn misfit(policy: &Convergent, chosen: &[&str]) -> Option<(&'static str, &'static str)> {
     let totals = [CounterRule::LargerTotal, CounterRule::SumOfTotals].contains(&policy.counter);
     let collects = policy.collection != Collection::Never;

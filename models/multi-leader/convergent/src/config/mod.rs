@@ -1,4 +1,5 @@
-//! The configuration: the protocol's settings, their names on command lines and in cluster files, and the defaults of nodes.
+//! The configuration: the protocol's settings, their names on command lines and in cluster files,
+//! and the defaults of nodes.
 
 pub(crate) mod policy;
 pub mod spelling;

@@ -1,13 +1,13 @@
-//! The settings of the protocol. Each design decision is a separate value, so that scenarios can compare two configurations that
-//! differ in only one decision.
+//! The settings of the protocol. Each design decision is a separate value, so that scenarios can
+//! compare two configurations that differ in only one decision.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::ReplicaId;
 use serde::Serialize;
 
-/// The configuration of convergent replication, in which every replica accepts updates, and conflicts are resolved by CRDTs or by
-/// last writer wins.
+/// The configuration of convergent replication, in which every replica accepts updates, and
+/// conflicts are resolved by CRDTs or by last writer wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Convergent {
     /// The number of replicas.
@@ -18,7 +18,8 @@ pub struct Convergent {
     pub counter: CounterRule,
     /// Whether and how a counter is kept from falling below zero.
     pub limit: Limit,
-    /// How a set distinguishes an element that was removed from one whose addition has not arrived yet.
+    /// How a set distinguishes an element that was removed from one whose addition has not arrived
+    /// yet.
     pub set: SetRule,
     /// How concurrent insertions at the same position of a text are ordered.
     pub text: TextRule,
@@ -32,13 +33,14 @@ pub struct Convergent {
     pub topology: Topology,
     /// The maximum number of updates in one message.
     pub batch: u16,
-    /// The safeguards that are switched on. Only scenarios switch any off; a node always has all of them.
+    /// The safeguards that are switched on. Only scenarios switch any off; a node always has all of
+    /// them.
     pub safeguards: Safeguards,
 }
 
 impl Convergent {
-    /// The base configuration, which scenarios modify: every replica sends to all others, delivery is causal, and a write
-    /// replaces only the versions that it has seen.
+    /// The base configuration, which scenarios modify: every replica sends to all others, delivery
+    /// is causal, and a write replaces only the versions that it has seen.
     #[must_use]
     pub const fn keeping_all(replicas: u8) -> Self {
         Self {
@@ -81,13 +83,14 @@ pub enum RegisterRule {
         /// Which of two writes wins if their timestamps have the same time.
         ties: Ties,
     },
-    /// The write from the replica with the highest id wins. Among writes from the same replica, the latest one wins.
+    /// The write from the replica with the highest id wins. Among writes from the same replica, the
+    /// latest one wins.
     HighestReplica,
-    /// A write wins over the writes that it had seen. Of concurrent writes, the one from the replica with the highest id wins.
-    /// Only the winner is stored.
+    /// A write wins over the writes that it had seen. Of concurrent writes, the one from the
+    /// replica with the highest id wins. Only the winner is stored.
     KeepWinner,
-    /// All concurrent writes are kept, like Dynamo's siblings, until a write that has seen them replaces them. A reader that
-    /// expects a single value gets the same sibling at every replica.
+    /// All concurrent writes are kept, like Dynamo's siblings, until a write that has seen them
+    /// replaces them. A reader that expects a single value gets the same sibling at every replica.
     KeepAll,
 }
 
@@ -96,10 +99,11 @@ pub enum RegisterRule {
 pub enum Clock {
     /// The wall clock of the replica that accepts the write.
     Wall,
-    /// A Lamport clock: a counter that is higher than every timestamp that the replica has seen (Lamport 1978).
+    /// A Lamport clock: a counter that is higher than every timestamp that the replica has seen
+    /// (Lamport 1978).
     Lamport,
-    /// A hybrid logical clock: the replica's wall clock, raised if necessary above every timestamp that the replica has seen
-    /// (Kulkarni et al. 2014).
+    /// A hybrid logical clock: the replica's wall clock, raised if necessary above every timestamp
+    /// that the replica has seen (Kulkarni et al. 2014).
     Hybrid,
 }
 
@@ -115,12 +119,14 @@ pub enum Ties {
 /// How updates of a counter are replicated and merged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum CounterRule {
-    /// A PN-counter: each replica sends the running totals of its own increments and decrements. These only grow, so a receiver
-    /// keeps the largest that it has seen (Shapiro et al. 2011).
+    /// A PN-counter: each replica sends the running totals of its own increments and decrements.
+    /// These only grow, so a receiver keeps the largest that it has seen (Shapiro et al. 2011).
     PerReplica,
-    /// Each increment or decrement is sent as a separate amount, so a receiver must recognise duplicates.
+    /// Each increment or decrement is sent as a separate amount, so a receiver must recognise
+    /// duplicates.
     Additions,
-    /// Merging two states keeps the counter with the larger total, which loses concurrent increments.
+    /// Merging two states keeps the counter with the larger total, which loses concurrent
+    /// increments.
     LargerTotal,
     /// Merging two states adds their totals, which counts increments more than once.
     SumOfTotals,
@@ -131,29 +137,29 @@ pub enum CounterRule {
 pub enum Limit {
     /// There is no limit, so the counter may become negative.
     None,
-    /// A replica refuses a decrement that would make its own copy negative. Concurrent decrements can still take the total below
-    /// zero.
+    /// A replica refuses a decrement that would make its own copy negative. Concurrent decrements
+    /// can still take the total below zero.
     Checked,
-    /// Escrow: a replica may subtract only what it has added itself, or what other replicas have transferred to it (O'Neil 1986;
-    /// the bounded counter of Balegas et al. 2015).
+    /// Escrow: a replica may subtract only what it has added itself, or what other replicas have
+    /// transferred to it (O'Neil 1986; the bounded counter of Balegas et al. 2015).
     Escrow,
 }
 
 /// How a set distinguishes an element that was removed from one whose addition has not arrived yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum SetRule {
-    /// The set does not distinguish them. A removal deletes the element even if it was added concurrently, and merging two states
-    /// takes their union, like Dynamo's shopping cart.
+    /// The set does not distinguish them. A removal deletes the element even if it was added
+    /// concurrently, and merging two states takes their union, like Dynamo's shopping cart.
     Elements,
-    /// A removal deletes only the additions that it had seen, and leaves no tombstone (the operation-based OR-set of Shapiro et
-    /// al. 2011).
+    /// A removal deletes only the additions that it had seen, and leaves no tombstone (the
+    /// operation-based OR-set of Shapiro et al. 2011).
     Additions,
-    /// A removal deletes only the additions that it had seen, and leaves a tombstone for each of them (the state-based OR-set of
-    /// Shapiro et al. 2011).
+    /// A removal deletes only the additions that it had seen, and leaves a tombstone for each of
+    /// them (the state-based OR-set of Shapiro et al. 2011).
     Tombstones,
-    /// The causal context replaces most tombstones: if a replica has applied an addition that is not in its set, the addition was
-    /// removed (the optimised OR-set of Bieniusa et al. 2012). A tombstone is needed only while a removal has arrived and its
-    /// addition has not.
+    /// The causal context replaces most tombstones: if a replica has applied an addition that is
+    /// not in its set, the addition was removed (the optimised OR-set of Bieniusa et al. 2012). A
+    /// tombstone is needed only while a removal has arrived and its addition has not.
     Context,
 }
 
@@ -162,8 +168,8 @@ pub enum SetRule {
 pub enum TextRule {
     /// The insertion with the higher timestamp comes first (RGA, Roh et al. 2011).
     LaterFirst,
-    /// Concurrently typed passages do not interleave, whether they were typed forwards or backwards (FugueMax, Weidner &
-    /// Kleppmann 2023).
+    /// Concurrently typed passages do not interleave, whether they were typed forwards or backwards
+    /// (FugueMax, Weidner & Kleppmann 2023).
     RunsTogether,
 }
 
@@ -174,7 +180,8 @@ pub enum Collection {
     Never,
     /// Tombstones are dropped on a timer, even if some replicas have not received the removal yet.
     AfterAWhile,
-    /// A tombstone is dropped once all replicas have applied the removal, and the removed addition has arrived at this replica.
+    /// A tombstone is dropped once all replicas have applied the removal, and the removed addition
+    /// has arrived at this replica.
     WhenAllHaveThem,
 }
 
@@ -192,9 +199,11 @@ pub enum Propagation {
 pub enum Delivery {
     /// Updates are applied in the order in which they arrive.
     Any,
-    /// FIFO order: the updates of each replica are applied in the order in which that replica created them.
+    /// FIFO order: the updates of each replica are applied in the order in which that replica
+    /// created them.
     Fifo,
-    /// Causal order: an update is applied only after all updates that its replica had seen when creating it.
+    /// Causal order: an update is applied only after all updates that its replica had seen when
+    /// creating it.
     Causal,
 }
 
@@ -203,7 +212,8 @@ pub enum Delivery {
 pub enum Topology {
     /// Every replica sends directly to every other replica.
     AllToAll,
-    /// Every replica sends to the replica with the next id, which forwards the update around the ring.
+    /// Every replica sends to the replica with the next id, which forwards the update around the
+    /// ring.
     Ring,
     /// Every replica sends to replica 0, which forwards the update to all others.
     Star,

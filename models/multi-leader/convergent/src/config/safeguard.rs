@@ -1,5 +1,5 @@
-//! Safeguards: mechanisms of the protocol that a scenario can switch off, so that the model checker shows what goes wrong without
-//! them.
+//! Safeguards: mechanisms of the protocol that a scenario can switch off, so that the model checker
+//! shows what goes wrong without them.
 
 holdfast_contract::safeguards! {
     /// A replica ignores an update that it has already applied.
@@ -14,10 +14,13 @@ holdfast_contract::safeguards! {
     OnlyOwnRightsGiven,
     /// A new element of a text gets a higher id than every element that its replica has seen.
     NamesAheadOfAllSeen,
-    /// With RGA, an insertion is placed after the insertions at the same position that have higher ids.
+    /// With RGA, an insertion is placed after the insertions at the same position that have higher
+    /// ids.
     LaterInsertionsSkipped,
-    /// An erased element stays in the text as a tombstone, so that other insertions can still refer to it.
+    /// An erased element stays in the text as a tombstone, so that other insertions can still refer
+    /// to it.
     ErasedElementsKept,
-    /// A replica whose disk may have lost updates recovers them from the other replicas before it serves clients.
+    /// A replica whose disk may have lost updates recovers them from the other replicas before it
+    /// serves clients.
     LostUpdatesRecovered,
 }

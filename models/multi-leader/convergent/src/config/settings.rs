@@ -1,4 +1,5 @@
-//! The settings of convergent replication, with the names and help texts that command lines, cluster files and reports use.
+//! The settings of convergent replication, with the names and help texts that command lines,
+//! cluster files and reports use.
 
 use super::spelling::REGISTER_RULES;
 use crate::{Convergent, RegisterRule};
@@ -17,7 +18,8 @@ impl Configured for Convergent {
             counter: "counter <RULE>",
             /// Whether and how a counter is kept from falling below zero.
             limit: "limit <RULE>",
-            /// How a set distinguishes an element that was removed from one whose addition has not arrived yet.
+            /// How a set distinguishes an element that was removed from one whose addition has not
+            /// arrived yet.
             set: "set <RULE>",
             /// How concurrent insertions at the same position of a text are ordered.
             text: "text <RULE>",

@@ -26,19 +26,23 @@ pub const COUNTER_RULES: &[(&str, CounterRule)] = CounterRule::CHOICES;
 /// The values of the setting `limit`: whether and how a counter is kept from falling below zero.
 pub const LIMITS: &[(&str, Limit)] = Limit::CHOICES;
 
-/// The values of the setting `set`: how a set distinguishes a removed element from one whose addition has not arrived yet.
+/// The values of the setting `set`: how a set distinguishes a removed element from one whose
+/// addition has not arrived yet.
 pub const SET_RULES: &[(&str, SetRule)] = SetRule::CHOICES;
 
 /// The values of the setting `text`: how concurrent insertions at the same position are ordered.
 pub const TEXT_RULES: &[(&str, TextRule)] = TextRule::CHOICES;
 
-/// The values of the setting `collection`: when the tombstones of removed set elements are garbage-collected.
+/// The values of the setting `collection`: when the tombstones of removed set elements are
+/// garbage-collected.
 pub const COLLECTIONS: &[(&str, Collection)] = Collection::CHOICES;
 
-/// The values of the setting `propagation`: whether replicas send single updates or complete states.
+/// The values of the setting `propagation`: whether replicas send single updates or complete
+/// states.
 pub const PROPAGATIONS: &[(&str, Propagation)] = Propagation::CHOICES;
 
-/// The values of the setting `delivery`: the order in which a replica applies the updates of other replicas.
+/// The values of the setting `delivery`: the order in which a replica applies the updates of other
+/// replicas.
 pub const DELIVERIES: &[(&str, Delivery)] = Delivery::CHOICES;
 
 /// The values of the setting `topology`: to which other replicas each replica sends updates.

@@ -1,4 +1,5 @@
-//! Decides which requests a node accepts. Model-checking scenarios bypass this filter, to show what would go wrong without it.
+//! Decides which requests a node accepts. Model-checking scenarios bypass this filter, to show what
+//! would go wrong without it.
 
 use holdfast_contract::vocabulary::{Edit, Operation, Request};
 
@@ -8,16 +9,18 @@ impl Convergent {
     /// Whether a node passes `request` on to its replica, instead of refusing it as unsupported.
     ///
     /// # Core rule 1.4: Before the rule of any request
-    /// 1. Refuse `CompareAndSet` with `Unsupported`, because two replicas could each accept one of two conflicting requests.
-    /// 2. Also refuse `Clear`, `Transact`, `Certify` and `Custom` with `Unsupported`, and any request whose options (`terms`) ask
-    ///    for a read or write quorum.
+    /// 1. Refuse `CompareAndSet` with `Unsupported`, because two replicas could each accept one of
+    ///    two conflicting requests.
+    /// 2. Also refuse `Clear`, `Transact`, `Certify` and `Custom` with `Unsupported`, and any
+    ///    request whose options (`terms`) ask for a read or write quorum.
     ///
     /// # Other settings
-    /// - Any value of `register` other than `register keep-all`: a replica also refuses a `Write`, `Delete` or `Take` whose
-    ///   context is not empty (rule 1.4). A context selects which concurrent versions to overwrite, and with these settings a key
-    ///   has only one version.
-    /// - `delivery` other than `causal`: a replica also refuses the text edits `Insert` and `Erase` (rule 1.4), because an edit
-    ///   could arrive before the elements that it refers to. This does not apply if replicas exchange complete states.
+    /// - Any value of `register` other than `register keep-all`: a replica also refuses a `Write`,
+    ///   `Delete` or `Take` whose context is not empty (rule 1.4). A context selects which
+    ///   concurrent versions to overwrite, and with these settings a key has only one version.
+    /// - `delivery` other than `causal`: a replica also refuses the text edits `Insert` and `Erase`
+    ///   (rule 1.4), because an edit could arrive before the elements that it refers to. This does
+    ///   not apply if replicas exchange complete states.
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         let Request { operation, terms, .. } = request;
@@ -27,18 +30,20 @@ impl Convergent {
             | Operation::Edit { edit: Edit::Include(_) | Edit::Exclude(_), .. }
             | Operation::AddReplica(_)
             | Operation::RemoveReplica(_) => true,
-            // A causal context selects which concurrent versions (siblings) to overwrite, so it is useful only if registers keep
-            // siblings.
+            // A causal context selects which concurrent versions (siblings) to overwrite, so it is
+            // useful only if registers keep siblings.
             Operation::Write { .. } | Operation::Delete { .. } | Operation::Take { .. } => {
                 !terms.have_context() || self.register == RegisterRule::KeepAll
             }
-            // Without causal delivery, an insertion could arrive before its neighbours in the text, and would be dropped.
+            // Without causal delivery, an insertion could arrive before its neighbours in the text,
+            // and would be dropped.
             Operation::Edit { edit: Edit::Insert { .. } | Edit::Erase { .. }, .. } => {
                 self.propagation == Propagation::States || self.delivery == Delivery::Causal
             }
             Operation::CompareAndSet { .. }
-            // `Clear` is refused because it would have to know the keys of all replicas. Transactions are refused because each key
-            // replicates separately, so they would not be atomic.
+            // `Clear` is refused because it would have to know the keys of all replicas.
+            // Transactions are refused because each key replicates separately, so they would not be
+            // atomic.
             | Operation::Clear
             | Operation::Transact { .. }
             | Operation::Certify(_)

@@ -1,4 +1,5 @@
-//! Defines `Cell`, which holds the data of one key, and passes each update on to the key's data type.
+//! Defines `Cell`, which holds the data of one key, and passes each update on to the key's data
+//! type.
 
 use std::collections::BTreeSet;
 
@@ -9,14 +10,15 @@ use super::set::Memory;
 use crate::{Convergent, Counter, Element, Register, RegisterRule, Set, Text, Version};
 use holdfast_contract::vocabulary::{Context, Dot, Outcome, Value};
 
-/// The data stored at one key: a register, a counter, a set or a text. A cell can hold several of these if replicas concurrently
-/// used the key for different types. Readers then see only one type: a counter takes precedence over a text, a text over a set,
-/// and a set over a register.
+/// The data stored at one key: a register, a counter, a set or a text. A cell can hold several of
+/// these if replicas concurrently used the key for different types. Readers then see only one type:
+/// a counter takes precedence over a text, a text over a set, and a set over a register.
 ///
 /// [`Kind`] lists the types from the lowest precedence to the highest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Cell {
-    /// The key's plain value, with any concurrent versions of it. Empty if no plain value was ever written.
+    /// The key's plain value, with any concurrent versions of it. Empty if no plain value was ever
+    /// written.
     pub register: Register,
     /// The key's data as a counter; empty if nothing was ever added to it.
     pub counter: Counter,
@@ -52,7 +54,8 @@ impl Cell {
         used.into_iter().find(|(is_used, _)| *is_used).map(|(_, kind)| kind)
     }
 
-    /// The value that readers see if the key is a register or a counter. Sets and texts have no single value.
+    /// The value that readers see if the key is a register or a counter. Sets and texts have no
+    /// single value.
     #[must_use]
     pub fn value(&self) -> Option<Value> {
         match self.kind() {
@@ -72,11 +75,12 @@ impl Cell {
         }
     }
 
-    /// The outcome of a read by a client that tracks its causal context, and the client's new context.
+    /// The outcome of a read by a client that tracks its causal context, and the client's new
+    /// context.
     ///
-    /// Unlike `shown`, this returns all concurrent versions (siblings) of a value. The new context is the set of updates that the
-    /// replica has applied (`delivered`). It is empty for a counter, a set, or a register that keeps only one version, because
-    /// their updates use no context.
+    /// Unlike `shown`, this returns all concurrent versions (siblings) of a value. The new context
+    /// is the set of updates that the replica has applied (`delivered`). It is empty for a counter,
+    /// a set, or a register that keeps only one version, because their updates use no context.
     #[must_use]
     pub fn shown_whole(&self, policy: &Convergent, delivered: &Context) -> (Outcome, Context) {
         match self.kind() {

@@ -1,19 +1,21 @@
-//! Message coalescing: a node combines consecutive messages to the same replica into one, to send fewer messages.
+//! Message coalescing: a node combines consecutive messages to the same replica into one, to send
+//! fewer messages.
 
 use super::event::{Change, Event};
 use crate::{Convergent, Message};
 use holdfast_contract::vocabulary::{Context, Outcome, Value};
 
-/// An upper bound, in bytes, for the fixed part of an encoded update: everything except its key, its values and its lists of update
-/// ids. Each number takes up to ten bytes.
+/// An upper bound, in bytes, for the fixed part of an encoded update: everything except its key,
+/// its values and its lists of update ids. Each number takes up to ten bytes.
 const EVENT: usize = 96;
 
 /// An upper bound, in bytes, for an encoded dot (the id of an update).
 const DOT: usize = 12;
 
 impl Convergent {
-    /// Merges `later` into `earlier`, the previous message to the same replica, and returns `None`. Returns `later` unchanged if
-    /// the two cannot be merged, or if the merged events would exceed `room` bytes.
+    /// Merges `later` into `earlier`, the previous message to the same replica, and returns `None`.
+    /// Returns `later` unchanged if the two cannot be merged, or if the merged events would exceed
+    /// `room` bytes.
     #[must_use]
     pub fn coalesce(&self, earlier: &mut Message, later: Message, room: usize) -> Option<Message> {
         match (earlier, later) {
@@ -24,8 +26,8 @@ impl Convergent {
                 events.append(&mut more);
                 None
             }
-            // `Have` lists the updates that the sender has applied. That set only grows, so the later message supersedes the
-            // earlier one.
+            // `Have` lists the updates that the sender has applied. That set only grows, so the
+            // later message supersedes the earlier one.
             (Message::Have(said), Message::Have(more)) => {
                 *said = more;
                 None

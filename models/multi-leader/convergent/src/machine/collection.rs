@@ -1,4 +1,5 @@
-//! Creates and garbage-collects the tombstones of sets. A tombstone records that one addition of an element was removed.
+//! Creates and garbage-collects the tombstones of sets. A tombstone records that one addition of an
+//! element was removed.
 
 use super::event::Change;
 use super::step::Turn;
@@ -6,8 +7,8 @@ use crate::{Collection, Convergent, Event, SetRule};
 use holdfast_contract::vocabulary::{Dot, Map, ReplicaId};
 
 impl Convergent {
-    /// Whether the tombstone of a set element is dropped once all replicas have applied the removal. If so, each replica must track
-    /// which updates the others have applied.
+    /// Whether the tombstone of a set element is dropped once all replicas have applied the
+    /// removal. If so, each replica must track which updates the others have applied.
     pub(crate) fn collects_tombstones(&self) -> bool {
         self.set == SetRule::Tombstones && self.collection == Collection::WhenAllHaveThem
     }
@@ -22,8 +23,8 @@ impl Convergent {
 }
 
 impl Turn<'_> {
-    /// Updates the tombstones after `event` has been applied, so that a removed set element does not reappear if the update that
-    /// added it arrives late.
+    /// Updates the tombstones after `event` has been applied, so that a removed set element does
+    /// not reappear if the update that added it arrives late.
     pub(crate) fn remember_removals(&mut self, event: &Event) {
         let durable = &mut self.replica.durable;
         match (&event.change, self.policy.set) {
@@ -39,8 +40,9 @@ impl Turn<'_> {
                     }
                 }
             }
-            // The update that added the element has arrived, so its tombstone is no longer needed. A duplicate of that update is
-            // recognised because its id is among the applied updates (`delivered`).
+            // The update that added the element has arrived, so its tombstone is no longer needed.
+            // A duplicate of that update is recognised because its id is among the applied updates
+            // (`delivered`).
             (Change::Include(_), SetRule::Context) => durable.removed.remove(&event.dot),
             (Change::Exclude { .. }, SetRule::Elements | SetRule::Additions)
             | (Change::Include(_), SetRule::Elements | SetRule::Additions | SetRule::Tombstones)
@@ -57,12 +59,14 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops the tombstones that the setting `collection` allows to be dropped. Returns whether any were dropped.
+    /// Drops the tombstones that the setting `collection` allows to be dropped. Returns whether any
+    /// were dropped.
     ///
     /// # Other settings
-    /// - `collection after-a-while`, `collection when-all-have-them`: whenever the timer `Gossip` fires (rule 2.3), the replica
-    ///   also drops tombstones of set elements (`removed`). With `after-a-while` it drops all of them. With `when-all-have-them`
-    ///   it drops a tombstone once the addition has arrived, and every replica is known to have applied the removal.
+    /// - `collection after-a-while`, `collection when-all-have-them`: whenever the timer `Gossip`
+    ///   fires (rule 2.3), the replica also drops tombstones of set elements (`removed`). With
+    ///   `after-a-while` it drops all of them. With `when-all-have-them` it drops a tombstone once
+    ///   the addition has arrived, and every replica is known to have applied the removal.
     pub(crate) fn drop_tombstones(&mut self) -> bool {
         if self.policy.set != SetRule::Tombstones {
             return false;
@@ -74,7 +78,8 @@ impl Turn<'_> {
         let is_done = |addition: Dot, removal: Dot| match self.policy.collection {
             Collection::Never => false,
             Collection::AfterAWhile => true,
-            // Keep the tombstone until the addition has arrived, or the late addition would bring the element back.
+            // Keep the tombstone until the addition has arrived, or the late addition would bring
+            // the element back.
             Collection::WhenAllHaveThem => {
                 all_have(removal) && durable.delivered.contains(addition)
             }
@@ -89,8 +94,9 @@ impl Turn<'_> {
     }
 }
 
-/// Records a tombstone: the update `removal` has removed the update `addition`. If several updates removed the same addition, the
-/// one with the lowest dot (update id) is recorded, so that the result does not depend on the order of arrival.
+/// Records a tombstone: the update `removal` has removed the update `addition`. If several updates
+/// removed the same addition, the one with the lowest dot (update id) is recorded, so that the
+/// result does not depend on the order of arrival.
 pub fn note_removal(removed: &mut Map<Dot, Dot>, addition: Dot, removal: Dot) {
     if removed.get(&addition).is_none_or(|known| removal < *known) {
         removed.insert(addition, removal);

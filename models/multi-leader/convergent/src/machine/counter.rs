@@ -1,5 +1,5 @@
-//! Implements replicated counters (PN-counters). Each replica's increments and decrements are summed separately, so concurrent
-//! updates do not conflict.
+//! Implements replicated counters (PN-counters). Each replica's increments and decrements are
+//! summed separately, so concurrent updates do not conflict.
 
 use std::collections::BTreeMap;
 
@@ -8,17 +8,18 @@ use serde::{Deserialize, Serialize};
 use crate::CounterRule;
 use holdfast_contract::vocabulary::ReplicaId;
 
-/// A PN-counter. `sums` has the increments and decrements that each replica has accepted. `given` has the escrow quota that was
-/// transferred between each pair of replicas.
+/// A PN-counter. `sums` has the increments and decrements that each replica has accepted. `given`
+/// has the escrow quota that was transferred between each pair of replicas.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Counter {
     pub(crate) sums: BTreeMap<ReplicaId, Sum>,
-    /// For each pair of giver and receiver, the total escrow quota (permission to decrement) transferred so far. Totals only
-    /// grow.
+    /// For each pair of giver and receiver, the total escrow quota (permission to decrement)
+    /// transferred so far. Totals only grow.
     pub(crate) given: BTreeMap<(ReplicaId, ReplicaId), u64>,
 }
 
-/// One replica's share of a counter: the total of its increments, and the total of its decrements. Both totals only grow.
+/// One replica's share of a counter: the total of its increments, and the total of its decrements.
+/// Both totals only grow.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -75,15 +76,16 @@ impl Counter {
         self.sums.get(&replica).copied().unwrap_or_default()
     }
 
-    /// The total escrow quota (permission to decrement) that replica `from` has given to replica `to`.
+    /// The total escrow quota (permission to decrement) that replica `from` has given to replica
+    /// `to`.
     #[must_use]
     pub fn given(&self, from: ReplicaId, to: ReplicaId) -> u64 {
         self.given.get(&(from, to)).copied().unwrap_or_default()
     }
 
-    /// The escrow quota of `replica`: the amount by which it may decrement the counter without asking other replicas. The quota
-    /// is its own increments minus its own decrements, plus the quota that it has received, minus the quota that it has given
-    /// away.
+    /// The escrow quota of `replica`: the amount by which it may decrement the counter without
+    /// asking other replicas. The quota is its own increments minus its own decrements, plus the
+    /// quota that it has received, minus the quota that it has given away.
     #[must_use]
     pub fn rights(&self, replica: ReplicaId) -> i128 {
         let moved = self.given.iter().map(|((from, to), rights)| {
@@ -92,26 +94,29 @@ impl Counter {
         self.of(replica).total() + moved.sum::<i128>()
     }
 
-    /// The replicas that have updated the counter, or have given or received escrow quota. A replica may appear more than once.
+    /// The replicas that have updated the counter, or have given or received escrow quota. A
+    /// replica may appear more than once.
     pub fn replicas(&self) -> impl Iterator<Item = ReplicaId> {
         let gifts = self.given.keys().flat_map(|(from, to)| [*from, *to]);
         self.sums.keys().copied().chain(gifts)
     }
 
-    /// Records that the total escrow quota that replica `from` has given to replica `to` is at least `rights`.
+    /// Records that the total escrow quota that replica `from` has given to replica `to` is at
+    /// least `rights`.
     pub(crate) fn give(&mut self, from: ReplicaId, to: ReplicaId, rights: u64) {
         let rights = rights.max(self.given(from, to));
         self.given.insert((from, to), rights);
     }
 
-    /// Adds `amount` to the sum of `replica`. This is not idempotent, so the caller must filter out duplicates.
+    /// Adds `amount` to the sum of `replica`. This is not idempotent, so the caller must filter out
+    /// duplicates.
     #[doc(hidden)]
     pub fn add(&mut self, replica: ReplicaId, amount: i64) {
         self.sums.insert(replica, self.of(replica).with(amount));
     }
 
-    /// Raises the stored totals of the increments and decrements of `replica` to the totals in `sum`. A duplicate or outdated `sum`
-    /// changes nothing.
+    /// Raises the stored totals of the increments and decrements of `replica` to the totals in
+    /// `sum`. A duplicate or outdated `sum` changes nothing.
     pub(crate) fn bring(&mut self, replica: ReplicaId, sum: Sum) {
         let own = self.of(replica);
         let sum = Sum { plus: own.plus.max(sum.plus), minus: own.minus.max(sum.minus) };

@@ -1,5 +1,6 @@
-//! Receives and applies the updates of other replicas. Depending on the settings, a replica applies them in order of arrival, in
-//! FIFO order for each replica that creates updates, or in causal order.
+//! Receives and applies the updates of other replicas. Depending on the settings, a replica applies
+//! them in order of arrival, in FIFO order for each replica that creates updates, or in causal
+//! order.
 
 use super::collection::note_removal;
 use super::event::Event;
@@ -12,8 +13,8 @@ use crate::{
 };
 use holdfast_contract::vocabulary::{ClientId, Dot, Map, ReplicaId, ReplicaSet};
 
-/// The maximum number of received updates that can wait for their causal dependencies. Further updates are dropped, and
-/// anti-entropy resends them later.
+/// The maximum number of received updates that can wait for their causal dependencies. Further
+/// updates are dropped, and anti-entropy resends them later.
 const MOST_WAITING: usize = 1 << 12;
 
 impl Turn<'_> {
@@ -21,19 +22,22 @@ impl Turn<'_> {
     ///
     /// # Core rule 2.1: On message `Events`
     /// 1. Go through the message's events in order, and skip those whose dots are in `delivered`.
-    /// 2. If an event is not deliverable, add it to `waiting`, or drop it if 4,096 events are already waiting. Otherwise *apply*
-    ///    it, and then *apply* waiting events for as long as one of them is deliverable.
-    /// 3. If any event was applied, persist. If in addition the message held at least `batch` events, the sender may have more,
-    ///    so answer `Have(delivered)`.
+    /// 2. If an event is not deliverable, add it to `waiting`, or drop it if 4,096 events are
+    ///    already waiting. Otherwise *apply* it, and then *apply* waiting events for as long as one
+    ///    of them is deliverable.
+    /// 3. If any event was applied, persist. If in addition the message held at least `batch`
+    ///    events, the sender may have more, so answer `Have(delivered)`.
     ///
     /// # Other settings
-    /// - `delivery fifo`, `delivery any`: with `fifo`, a received update is applied once the earlier updates of its origin have
-    ///   been applied. With `any`, it is applied at once.
-    /// - `topology ring`, `topology star`: in a ring, each replica sends only to the replica with the next id. In a star, replica
-    ///   0 sends to all others, and they send only to replica 0. A replica forwards each event that is new to it, except to the
-    ///   sender and to the event's origin. It sends `Have` to the replicas that send events to it. When it handles `Have` (rule
-    ///   2.4), it considers only the replicas that it sends events to. If such a replica next needs an update that has arrived
-    ///   here within a state, it is sent this replica's state in a `Recover` with the nonce 0.
+    /// - `delivery fifo`, `delivery any`: with `fifo`, a received update is applied once the
+    ///   earlier updates of its origin have been applied. With `any`, it is applied at once.
+    /// - `topology ring`, `topology star`: in a ring, each replica sends only to the replica with
+    ///   the next id. In a star, replica 0 sends to all others, and they send only to replica 0. A
+    ///   replica forwards each event that is new to it, except to the sender and to the event's
+    ///   origin. It sends `Have` to the replicas that send events to it. When it handles `Have`
+    ///   (rule 2.4), it considers only the replicas that it sends events to. If such a replica next
+    ///   needs an update that has arrived here within a state, it is sent this replica's state in a
+    ///   `Recover` with the nonce 0.
     /// - `batch N`: the maximum number of events in one message.
     /// - `replicas N`: the number of replicas.
     pub(crate) fn on_events(&mut self, from: ReplicaId, events: Vec<Event>) {
@@ -58,7 +62,8 @@ impl Turn<'_> {
             return;
         }
         self.persist();
-        // After a full batch, ask for more at once. Otherwise a replica that is catching up would get only one batch per timeout.
+        // After a full batch, ask for more at once. Otherwise a replica that is catching up would
+        // get only one batch per timeout.
         if may_be_more {
             self.send(from, Message::Have(self.replica.durable.delivered.clone()));
         }
@@ -68,7 +73,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether `event` has to wait, because the delivery order requires another update to be applied first.
+    /// Whether `event` has to wait, because the delivery order requires another update to be
+    /// applied first.
     fn is_early(&self, event: &Event) -> bool {
         let delivered = &self.replica.durable.delivered;
         let continues = event.dot.counter <= delivered.next(event.dot.replica).counter;
@@ -79,7 +85,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Applies waiting events for as long as one of them is deliverable, and appends them to `applied`.
+    /// Applies waiting events for as long as one of them is deliverable, and appends them to
+    /// `applied`.
     fn apply_what_waited(&mut self, applied: &mut Vec<Event>) {
         while let Some(dot) = self.ready() {
             if let Some(event) = self.replica.waiting.remove(&dot) {
@@ -91,8 +98,9 @@ impl Turn<'_> {
 
     /// The dot (update id) of a waiting event that can be applied, if there is one.
     ///
-    /// Among the waiting events that one replica created, only the oldest can qualify, so the others are not checked. This matters
-    /// for speed: a replica that is catching up has thousands of waiting events, and calls this function after every update.
+    /// Among the waiting events that one replica created, only the oldest can qualify, so the
+    /// others are not checked. This matters for speed: a replica that is catching up has thousands
+    /// of waiting events, and calls this function after every update.
     fn ready(&self) -> Option<Dot> {
         let oldest = |replica| self.replica.waiting.range(Dot { replica, counter: 0 }..).next();
         let ready = self.policy.ids().filter_map(oldest).find(|(_, event)| !self.is_early(event));
@@ -102,11 +110,11 @@ impl Turn<'_> {
     /// Applies an update to its key, and records that it has been applied.
     ///
     /// # Core rule 2.2: *Apply* an event
-    /// 1. Add the event's dot to `delivered`, and add its dot and its past to `seen`. If the event is an insertion into a text,
-    ///    set `time := max(time, stamp.time)`.
+    /// 1. Add the event's dot to `delivered`, and add its dot and its past to `seen`. If the event
+    ///    is an insertion into a text, set `time := max(time, stamp.time)`.
     /// 2. Apply the event's change to the key's cell, following the rule for that data type.
-    /// 3. Record the event's request, outcome and dot in `answered`, unless that request or a later one of the same client is
-    ///    already there.
+    /// 3. Record the event's request, outcome and dot in `answered`, unless that request or a later
+    ///    one of the same client is already there.
     /// 4. If the cluster has other replicas, keep the event in `events`.
     pub(crate) fn apply(&mut self, event: &Event) {
         self.replica.waiting.remove(&event.dot);
@@ -137,8 +145,9 @@ impl Turn<'_> {
     /// Handles the complete state of another replica, under state-based replication.
     ///
     /// # Rule 5.1: On message `State`
-    /// 1. *Merge* the received state into this replica's state (rule 4.4). If that changed anything, send this replica's new
-    ///    state to the replicas that it forwards to under the setting `topology`.
+    /// 1. *Merge* the received state into this replica's state (rule 4.4). If that changed
+    ///    anything, send this replica's new state to the replicas that it forwards to under the
+    ///    setting `topology`.
     pub(crate) fn on_state(&mut self, from: ReplicaId, told: &Told) {
         let has_changed = self.merge(told);
         if self.policy.collects_tombstones() {
@@ -151,22 +160,27 @@ impl Turn<'_> {
         }
     }
 
-    /// Merges the complete state of another replica into this replica's state. Returns whether anything changed.
+    /// Merges the complete state of another replica into this replica's state. Returns whether
+    /// anything changed.
     ///
     /// # Rule 4.4: *Merge* a state
-    /// 1. Merge each key of the received state. For a register, apply each received version as a write (rule 3.1). For a counter,
-    ///    apply each replica's received sum (rule 3.2), and keep the larger total of escrow quota transferred between each pair
-    ///    of replicas. For a text, apply the insertions and erasures in the order of the elements' stamps (rule 3.4).
-    /// 2. For each set, keep the additions of both replicas, except those that either replica has removed. An addition counts as
-    ///    removed by a replica if, before the merge, it was in that replica's `removed`, or in its `delivered` but not in its set.
-    /// 3. Add the received `delivered` to the local `delivered` and `seen`. Keep the higher `time`, the later request of each
-    ///    client in `answered`, and the tombstones of both states in `removed` whose addition is not yet in `delivered`.
-    /// 4. Drop each event in `waiting` whose dot is in `delivered`. Persist if the durable state has changed.
+    /// 1. Merge each key of the received state. For a register, apply each received version as a
+    ///    write (rule 3.1). For a counter, apply each replica's received sum (rule 3.2), and keep
+    ///    the larger total of escrow quota transferred between each pair of replicas. For a text,
+    ///    apply the insertions and erasures in the order of the elements' stamps (rule 3.4).
+    /// 2. For each set, keep the additions of both replicas, except those that either replica has
+    ///    removed. An addition counts as removed by a replica if, before the merge, it was in that
+    ///    replica's `removed`, or in its `delivered` but not in its set.
+    /// 3. Add the received `delivered` to the local `delivered` and `seen`. Keep the higher `time`,
+    ///    the later request of each client in `answered`, and the tombstones of both states in
+    ///    `removed` whose addition is not yet in `delivered`.
+    /// 4. Drop each event in `waiting` whose dot is in `delivered`. Persist if the durable state
+    ///    has changed.
     pub(crate) fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let durable = &mut self.replica.durable;
-        // A complete state includes the causal past of all its updates, so the updates that it has applied (`delivered`) are also
-        // all the updates that it knows of (`seen`).
+        // A complete state includes the causal past of all its updates, so the updates that it has
+        // applied (`delivered`) are also all the updates that it knows of (`seen`).
         durable.delivered.merge(&told.delivered);
         durable.seen.merge(&told.delivered);
         durable.time = durable.time.max(told.time);
@@ -178,8 +192,8 @@ impl Turn<'_> {
             let known = before.cells.get(key);
             let mut cell = known.cloned().unwrap_or_default();
             cell.merge(self.policy, before.memory(), other, theirs);
-            // Write the key's data back only if it changed, so that the map keeps sharing the memory of unchanged entries with its
-            // earlier clones.
+            // Write the key's data back only if it changed, so that the map keeps sharing the
+            // memory of unchanged entries with its earlier clones.
             if known != Some(&cell) {
                 durable.cells.insert(key.clone(), cell);
             }
@@ -201,7 +215,8 @@ impl Turn<'_> {
         *durable != before
     }
 
-    /// Sends a new update to this replica's neighbours in the topology, either as an event or as part of the complete state.
+    /// Sends a new update to this replica's neighbours in the topology, either as an event or as
+    /// part of the complete state.
     pub(crate) fn tell(&mut self, event: Event) {
         let to = self.policy.neighbours(self.me);
         match self.policy.propagation {
@@ -225,8 +240,8 @@ impl Turn<'_> {
 }
 
 impl Durable {
-    /// What this replica knows about the updates that added elements to sets: which of them it has applied, and which have
-    /// tombstones because the element was removed.
+    /// What this replica knows about the updates that added elements to sets: which of them it has
+    /// applied, and which have tombstones because the element was removed.
     pub(crate) const fn memory(&self) -> Memory<'_> {
         Memory { delivered: &self.delivered, removed: &self.removed }
     }
@@ -244,7 +259,8 @@ impl Durable {
     }
 }
 
-/// Records a client's request in the client table, unless the table already has that request or a later one.
+/// Records a client's request in the client table, unless the table already has that request or a
+/// later one.
 pub(crate) fn note(table: &mut Map<ClientId, Answered>, client: ClientId, answered: &Answered) {
     if table.get(&client).is_none_or(|last| last.request < answered.request) {
         table.insert(client, answered.clone());
@@ -252,8 +268,8 @@ pub(crate) fn note(table: &mut Map<ClientId, Answered>, client: ClientId, answer
 }
 
 impl Convergent {
-    /// Whether registers use a logical or hybrid clock, so that a new timestamp must exceed every timestamp that the replica has
-    /// seen.
+    /// Whether registers use a logical or hybrid clock, so that a new timestamp must exceed every
+    /// timestamp that the replica has seen.
     const fn remembers_time(&self) -> bool {
         match self.register {
             RegisterRule::LastWriter { clock: Clock::Lamport | Clock::Hybrid, .. } => true,
@@ -265,7 +281,8 @@ impl Convergent {
         }
     }
 
-    /// Whether merging is idempotent under these settings: merging a state whose updates were already applied changes nothing.
+    /// Whether merging is idempotent under these settings: merging a state whose updates were
+    /// already applied changes nothing.
     pub(crate) const fn merge_is_idempotent(&self) -> bool {
         let registers = match self.register {
             RegisterRule::LastWriter { ties: Ties::HigherReplica, .. }

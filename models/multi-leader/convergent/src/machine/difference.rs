@@ -1,4 +1,5 @@
-//! Computes the delta between two states of a key's data (a `Cell`), so that a node can write only the change to disk.
+//! Computes the delta between two states of a key's data (a `Cell`), so that a node can write only
+//! the change to disk.
 //!
 //! A set or a text may be large, while an update changes only one of its elements.
 
@@ -16,8 +17,8 @@ pub struct CellDifference {
     register: Option<Register>,
     /// The new counter, if it changed.
     counter: Option<Counter>,
-    /// Each changed element of the set, paired with the ids (dots) of the updates that added it. `None` means that the element
-    /// was removed.
+    /// Each changed element of the set, paired with the ids (dots) of the updates that added it.
+    /// `None` means that the element was removed.
     set: Vec<(Value, Option<BTreeSet<Dot>>)>,
     /// The delta of the text, if it changed.
     text: Option<TextDifference>,
@@ -48,7 +49,8 @@ impl Cell {
         }
     }
 
-    /// Applies `difference` to this cell. Returns `None` if the delta refers to elements beyond the end of the text.
+    /// Applies `difference` to this cell. Returns `None` if the delta refers to elements beyond the
+    /// end of the text.
     #[must_use]
     pub fn after_difference(self, difference: CellDifference) -> Option<Self> {
         let CellDifference { register, counter, set, text } = difference;
@@ -67,8 +69,8 @@ impl Cell {
 }
 
 impl Text {
-    /// The delta that turns this text into `later`, without their common prefix and suffix. Returns `None` if the texts are
-    /// equal.
+    /// The delta that turns this text into `later`, without their common prefix and suffix. Returns
+    /// `None` if the texts are equal.
     fn difference(&self, later: &Self) -> Option<TextDifference> {
         let (before, after) = (&self.0, &later.0);
         let kept = before.common_prefix(0, after);

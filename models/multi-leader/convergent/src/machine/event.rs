@@ -34,8 +34,9 @@ pub enum Change {
     Write(Option<Value>),
     /// Adds this amount to a counter.
     Add(i64),
-    /// Carries the totals of all increments and decrements that the creating replica has made to a counter. A receiver raises its
-    /// copy of those totals to these values. Unlike `Add`, this change is idempotent.
+    /// Carries the totals of all increments and decrements that the creating replica has made to a
+    /// counter. A receiver raises its copy of those totals to these values. Unlike `Add`, this
+    /// change is idempotent.
     Bring(Sum),
     /// Adds this element to a set.
     Include(Value),
@@ -43,8 +44,8 @@ pub enum Change {
     Exclude {
         /// The element to remove.
         element: Value,
-        /// The ids of the updates that had added this element, as far as the removing replica knew. Only these additions are
-        /// removed.
+        /// The ids of the updates that had added this element, as far as the removing replica knew.
+        /// Only these additions are removed.
         additions: Vec<Dot>,
     },
     /// Inserts an element into a text. The event's timestamp becomes the id of the element.
@@ -60,15 +61,18 @@ pub enum Change {
     Replace {
         /// The new value, or `None` for a deletion.
         value: Option<Value>,
-        /// The ids of the concurrent versions that this write does not replace, because the client had not seen them.
+        /// The ids of the concurrent versions that this write does not replace, because the client
+        /// had not seen them.
         beside: BTreeSet<Dot>,
     },
-    /// Transfers escrow quota (permission to decrement a counter) to another replica. The event's `author` is the client request
-    /// that the other replica had to refuse because its quota was too small.
+    /// Transfers escrow quota (permission to decrement a counter) to another replica. The event's
+    /// `author` is the client request that the other replica had to refuse because its quota was
+    /// too small.
     Give {
         /// The replica that receives the escrow quota.
         to: ReplicaId,
-        /// The total escrow quota that the giving replica has ever transferred to replica `to`, this transfer included.
+        /// The total escrow quota that the giving replica has ever transferred to replica `to`,
+        /// this transfer included.
         rights: u64,
     },
 }
@@ -94,15 +98,17 @@ impl Change {
 /// The ids of the two elements of a text between which a new element was inserted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Between {
-    /// The left neighbour: the visible element before the new one, or `None` at the beginning of the text.
+    /// The left neighbour: the visible element before the new one, or `None` at the beginning of
+    /// the text.
     pub left: Option<Stamp>,
-    /// The right neighbour: the element that followed the left neighbour, even if it was erased, or `None` at the end of the
-    /// text.
+    /// The right neighbour: the element that followed the left neighbour, even if it was erased, or
+    /// `None` at the end of the text.
     pub right: Option<Stamp>,
 }
 
-/// The timestamp of an update. Last-writer-wins registers use it to order writes, and take the time from the configured clock.
-/// Texts use it as the id of an inserted element, so an insertion gets a higher timestamp than any that the replica has seen.
+/// The timestamp of an update. Last-writer-wins registers use it to order writes, and take the time
+/// from the configured clock. Texts use it as the id of an inserted element, so an insertion gets a
+/// higher timestamp than any that the replica has seen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Stamp {
     /// The clock reading.

@@ -1,4 +1,5 @@
-//! Gossip (anti-entropy): each replica periodically reports which updates it has applied, and its peers send it the missing ones.
+//! Gossip (anti-entropy): each replica periodically reports which updates it has applied, and its
+//! peers send it the missing ones.
 
 use super::step::Turn;
 use crate::{Delivery, Durable, Event, Message, Propagation, Timer, Topology};
@@ -12,8 +13,9 @@ impl Turn<'_> {
     /// 1. Send `Have(delivered)` to all other replicas, and arm the timer again.
     ///
     /// # Other settings
-    /// - `propagation states`: after each update (rule 1.3) and on each `Gossip` timeout (rule 2.3), a replica sends its complete
-    ///   state in a `State` message (rule 5.1). It drops any `Events` or `Have` that it receives, and keeps nothing in `events`.
+    /// - `propagation states`: after each update (rule 1.3) and on each `Gossip` timeout (rule
+    ///   2.3), a replica sends its complete state in a `State` message (rule 5.1). It drops any
+    ///   `Events` or `Have` that it receives, and keeps nothing in `events`.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
         if self.drop_tombstones() {
@@ -41,16 +43,19 @@ impl Turn<'_> {
         self.policy.ids().filter(tells_me).collect()
     }
 
-    /// Handles another replica's report of the updates that it has applied, and sends it the missing ones, oldest first.
+    /// Handles another replica's report of the updates that it has applied, and sends it the
+    /// missing ones, oldest first.
     ///
     /// # Core rule 2.4: On message `Have`
     /// 1. Add the message's dots to `known[sender]`.
-    /// 2. From `events`, choose up to `batch` events that the message does not list. To do so, go through the origins in the
-    ///    order of their ids. Take each origin's events in order, and stop at the first one that the sender could not apply. The
-    ///    sender can apply an event if every dot in the event's past is in `known[sender]` or has already been chosen. Repeat
+    /// 2. From `events`, choose up to `batch` events that the message does not list. To do so, go
+    ///    through the origins in the order of their ids. Take each origin's events in order, and
+    ///    stop at the first one that the sender could not apply. The sender can apply an event if
+    ///    every dot in the event's past is in `known[sender]` or has already been chosen. Repeat
     ///    this pass until it chooses nothing more.
     /// 3. If any events were chosen, send them back in an `Events` message, sorted by dot.
-    /// 4. Remove from `events` each event that is in `known` for every other replica. Persist if any event was removed.
+    /// 4. Remove from `events` each event that is in `known` for every other replica. Persist if
+    ///    any event was removed.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
         if !self.policy.neighbours(self.me).contains(from) {
             // ignored: in this topology, the sender gets its updates from other replicas.
@@ -67,8 +72,9 @@ impl Turn<'_> {
         }
     }
 
-    /// An update that has arrived within a state leaves no event to forward. In a ring or a star, no other replica sends it to the
-    /// neighbour `to` either, so this replica passes on its state. Part of rule 2.4.
+    /// An update that has arrived within a state leaves no event to forward. In a ring or a star,
+    /// no other replica sends it to the neighbour `to` either, so this replica passes on its state.
+    /// Part of rule 2.4.
     fn relay_state(&mut self, to: ReplicaId, known: &Context) {
         let durable = &self.replica.durable;
         let has_no_event =
@@ -81,11 +87,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Chooses at most one batch of events for a replica that has just reported the updates `theirs`. `known` is everything that
-    /// the replica has reported so far.
+    /// Chooses at most one batch of events for a replica that has just reported the updates
+    /// `theirs`. `known` is everything that the replica has reported so far.
     ///
-    /// Under causal delivery, an event is chosen only if the replica will be able to apply it. Otherwise such events could fill the
-    /// batch, and leave no room for the updates that they depend on.
+    /// Under causal delivery, an event is chosen only if the replica will be able to apply it.
+    /// Otherwise such events could fill the batch, and leave no room for the updates that they
+    /// depend on.
     fn lacking(&self, theirs: &Context, mut known: Context) -> Vec<Event> {
         let durable = &self.replica.durable;
         let lacks = |event: &&Event| !theirs.contains(event.dot);
@@ -111,14 +118,16 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops from the retransmission buffer the updates that all neighbours have confirmed, since they never need to be sent again.
+    /// Drops from the retransmission buffer the updates that all neighbours have confirmed, since
+    /// they never need to be sent again.
     fn drop_what_all_have(&mut self) {
         let neighbours = self.policy.neighbours(self.me);
         let known = &self.replica.known;
         let has = |to: ReplicaId, dot| known.get(&to).is_some_and(|dots| dots.contains(dot));
         let is_done = |event: &&Event| neighbours.iter().all(|to| has(to, event.dot));
-        // If no replica has reported a gap, each has applied a prefix of the updates that any one replica created. The scan of the
-        // retransmission buffer can then stop at the first update that is still needed.
+        // If no replica has reported a gap, each has applied a prefix of the updates that any one
+        // replica created. The scan of the retransmission buffer can then stop at the first update
+        // that is still needed.
         let has_gaps = known.values().any(Context::has_gaps);
         let done = self.policy.ids().flat_map(|maker| {
             let mut events = self.replica.durable.events_of(maker, 0);
@@ -138,7 +147,8 @@ impl Turn<'_> {
 }
 
 impl Durable {
-    /// The events of replica `maker` in the retransmission buffer, in order, starting after the sequence number `reached`.
+    /// The events of replica `maker` in the retransmission buffer, in order, starting after the
+    /// sequence number `reached`.
     fn events_of(&self, maker: ReplicaId, reached: u64) -> impl Iterator<Item = &Event> {
         let events = self.events.after(Some(&Dot { replica: maker, counter: reached }));
         events.map(|(_, event)| event).take_while(move |event| event.dot.replica == maker)

@@ -28,26 +28,28 @@ use holdfast_contract::vocabulary::{Author, ClientId, Context, Dot, Key, Map};
 pub enum Message {
     /// Updates that the receiver may not have yet.
     Events(Vec<Event>),
-    /// The dots of the updates that the sender has applied, so that the receiver can send the missing ones.
+    /// The dots of the updates that the sender has applied, so that the receiver can send the
+    /// missing ones.
     Have(Context),
     /// The sender's complete state.
     State(Told),
     /// A request for escrow quota, which allows the sender to decrement a counter.
     Want(Want),
-    /// Sent by a recovering replica: in phase 1 to ask for the receiver's state, and in phase 2 to share the merged state.
+    /// Sent by a recovering replica: in phase 1 to ask for the receiver's state, and in phase 2 to
+    /// share the merged state.
     Recover {
         /// The nonce that identifies this recovery.
         nonce: u64,
-        /// `None` when the sender asks for the receiver's state (phase 1), and the sender's merged state when it shares that state
-        /// (phase 2).
+        /// `None` when the sender asks for the receiver's state (phase 1), and the sender's merged
+        /// state when it shares that state (phase 2).
         told: Option<Told>,
     },
     /// The answer to `Recover`: the sender's state in phase 1, and an acknowledgement in phase 2.
     Recovered {
         /// The nonce of the `Recover` message that this message answers.
         nonce: u64,
-        /// The sender's state. An acknowledgement of the merged state (phase 2) has `None`, unless the recovering replica still
-        /// lacks updates that it once created.
+        /// The sender's state. An acknowledgement of the merged state (phase 2) has `None`, unless
+        /// the recovering replica still lacks updates that it once created.
         told: Option<Told>,
     },
 }
@@ -59,8 +61,9 @@ pub struct Want {
     pub key: Key,
     /// How much more escrow quota the sender would have needed.
     pub lacking: u64,
-    /// The total escrow quota that the receiver of this request has given to its sender, as far as the sender knows. If the
-    /// receiver has already given more than that, it treats this request as a duplicate.
+    /// The total escrow quota that the receiver of this request has given to its sender, as far as
+    /// the sender knows. If the receiver has already given more than that, it treats this request
+    /// as a duplicate.
     pub given: u64,
     /// The client request that the sender refused because its escrow quota was too small.
     pub author: Author,
@@ -75,8 +78,8 @@ pub struct Told {
     pub time: u64,
     /// The data stored at each key.
     pub cells: Map<Key, Cell>,
-    /// The tombstones of set elements. Each maps the id of the update that added an element to the id of the update that removed
-    /// it.
+    /// The tombstones of set elements. Each maps the id of the update that added an element to the
+    /// id of the update that removed it.
     pub removed: Map<Dot, Dot>,
     /// The client table: each client's last update request and its outcome.
     pub answered: Map<ClientId, Answered>,

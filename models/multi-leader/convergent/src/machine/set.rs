@@ -1,4 +1,5 @@
-//! Implements observed-remove sets, in which a removal affects only the additions that the removing replica had seen.
+//! Implements observed-remove sets, in which a removal affects only the additions that the removing
+//! replica had seen.
 
 use std::collections::BTreeSet;
 
@@ -7,18 +8,19 @@ use serde::{Deserialize, Serialize};
 use crate::SetRule;
 use holdfast_contract::vocabulary::{Context, Dot, Map, Value};
 
-/// An observed-remove set. It maps each element to the dots of the updates that added the element and have not been removed.
+/// An observed-remove set. It maps each element to the dots of the updates that added the element
+/// and have not been removed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Set(pub(crate) Map<Value, BTreeSet<Dot>>);
 
-/// What a replica knows about the updates that added elements to sets. If a set lacks an element, this shows whether the element
-/// was removed, or its addition has not arrived yet.
+/// What a replica knows about the updates that added elements to sets. If a set lacks an element,
+/// this shows whether the element was removed, or its addition has not arrived yet.
 #[derive(Clone, Copy, Debug)]
 pub struct Memory<'a> {
     /// The ids of the updates that the replica has applied.
     pub delivered: &'a Context,
-    /// The tombstones. Each maps the id of the update that added an element to the lowest id of any update that removed that
-    /// addition.
+    /// The tombstones. Each maps the id of the update that added an element to the lowest id of any
+    /// update that removed that addition.
     pub removed: &'a Map<Dot, Dot>,
 }
 
@@ -52,8 +54,8 @@ impl Set {
         }
     }
 
-    /// Applies a removal of `element`. `additions` are the ids of the updates that added the element, as far as the removing
-    /// replica had seen them.
+    /// Applies a removal of `element`. `additions` are the ids of the updates that added the
+    /// element, as far as the removing replica had seen them.
     pub(crate) fn exclude(&mut self, rule: SetRule, element: &Value, additions: &[Dot]) {
         let left: BTreeSet<_> = match rule {
             SetRule::Elements => BTreeSet::new(),
@@ -65,8 +67,8 @@ impl Set {
         self.0.set(element.clone(), (!left.is_empty()).then_some(left));
     }
 
-    /// Merges another replica's copy of this set into this one. `mine` and `theirs` are the applied updates and tombstones of the
-    /// two replicas, which show what each replica has removed.
+    /// Merges another replica's copy of this set into this one. `mine` and `theirs` are the applied
+    /// updates and tombstones of the two replicas, which show what each replica has removed.
     pub(crate) fn merge(
         &mut self,
         rule: SetRule,
@@ -79,8 +81,9 @@ impl Set {
             // These settings keep no record of removals, so the merge is a plain union.
             SetRule::Elements | SetRule::Additions => false,
             SetRule::Tombstones => memory.removed.get(&addition).is_some(),
-            // If a replica has applied the addition but its set does not contain it, the replica must have applied a removal too.
-            // A removal that has overtaken its addition has left a tombstone instead.
+            // If a replica has applied the addition but its set does not contain it, the replica
+            // must have applied a removal too. A removal that has overtaken its addition has left a
+            // tombstone instead.
             SetRule::Context => {
                 memory.delivered.contains(addition) && !set.has(element, addition)
                     || memory.removed.get(&addition).is_some()

@@ -15,7 +15,8 @@ use holdfast_contract::vocabulary::{
 pub struct Replica {
     /// The part of the state that is stored on disk.
     pub durable: Durable,
-    /// Events that arrived early, and wait until the updates that they causally depend on have been applied.
+    /// Events that arrived early, and wait until the updates that they causally depend on have been
+    /// applied.
     pub waiting: BTreeMap<Dot, Event>,
     /// For each other replica, the updates that it has reported as applied.
     pub known: BTreeMap<ReplicaId, Context>,
@@ -23,12 +24,13 @@ pub struct Replica {
     pub recovery: Recovery,
 }
 
-/// The progress of a replica that is recovering after its disk lost data. In the first phase it collects the states of all other
-/// replicas, and in the second phase it sends them the merged state.
+/// The progress of a replica that is recovering after its disk lost data. In the first phase it
+/// collects the states of all other replicas, and in the second phase it sends them the merged
+/// state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// Whether the second phase has begun: all other replicas have sent their states, and this replica is sending them the merged
-    /// state.
+    /// Whether the second phase has begun: all other replicas have sent their states, and this
+    /// replica is sending them the merged state.
     pub is_sharing: bool,
     /// The replicas that have answered in the current phase.
     pub answered: ReplicaSet,
@@ -36,35 +38,42 @@ pub struct Recovery {
 
 /// The part of a replica's state that is stored on disk.
 ///
-/// Invariant: every update that is visible in the data (`cells`) is recorded as applied (`delivered`), and `delivered` is a subset
-/// of `seen`.
+/// Invariant: every update that is visible in the data (`cells`) is recorded as applied
+/// (`delivered`), and `delivered` is a subset of `seen`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The number of updates that this replica has created. Its next update gets the sequence number `taken + 1`.
+    /// The number of updates that this replica has created. Its next update gets the sequence
+    /// number `taken + 1`.
     pub taken: u64,
-    /// A logical clock: the highest timestamp that this replica has assigned to an update or seen on one.
+    /// A logical clock: the highest timestamp that this replica has assigned to an update or seen
+    /// on one.
     pub time: u64,
     /// The dots of all updates that this replica has applied.
     pub delivered: Context,
-    /// The dots in `delivered`, and those of all updates that they causally depend on. With causal delivery the two sets are
-    /// equal. `seen` can be larger if the replica applies updates before their dependencies have arrived.
+    /// The dots in `delivered`, and those of all updates that they causally depend on. With causal
+    /// delivery the two sets are equal. `seen` can be larger if the replica applies updates before
+    /// their dependencies have arrived.
     pub seen: Context,
     /// The data stored at each key.
     pub cells: Map<Key, Cell>,
-    /// The tombstones of set elements. Each maps the id of the update that added an element to the id of the update that removed
-    /// it. Of several removals, the lowest id is kept. The setting `set` decides which tombstones are kept.
+    /// The tombstones of set elements. Each maps the id of the update that added an element to the
+    /// id of the update that removed it. Of several removals, the lowest id is kept. The setting
+    /// `set` decides which tombstones are kept.
     pub removed: Map<Dot, Dot>,
-    /// The client table: each client's last update request and its outcome, so that a retry is not executed twice.
+    /// The client table: each client's last update request and its outcome, so that a retry is not
+    /// executed twice.
     pub answered: Map<ClientId, Answered>,
-    /// Applied events that are kept for retransmission, because another replica may not have them yet.
+    /// Applied events that are kept for retransmission, because another replica may not have them
+    /// yet.
     pub events: Map<Dot, Event>,
-    /// The nonce that identifies the current recovery. It is set only while this replica is recovering from a possible loss of
-    /// data.
+    /// The nonce that identifies the current recovery. It is set only while this replica is
+    /// recovering from a possible loss of data.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
 
-/// An entry of the client table: a client's last update request, and the outcome at the replica that accepted it.
+/// An entry of the client table: a client's last update request, and the outcome at the replica
+/// that accepted it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answered {
     /// The id of the request.

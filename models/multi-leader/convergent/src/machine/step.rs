@@ -1,4 +1,5 @@
-//! The entry points of the state machine: starting a replica, and passing each input to its handler.
+//! The entry points of the state machine: starting a replica, and passing each input to its
+//! handler.
 
 use super::state::{Durable, Replica};
 use crate::{Convergent, Message, Propagation, Timer};
@@ -78,7 +79,8 @@ impl Protocol for Convergent {
     }
 }
 
-/// Everything that a handler needs while one replica processes one input: settings, clock, state, and the effects to fill in.
+/// Everything that a handler needs while one replica processes one input: settings, clock, state,
+/// and the effects to fill in.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Convergent,
     pub(crate) me: ReplicaId,
@@ -112,8 +114,8 @@ impl Turn<'_> {
             (Message::Events(events), Propagation::Events) => self.on_events(from, events),
             (Message::Have(theirs), Propagation::Events) => self.on_have(from, &theirs),
             (Message::State(told), Propagation::States) => self.on_state(from, &told),
-            // ignored: a recovering replica drops requests for escrow quota. Giving quota away creates an update, which might get
-            // the id of an update that the replica has lost.
+            // ignored: a recovering replica drops requests for escrow quota. Giving quota away
+            // creates an update, which might get the id of an update that the replica has lost.
             (Message::Want(_), _) if self.replica.durable.doubt.is_some() => {}
             (Message::Want(want), Propagation::Events | Propagation::States) => {
                 self.on_want(from, want);
@@ -122,7 +124,8 @@ impl Turn<'_> {
             (Message::Recovered { nonce, told }, _) => {
                 self.on_recovered(from, nonce, told.as_ref());
             }
-            // ignored: no replica sends this kind of message with the configured value of the setting `propagation`.
+            // ignored: no replica sends this kind of message with the configured value of the
+            // setting `propagation`.
             (Message::State(_), Propagation::Events)
             | (Message::Events(_) | Message::Have(_), Propagation::States) => {}
         }
@@ -141,7 +144,8 @@ impl Turn<'_> {
         self.reply_with_context(to, request, outcome, None);
     }
 
-    /// Replies to a client. `context` is the client's new causal context, or `None` if the client does not track one.
+    /// Replies to a client. `context` is the client's new causal context, or `None` if the client
+    /// does not track one.
     pub(crate) fn reply_with_context(
         &mut self,
         to: ClientId,

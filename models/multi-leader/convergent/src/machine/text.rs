@@ -1,9 +1,9 @@
-//! Implements collaboratively edited texts (replicated sequences), so that all replicas put concurrent insertions into the same
-//! order.
+//! Implements collaboratively edited texts (replicated sequences), so that all replicas put
+//! concurrent insertions into the same order.
 //!
-//! Each element has an id (`name` in the code), which is the timestamp of its insertion. A new id is higher than every id that the
-//! inserting replica has seen. An erased element stays in the sequence as a tombstone, because other insertions may refer to it as
-//! a neighbour.
+//! Each element has an id (`name` in the code), which is the timestamp of its insertion. A new id
+//! is higher than every id that the inserting replica has seen. An erased element stays in the
+//! sequence as a tombstone, because other insertions may refer to it as a neighbour.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,8 +17,8 @@ use holdfast_contract::vocabulary::{Context, Dot, Sequence, Value};
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Text(pub(crate) Sequence<Element>);
 
-/// One element of a text, such as a character. `name` is its id, and `between` has the ids of its neighbours when it was
-/// inserted.
+/// One element of a text, such as a character. `name` is its id, and `between` has the ids of its
+/// neighbours when it was inserted.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Element {
     /// The id of the element: the timestamp of its insertion.
@@ -34,8 +34,9 @@ pub struct Element {
 }
 
 impl Element {
-    /// Whether a client with the causal context `known` sees this element: the client has seen its insertion, but no erasure. A
-    /// client without a context sees every element that is not erased at this replica.
+    /// Whether a client with the causal context `known` sees this element: the client has seen its
+    /// insertion, but no erasure. A client without a context sees every element that is not erased
+    /// at this replica.
     fn is_shown_to(&self, known: Option<&Context>) -> bool {
         match known {
             None => self.value.is_some(),
@@ -72,15 +73,17 @@ impl Text {
             .all(|element| is_known(&element.dot) && element.erased_by.iter().all(is_known))
     }
 
-    /// The element at position `place`, counting from 0. Only the elements that a client with the causal context `known` sees are
-    /// counted. Without a context, all elements that are not erased count.
+    /// The element at position `place`, counting from 0. Only the elements that a client with the
+    /// causal context `known` sees are counted. Without a context, all elements that are not erased
+    /// count.
     #[must_use]
     pub fn shown_at(&self, place: usize, known: Option<&Context>) -> Option<&Element> {
         self.0.iter().filter(|element| element.is_shown_to(known)).nth(place)
     }
 
-    /// The left and right neighbours for an insertion at position `place`, or at the end if the text is shorter. Positions refer
-    /// to the text as a client with the causal context `known` sees it, or to this replica's text if there is no context.
+    /// The left and right neighbours for an insertion at position `place`, or at the end if the
+    /// text is shorter. Positions refer to the text as a client with the causal context `known`
+    /// sees it, or to this replica's text if there is no context.
     #[must_use]
     pub fn between(&self, place: usize, known: Option<&Context>) -> Between {
         let shown = self.0.iter().filter(|element| element.is_shown_to(known));
@@ -93,33 +96,39 @@ impl Text {
     /// Applies an insertion, which may be a duplicate.
     ///
     /// # Rule 3.4: Texts
-    /// 1. Refuse an edit with `Behind` unless this replica has applied every update in the request's context. The position in an
-    ///    edit counts only the elements that the client sees: an element counts if the context contains its insertion, and no
-    ///    erasure of it. If the request has no context, the position counts all elements that are not erased.
-    /// 2. `Insert` has the outcome `Done`, and the event's stamp becomes the id of the new element. The change records two
-    ///    neighbours. `left` is the element before the position, or the last element that the client sees if the position is
-    ///    beyond the end. `right` is the first element after `left` whose insertion the client has seen, even if that element is
-    ///    erased.
-    /// 3. `Erase` has the outcome `Found` with the element's current value. If there is no element at the position, nothing
-    ///    changes, and the outcome is `Found` without a value. To apply `Erase`, clear the element's value and add the event's
-    ///    dot to the element's `erased_by`. The element stays in the text as a tombstone.
-    /// 4. To apply `Insert`, scan the elements that lie between the new element's neighbours `left` and `right`, from left to
-    ///    right. Those elements were inserted concurrently. Stop before the first element whose own left neighbour lies before
-    ///    `left`. Also stop before an element that has the same two neighbours as the new element and a higher stamp.
-    /// 5. While scanning, keep a flag `is_undecided`, which is false at first. At each element that has the same left neighbour
-    ///    as the new element, set the flag to true if its right neighbour lies before the new element's right neighbour, and to
-    ///    false otherwise. Other elements leave the flag unchanged.
-    /// 6. Insert the new element directly after the last scanned element that left the flag `is_undecided` false. If there is no
-    ///    such element, insert it directly after its left neighbour. This is the order of the FugueMax algorithm, which keeps
-    ///    concurrently typed words from interleaving.
+    /// 1. Refuse an edit with `Behind` unless this replica has applied every update in the
+    ///    request's context. The position in an edit counts only the elements that the client sees:
+    ///    an element counts if the context contains its insertion, and no erasure of it. If the
+    ///    request has no context, the position counts all elements that are not erased.
+    /// 2. `Insert` has the outcome `Done`, and the event's stamp becomes the id of the new element.
+    ///    The change records two neighbours. `left` is the element before the position, or the last
+    ///    element that the client sees if the position is beyond the end. `right` is the first
+    ///    element after `left` whose insertion the client has seen, even if that element is erased.
+    /// 3. `Erase` has the outcome `Found` with the element's current value. If there is no element
+    ///    at the position, nothing changes, and the outcome is `Found` without a value. To apply
+    ///    `Erase`, clear the element's value and add the event's dot to the element's `erased_by`.
+    ///    The element stays in the text as a tombstone.
+    /// 4. To apply `Insert`, scan the elements that lie between the new element's neighbours `left`
+    ///    and `right`, from left to right. Those elements were inserted concurrently. Stop before
+    ///    the first element whose own left neighbour lies before `left`. Also stop before an
+    ///    element that has the same two neighbours as the new element and a higher stamp.
+    /// 5. While scanning, keep a flag `is_undecided`, which is false at first. At each element that
+    ///    has the same left neighbour as the new element, set the flag to true if its right
+    ///    neighbour lies before the new element's right neighbour, and to false otherwise. Other
+    ///    elements leave the flag unchanged.
+    /// 6. Insert the new element directly after the last scanned element that left the flag
+    ///    `is_undecided` false. If there is no such element, insert it directly after its left
+    ///    neighbour. This is the order of the FugueMax algorithm, which keeps concurrently typed
+    ///    words from interleaving.
     ///
     /// # Other settings
-    /// - `text later-first`: a new element is placed by the RGA algorithm. Start directly after its left neighbour, skip elements
-    ///   for as long as their stamps are higher than the new element's stamp, and insert it there.
+    /// - `text later-first`: a new element is placed by the RGA algorithm. Start directly after its
+    ///   left neighbour, skip elements for as long as their stamps are higher than the new
+    ///   element's stamp, and insert it there.
     pub(crate) fn insert(&mut self, policy: &Convergent, new: Element) {
         let is_known = self.index(new.name).is_some();
-        // Drop a duplicate, and an insertion whose left neighbour is missing. With causal delivery the neighbour always arrives
-        // first.
+        // Drop a duplicate, and an insertion whose left neighbour is missing. With causal delivery
+        // the neighbour always arrives first.
         let Some(start) = self.after(new.between.left).filter(|_| !is_known) else { return };
         let index = match policy.text {
             TextRule::LaterFirst => self.place_by_name(policy, start, &new),
@@ -128,8 +137,8 @@ impl Text {
         self.0.insert(index, new);
     }
 
-    /// Applies an erasure, which may be a duplicate. `name` is the id of the element, and `by` is the id of the update that erased
-    /// it.
+    /// Applies an erasure, which may be a duplicate. `name` is the id of the element, and `by` is
+    /// the id of the update that erased it.
     pub(crate) fn erase(&mut self, policy: &Convergent, name: Stamp, by: Dot) {
         let Some(index) = self.index(name) else { return };
         if !policy.has(Safeguard::ErasedElementsKept) {
@@ -144,9 +153,11 @@ impl Text {
 
     /// Merges another replica's copy of this text into this one.
     pub(crate) fn merge(&mut self, policy: &Convergent, other: &Self) {
-        // An element's id is higher than the ids of its neighbours, so sorting by id inserts the neighbours first.
+        // An element's id is higher than the ids of its neighbours, so sorting by id inserts the
+        // neighbours first.
         let mut theirs: Vec<_> = other.0.iter().collect();
-        // Of two elements with one id, all replicas have to keep the same. That can move other elements, so the text is built anew.
+        // Of two elements with one id, all replicas have to keep the same. That can move other
+        // elements, so the text is built anew.
         let own = if self.reuses_an_id_of(other) { std::mem::take(self) } else { Self::default() };
         theirs.extend(own.0.iter());
         theirs.sort();
@@ -158,7 +169,8 @@ impl Text {
         }
     }
 
-    /// Whether the texts have different elements with the same id, which a replica on an old copy of its disk can cause.
+    /// Whether the texts have different elements with the same id, which a replica on an old copy
+    /// of its disk can cause.
     fn reuses_an_id_of(&self, other: &Self) -> bool {
         let own: BTreeMap<_, _> = self.0.iter().map(|it| (it.name, it)).collect();
         other.0.iter().filter_map(|it| Some((it, own.get(&it.name)?))).any(|(one, two)| {
@@ -167,11 +179,12 @@ impl Text {
         })
     }
 
-    /// The index at which the RGA (replicated growable array) algorithm inserts `new` (Roh et al. 2011). `start` is the index
-    /// after its left neighbour.
+    /// The index at which the RGA (replicated growable array) algorithm inserts `new` (Roh et al.
+    /// 2011). `start` is the index after its left neighbour.
     ///
-    /// Of several insertions after the same element, the one with the highest id comes first, so elements with higher ids are
-    /// skipped. That also skips whatever was inserted after those elements, because its ids are higher still.
+    /// Of several insertions after the same element, the one with the highest id comes first, so
+    /// elements with higher ids are skipped. That also skips whatever was inserted after those
+    /// elements, because its ids are higher still.
     fn place_by_name(&self, policy: &Convergent, start: usize, new: &Element) -> usize {
         if !policy.has(Safeguard::LaterInsertionsSkipped) {
             return start;
@@ -180,11 +193,13 @@ impl Text {
         start + later.count()
     }
 
-    /// The index at which the FugueMax algorithm inserts `new` among the elements that were concurrently inserted between its
-    /// neighbours (Weidner & Kleppmann 2023). `start` is the index after its left neighbour.
+    /// The index at which the FugueMax algorithm inserts `new` among the elements that were
+    /// concurrently inserted between its neighbours (Weidner & Kleppmann 2023). `start` is the
+    /// index after its left neighbour.
     ///
-    /// The new element never splits a run of elements that another replica inserted, such as a typed word. Of two elements with the
-    /// same left neighbour, the one whose right neighbour is further to the right comes first.
+    /// The new element never splits a run of elements that another replica inserted, such as a
+    /// typed word. Of two elements with the same left neighbour, the one whose right neighbour is
+    /// further to the right comes first.
     fn place_by_neighbours(&self, start: usize, new: &Element) -> usize {
         let right = self.before(new.between.right);
         let (mut index, mut is_undecided) = (start, false);
@@ -196,8 +211,8 @@ impl Text {
                 break;
             }
             if other_start == start {
-                // If the right neighbour of `other` lies before that of `new`, their order is still open, and depends on the
-                // elements that follow `other`.
+                // If the right neighbour of `other` lies before that of `new`, their order is still
+                // open, and depends on the elements that follow `other`.
                 is_undecided = other_right < right;
             }
             if !is_undecided {
@@ -211,8 +226,8 @@ impl Text {
         self.0.iter().position(|element| element.name == name)
     }
 
-    /// The index after the element `left`, or 0 if `left` is `None` (the beginning). Returns `None` if the element is not in this
-    /// text.
+    /// The index after the element `left`, or 0 if `left` is `None` (the beginning). Returns `None`
+    /// if the element is not in this text.
     fn after(&self, left: Option<Stamp>) -> Option<usize> {
         left.map_or(Some(0), |name| self.index(name).map(|index| index + 1))
     }

@@ -1,4 +1,5 @@
-//! Determines to which other replicas a replica sends and forwards updates: all-to-all, in a ring, or in a star.
+//! Determines to which other replicas a replica sends and forwards updates: all-to-all, in a ring,
+//! or in a star.
 
 use crate::{Convergent, Topology};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
@@ -20,12 +21,13 @@ impl Convergent {
         told.without(me)
     }
 
-    /// The replicas to which `me` forwards an update. Replica `maker` created the update, and `me` received it from replica
-    /// `from`.
+    /// The replicas to which `me` forwards an update. Replica `maker` created the update, and `me`
+    /// received it from replica `from`.
     #[must_use]
     pub fn passes_on(&self, me: ReplicaId, from: ReplicaId, maker: ReplicaId) -> ReplicaSet {
         match self.topology {
-            // No forwarding is needed, because the replica that created the update sends it to all others.
+            // No forwarding is needed, because the replica that created the update sends it to all
+            // others.
             Topology::AllToAll => ReplicaSet::EMPTY,
             Topology::Ring | Topology::Star => self.neighbours(me).without(from).without(maker),
         }

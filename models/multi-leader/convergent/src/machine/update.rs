@@ -1,9 +1,10 @@
-//! Handles client requests. The replica that receives a request decides it from its own state, and answers without waiting for
-//! other replicas.
+//! Handles client requests. The replica that receives a request decides it from its own state, and
+//! answers without waiting for other replicas.
 //!
-//! A client may track its causal context (the updates that it has seen) and send it with each request. In that case a read returns
-//! all concurrent versions (siblings) of a register, a write replaces only the siblings that the client has seen, and positions in
-//! a text refer to the text as the client saw it. A client that sends no context is assumed to have seen everything that the
+//! A client may track its causal context (the updates that it has seen) and send it with each
+//! request. In that case a read returns all concurrent versions (siblings) of a register, a write
+//! replaces only the siblings that the client has seen, and positions in a text refer to the text
+//! as the client saw it. A client that sends no context is assumed to have seen everything that the
 //! replica has applied.
 
 use std::collections::BTreeSet;
@@ -17,22 +18,25 @@ use holdfast_contract::vocabulary::{
     Author, ClientId, Context, Dot, Edit, Key, Operation, Outcome, Refusal, Request, Value,
 };
 
-/// The result of deciding an update request: `Ok` with the key, the change and the outcome for the client, or `Err` with only the
-/// outcome if the request is refused or changes nothing.
+/// The result of deciding an update request: `Ok` with the key, the change and the outcome for the
+/// client, or `Err` with only the outcome if the request is refused or changes nothing.
 pub(crate) type Decision = Result<(Key, Change, Outcome), Outcome>;
 
 impl Turn<'_> {
     /// Answers a client's read from the updates that this replica has applied.
     ///
     /// # Core rule 1.2: On request to read
-    /// 1. Determine the key's *visible type*. It is the first of these that the key holds: a counter that any replica has
-    ///    updated, a text that ever had an element, a set with an element, or a register with a value.
-    /// 2. For a counter, answer `Found` with its total as decimal text. For a text or a set, answer `Elements`.
-    /// 3. For any other key, read the register's siblings, ignoring deletions. Answer `Found` with the value of the sibling that
-    ///    has the highest dot, or without a value if there is no sibling. But if the request has a context and the siblings have
-    ///    different values, answer `Siblings` with those values.
-    /// 4. The reply has a context only if the request has one. For a counter or a set, that context is empty. In all other cases
-    ///    it is `delivered`.
+    /// 1. Determine the key's *visible type*. It is the first of these that the key holds: a
+    ///    counter that any replica has updated, a text that ever had an element, a set with an
+    ///    element, or a register with a value.
+    /// 2. For a counter, answer `Found` with its total as decimal text. For a text or a set, answer
+    ///    `Elements`.
+    /// 3. For any other key, read the register's siblings, ignoring deletions. Answer `Found` with
+    ///    the value of the sibling that has the highest dot, or without a value if there is no
+    ///    sibling. But if the request has a context and the siblings have different values, answer
+    ///    `Siblings` with those values.
+    /// 4. The reply has a context only if the request has one. For a counter or a set, that context
+    ///    is empty. In all other cases it is `delivered`.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));
@@ -45,28 +49,34 @@ impl Turn<'_> {
         self.reply_with_context(client, request.id, outcome, Some(known));
     }
 
-    /// Handles a client's update: applies it, persists it, sends it to the other replicas, and answers the client.
+    /// Handles a client's update: applies it, persists it, sends it to the other replicas, and
+    /// answers the client.
     ///
     /// # Core rule 1.3: On request to update
-    /// 1. Look up the client's last request in `answered`. If the request is older than the recorded one, drop it. If it is the
-    ///    recorded request, it is a retry: send the recorded outcome again, and stop. If the recorded request created an event,
-    ///    compute the context of that reply as for a new update (steps 6 and 7). Otherwise, return the request's context
+    /// 1. Look up the client's last request in `answered`. If the request is older than the
+    ///    recorded one, drop it. If it is the recorded request, it is a retry: send the recorded
+    ///    outcome again, and stop. If the recorded request created an event, compute the context of
+    ///    that reply as for a new update (steps 6 and 7). Otherwise, return the request's context
     ///    unchanged.
-    /// 2. Refuse with `Behind` if the client has seen updates that this replica lacks, that is, if the request's context is not a
-    ///    subset of `seen`. Otherwise, refuse a membership change with `ChangeImpossible`. Refuse with `AnotherKind` if the key's
-    ///    visible type is not the one that the operation needs, for example an `Add` on a set. Otherwise, compute the change and
-    ///    the outcome by the rule for the data type.
-    /// 3. If the request is refused or changes nothing, create no event. Record the outcome in `answered`, without a dot. Then
-    ///    persist, answer with the request's context unchanged, and stop.
-    /// 4. Set `taken := taken + 1`. Create an event with the change, the outcome, the request as its `author`,
-    ///    `dot := (me, taken)` and `past := seen`. Its stamp is `(time + 1, me)` for an insertion into a text, and `(0, me)`
-    ///    otherwise.
-    /// 5. *Apply* the event, persist, send the event to all other replicas in `Events`, and answer the client.
-    /// 6. The reply has a context only if the request has one. For a counter or a set, it is the request's context. For a
-    ///    register or a text, it is the request's context plus the new event's dot, adjusted as the next step describes.
-    /// 7. If the reply's context contains every sibling of the register, or every insertion and erasure of the text, the client
-    ///    is up to date on this key: replace the context by `delivered`. Otherwise, for a register, keep only the dots of
-    ///    siblings in the context.
+    /// 2. Refuse with `Behind` if the client has seen updates that this replica lacks, that is, if
+    ///    the request's context is not a subset of `seen`. Otherwise, refuse a membership change
+    ///    with `ChangeImpossible`. Refuse with `AnotherKind` if the key's visible type is not the
+    ///    one that the operation needs, for example an `Add` on a set. Otherwise, compute the
+    ///    change and the outcome by the rule for the data type.
+    /// 3. If the request is refused or changes nothing, create no event. Record the outcome in
+    ///    `answered`, without a dot. Then persist, answer with the request's context unchanged, and
+    ///    stop.
+    /// 4. Set `taken := taken + 1`. Create an event with the change, the outcome, the request as
+    ///    its `author`, `dot := (me, taken)` and `past := seen`. Its stamp is `(time + 1, me)` for
+    ///    an insertion into a text, and `(0, me)` otherwise.
+    /// 5. *Apply* the event, persist, send the event to all other replicas in `Events`, and answer
+    ///    the client.
+    /// 6. The reply has a context only if the request has one. For a counter or a set, it is the
+    ///    request's context. For a register or a text, it is the request's context plus the new
+    ///    event's dot, adjusted as the next step describes.
+    /// 7. If the reply's context contains every sibling of the register, or every insertion and
+    ///    erasure of the text, the client is up to date on this key: replace the context by
+    ///    `delivered`. Otherwise, for a register, keep only the dots of siblings in the context.
     pub(crate) fn on_update(&mut self, client: ClientId, request: Request) {
         if self.is_duplicate(client, &request) {
             return;
@@ -89,7 +99,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this request, or a later one of the same client, was decided. The client's latest request is answered again.
+    /// Whether this request, or a later one of the same client, was decided. The client's latest
+    /// request is answered again.
     fn is_duplicate(&mut self, client: ClientId, request: &Request) -> bool {
         if self.policy.has(Safeguard::RequestsRecognised)
             && let Some(last) = self.replica.durable.answered.get(&client)
@@ -105,7 +116,8 @@ impl Turn<'_> {
         false
     }
 
-    /// Creates an update, applies and persists it, and sends it to the other replicas. Returns the update's id.
+    /// Creates an update, applies and persists it, and sends it to the other replicas. Returns the
+    /// update's id.
     pub(crate) fn make(
         &mut self,
         author: Author,
@@ -123,8 +135,9 @@ impl Turn<'_> {
 
     /// Answers an update request that is refused or changes nothing. Part of rule 1.3.
     ///
-    /// The client treats the reply as final, so the outcome is recorded and a duplicate of the request gets the same one.
-    /// `Unsupported` need not be recorded, because a duplicate would be refused in the same way.
+    /// The client treats the reply as final, so the outcome is recorded and a duplicate of the
+    /// request gets the same one. `Unsupported` need not be recorded, because a duplicate would be
+    /// refused in the same way.
     fn on_nothing_to_change(&mut self, client: ClientId, request: Request, outcome: Outcome) {
         let Request { id, terms, .. } = request;
         let may_differ = outcome != Outcome::Refused(Refusal::Unsupported);
@@ -136,9 +149,11 @@ impl Turn<'_> {
         self.reply_with_context(client, id, outcome, terms.context);
     }
 
-    /// The causal context to return to the client after `request`. `dot` is the update that the request created, if any.
+    /// The causal context to return to the client after `request`. `dot` is the update that the
+    /// request created, if any.
     ///
-    /// If the client has now seen every update of the key, the context is everything that this replica has applied.
+    /// If the client has now seen every update of the key, the context is everything that this
+    /// replica has applied.
     fn known_after(&self, request: &Request, dot: Option<Dot>) -> Option<Context> {
         let mut known = request.terms.context.clone()?;
         match (&request.operation, dot) {
@@ -163,8 +178,8 @@ impl Turn<'_> {
                 if cell.register.unknown_to(&known).is_empty() {
                     return Some(self.replica.durable.delivered.clone());
                 }
-                // The context needs only the ids of the current versions. Any replica that has one of these versions has already
-                // dropped the older versions that it replaced.
+                // The context needs only the ids of the current versions. Any replica that has one
+                // of these versions has already dropped the older versions that it replaced.
                 let kept = cell.register.versions().iter().map(|version| version.dot);
                 return Some(kept.filter(|dot| known.contains(*dot)).collect());
             }
@@ -188,8 +203,8 @@ impl Turn<'_> {
         Some(known)
     }
 
-    /// Decides what `operation` changes at this replica, and what the client is answered. `known` is the client's causal context,
-    /// if it sent one.
+    /// Decides what `operation` changes at this replica, and what the client is answered. `known`
+    /// is the client's causal context, if it sent one.
     fn decide(&self, operation: &Operation, known: Option<&Context>) -> Decision {
         if self.policy.has(Safeguard::ClientsAheadRefused)
             && known.is_some_and(|known| !known.is_subset(&self.replica.durable.seen))
@@ -214,9 +229,11 @@ impl Turn<'_> {
             Operation::Read { key } => Err(self.cell(key).shown()),
             Operation::Edit { key, edit } => self.decide_edit(key, edit, known),
             Operation::Take { key } => self.decide_taking(key, known),
-            // `Clear` cannot delete every key, because another replica may hold keys that this replica has not received yet.
+            // `Clear` cannot delete every key, because another replica may hold keys that this
+            // replica has not received yet.
             Operation::Clear => Err(Outcome::Refused(Refusal::Unsupported)),
-            // A transaction would not be atomic, because other replicas would receive the change of each key separately.
+            // A transaction would not be atomic, because other replicas would receive the change of
+            // each key separately.
             Operation::Transact { .. } | Operation::Certify(_) | Operation::Custom(_) => {
                 Err(Outcome::Refused(Refusal::Unsupported))
             }
@@ -253,10 +270,11 @@ impl Turn<'_> {
         Ok((key.clone(), change, outcome))
     }
 
-    /// The current value for a compare-and-set to test. It is what a read by the same client would return.
+    /// The current value for a compare-and-set to test. It is what a read by the same client would
+    /// return.
     ///
-    /// A client with a causal context reads all concurrent versions. Its comparison therefore succeeds only if they all have the
-    /// expected value, so the write may replace them all.
+    /// A client with a causal context reads all concurrent versions. Its comparison therefore
+    /// succeeds only if they all have the expected value, so the write may replace them all.
     fn compared(&self, key: &Key, known: Option<&Context>) -> Outcome {
         let cell = self.cell(key);
         match known {
@@ -265,7 +283,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Decides a `Take`, which reads and deletes a register. The reply returns the value, so the client counts as having seen it.
+    /// Decides a `Take`, which reads and deletes a register. The reply returns the value, so the
+    /// client counts as having seen it.
     fn decide_taking(&self, key: &Key, known: Option<&Context>) -> Decision {
         let cell = self.cell(key);
         let Some(known) = known else {
@@ -281,7 +300,8 @@ impl Turn<'_> {
         self.decide_write(key, None, found, Some(&known))
     }
 
-    /// The refusal for an update of type `kind` if `key` already holds another type of data, and otherwise `None`.
+    /// The refusal for an update of type `kind` if `key` already holds another type of data, and
+    /// otherwise `None`.
     pub(crate) fn refusal(&self, key: &Key, kind: Kind) -> Option<Refusal> {
         match (self.cell(key).kind(), kind) {
             (None, _) => None,
@@ -293,24 +313,31 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.2: Counters
-    /// 1. The operation `Add` creates the change `Bring`, which carries this replica's sum. First add the amount to that sum:
-    ///    `plus := plus + amount`, or `minus := minus + abs(amount)` if the amount is negative.
-    /// 2. The outcome is `Counted` with the counter's new total, which is `plus - minus` summed over all replicas. If that total
-    ///    does not fit into an `i64`, or `plus` or `minus` does not fit into a `u64`, refuse with `OutOfRange`. Concurrent additions
-    ///    can still take the total out of range. A read then returns the nearest `i64`.
-    /// 3. To apply the change `Bring`, raise the sum of the event's origin: `plus := max(plus, change.plus)` and
-    ///    `minus := max(minus, change.minus)`.
+    /// 1. The operation `Add` creates the change `Bring`, which carries this replica's sum. First
+    ///    add the amount to that sum: `plus := plus + amount`, or `minus := minus + abs(amount)` if
+    ///    the amount is negative.
+    /// 2. The outcome is `Counted` with the counter's new total, which is `plus - minus` summed
+    ///    over all replicas. If that total does not fit into an `i64`, or `plus` or `minus` does
+    ///    not fit into a `u64`, refuse with `OutOfRange`. Concurrent additions can still take the
+    ///    total out of range. A read then returns the nearest `i64`.
+    /// 3. To apply the change `Bring`, raise the sum of the event's origin:
+    ///    `plus := max(plus, change.plus)` and `minus := max(minus, change.minus)`.
     ///
     /// # Other settings
-    /// - `counter additions`: a counter update is replicated as the change `Add`, which carries only the amount instead of
-    ///   totals. Applying it adds the amount to the sum of the update's origin.
-    /// - `counter larger-total`, `counter sum-of-totals`: a counter update carries only its amount, as with `counter additions`.
-    ///   When a replica merges a received state into its own (rule 5.1), `larger-total` keeps the counter with the larger total,
-    ///   and `sum-of-totals` adds the two counters.
-    /// - `limit checked`: a replica refuses a decrement with `Unavailable` if the counter's total would fall below 0.
-    /// - `limit escrow`: a replica refuses a decrement with `Unavailable` if it exceeds the replica's escrow quota. The quota is
-    ///   the replica's own increments minus its own decrements, plus the quota that it has received, minus the quota that it has
-    ///   given away. After refusing, it asks for more by sending `Want` (rule 5.2) to each replica that has quota.
+    /// - `counter additions`: a counter update is replicated as the change `Add`, which carries
+    ///   only the amount instead of totals. Applying it adds the amount to the sum of the update's
+    ///   origin.
+    /// - `counter larger-total`, `counter sum-of-totals`: a counter update carries only its amount,
+    ///   as with `counter additions`. When a replica merges a received state into its own (rule
+    ///   5.1), `larger-total` keeps the counter with the larger total, and `sum-of-totals` adds the
+    ///   two counters.
+    /// - `limit checked`: a replica refuses a decrement with `Unavailable` if the counter's total
+    ///   would fall below 0.
+    /// - `limit escrow`: a replica refuses a decrement with `Unavailable` if it exceeds the
+    ///   replica's escrow quota. The quota is the replica's own increments minus its own
+    ///   decrements, plus the quota that it has received, minus the quota that it has given away.
+    ///   After refusing, it asks for more by sending `Want` (rule 5.2) to each replica that has
+    ///   quota.
     fn decide_addition(&self, key: &Key, amount: i64) -> Decision {
         let cell = self.cell(key);
         let total = cell.counter.total() + i128::from(amount);
@@ -349,8 +376,8 @@ impl Turn<'_> {
         Event { dot, past, stamp, author, outcome, key, change }
     }
 
-    /// The time to put into a new update's timestamp. Only insertions into a text and last-writer-wins registers need a time, so it
-    /// is 0 otherwise.
+    /// The time to put into a new update's timestamp. Only insertions into a text and
+    /// last-writer-wins registers need a time, so it is 0 otherwise.
     fn time(&self, change: &Change) -> u64 {
         let after_all = self.replica.durable.time.saturating_add(1);
         if change.is_insertion() {

@@ -1,4 +1,5 @@
-//! Determines which configurations the convergence theorem covers, and which of the model checker's properties follow from it.
+//! Determines which configurations the convergence theorem covers, and which of the model checker's
+//! properties follow from it.
 
 use holdfast_cluster::{Client, Conditions, Environment, Step};
 use holdfast_contract::vocabulary::{Edit, Operation};
@@ -15,7 +16,8 @@ use crate::{
 };
 
 impl Convergent {
-    /// The theorem from which `property` follows with this configuration in `environment`, for any number of replicas.
+    /// The theorem from which `property` follows with this configuration in `environment`, for any
+    /// number of replicas.
     #[doc(hidden)]
     pub fn proved(
         &self,
@@ -47,8 +49,8 @@ impl Convergent {
         follows.iter().any(|(it, holds)| *holds && it.name == property).then_some(&CONVERGENCE)
     }
 
-    /// Whether replicas exchange single updates, and merge them as the theorem does. A lone replica keeps no updates, so
-    /// its steps cannot be compared.
+    /// Whether replicas exchange single updates, and merge them as the theorem does. A lone replica
+    /// keeps no updates, so its steps cannot be compared.
     pub(crate) fn steps_as_proved(&self, edits_text: bool) -> bool {
         let is_causal = self.delivery == Delivery::Causal;
         let registers = match self.register {

@@ -1,4 +1,5 @@
-//! Scenarios about compare-and-set: which value it compares with, and whether a failed compare-and-set can still take effect.
+//! Scenarios about compare-and-set: which value it compares with, and whether a failed
+//! compare-and-set can still take effect.
 
 use super::*;
 

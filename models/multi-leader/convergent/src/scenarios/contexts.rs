@@ -1,11 +1,12 @@
-//! Scenarios about causal contexts: a client's write must replace the versions that the client has seen, and no others.
+//! Scenarios about causal contexts: a client's write must replace the versions that the client has
+//! seen, and no others.
 
 use super::*;
 use crate::Propagation;
 use holdfast_cluster::script::{erase, insert};
 
-/// One client reads, replaces everything that it saw, and reads again; the other writes twice without
-/// reading.
+/// One client reads, replaces everything that it saw, and reads again; the other writes twice
+/// without reading.
 const LOOKS: &[Step] = &[read_anywhere("x"), write("x", "3", 1), read_anywhere("x")];
 const WRITES: &[Step] = &[write("x", "1", 0), write_anywhere("x", "2")];
 

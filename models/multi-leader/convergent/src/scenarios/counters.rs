@@ -11,7 +11,8 @@ pub(super) const fn by_states(counter: CounterRule) -> Convergent {
     Convergent { propagation: Propagation::States, ..counting(counter) }
 }
 
-/// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
+/// A disk returns to an older copy. Messages from before do not arrive after those that follow the
+/// restart.
 const FORGETFUL: Environment = CALM.with_older_copies(1).in_order();
 
 const TWICE_AT_ONE: &[Client] = &[client(&[add("n", 1, 0), add("n", 1, 0)])];

@@ -1,4 +1,5 @@
-//! Scenarios about last-writer-wins registers whose timestamps come from a clock that jumps backwards.
+//! Scenarios about last-writer-wins registers whose timestamps come from a clock that jumps
+//! backwards.
 
 use super::*;
 

@@ -1,4 +1,5 @@
-//! Scenarios about a replica that acknowledges updates before it detects that its disk is an old copy.
+//! Scenarios about a replica that acknowledges updates before it detects that its disk is an old
+//! copy.
 
 use super::*;
 use crate::Propagation;

@@ -1,4 +1,5 @@
-//! Scenarios about the order in which updates are delivered, and about the topologies over which they travel.
+//! Scenarios about the order in which updates are delivered, and about the topologies over which
+//! they travel.
 
 use super::*;
 use crate::{Propagation, Topology};

@@ -1,4 +1,5 @@
-//! Scenarios about registers: which of several writes wins, and whether all replicas choose the same winner.
+//! Scenarios about registers: which of several writes wins, and whether all replicas choose the
+//! same winner.
 
 use super::*;
 use crate::Propagation;

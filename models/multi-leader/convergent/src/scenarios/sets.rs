@@ -1,4 +1,5 @@
-//! Scenarios about sets: whether replicas agree on the elements, and whether removed elements stay removed.
+//! Scenarios about sets: whether replicas agree on the elements, and whether removed elements stay
+//! removed.
 
 use super::*;
 use crate::{Propagation, SetRule};

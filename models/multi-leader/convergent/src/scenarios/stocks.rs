@@ -1,11 +1,12 @@
-//! Scenarios about counters that must not fall below zero, such as the stock of a shop: which replica may sell the remaining
-//! items.
+//! Scenarios about counters that must not fall below zero, such as the stock of a shop: which
+//! replica may sell the remaining items.
 
 use super::counters::by_states;
 use super::*;
 use crate::Limit;
 
-/// A stock of one, and two clients that want it, each at another replica, once all replicas know of it.
+/// A stock of one, and two clients that want it, each at another replica, once all replicas know of
+/// it.
 const TWO_CLAIMS: &[Client] =
     &[client(&[add("n", 1, 0), add("n", -1, 0)]), client(&[add("n", -1, 1)])];
 
@@ -13,8 +14,8 @@ const TWO_CLAIMS: &[Client] =
 const CLAIMED_AGAIN: &[Client] =
     &[client(&[add("n", 2, 0), add("n", -2, 0)]), client(&[add("n", -1, 1), add("n", -1, 1)])];
 
-/// A stock of two, and a client that takes one after the other at a replica without rights. The replica may
-/// refuse each once, and receive a right meanwhile.
+/// A stock of two, and a client that takes one after the other at a replica without rights. The
+/// replica may refuse each once, and receive a right meanwhile.
 const ONE_BY_ONE: &[Client] = &[client(&[
     add("n", 2, 0),
     add("n", -1, 1),
@@ -30,8 +31,8 @@ const CLAIMED_AT_TWO: &[Client] = &[
     client(&[add("n", -1, 2)]),
 ];
 
-/// A stock of five, and a client that wants one at a second replica, which receives a right too late, and
-/// then at a third.
+/// A stock of five, and a client that wants one at a second replica, which receives a right too
+/// late, and then at a third.
 const WANTED_AT_TWO: &[Client] =
     &[client(&[add("n", 5, 0), add("n", -1, 2), add("n", -1, 1), add("n", -1, 1)])];
 

@@ -1,4 +1,5 @@
-//! Scenarios about texts: whether all replicas show the same text, with every character at the position where it was inserted.
+//! Scenarios about texts: whether all replicas show the same text, with every character at the
+//! position where it was inserted.
 
 use super::*;
 use crate::{Propagation, TextRule};
@@ -20,8 +21,8 @@ const ERASED_AND_TYPED_AFTER: &[Client] =
 /// Two characters, the second after the first.
 const TWO_IN_A_ROW: &[Client] = &[client(&[insert("t", 0, "a", 0), insert("t", 1, "b", 0)])];
 
-/// One client inserts two characters, the second before the first, and another client inserts one between
-/// them.
+/// One client inserts two characters, the second before the first, and another client inserts one
+/// between them.
 const ONE_BETWEEN_TWO: &[Client] =
     &[client(&[insert("t", 0, "c", 1), insert("t", 0, "a", 1)]), client(&[insert("t", 1, "b", 0)])];
 

@@ -1,4 +1,5 @@
-//! Scenarios about garbage collection in sets: whether removed elements stay removed after their tombstones are dropped.
+//! Scenarios about garbage collection in sets: whether removed elements stay removed after their
+//! tombstones are dropped.
 
 use super::sets::{IN_AND_OUT, IN_AND_OUT_AND_IN, by_states};
 use super::*;

@@ -1,5 +1,5 @@
-//! Scenarios about interleaving: two clients concurrently type words at the same position, and the letters of the two words must
-//! not be mixed.
+//! Scenarios about interleaving: two clients concurrently type words at the same position, and the
+//! letters of the two words must not be mixed.
 
 use super::texts::{THREE_PEOPLE, TYPED_AND_ERASED, texts};
 use super::*;

@@ -1,5 +1,5 @@
-//! Lists the cases in which one replica is checked in isolation: each data type, combined with each cluster size and each
-//! setting.
+//! Lists the cases in which one replica is checked in isolation: each data type, combined with each
+//! cluster size and each setting.
 
 use holdfast_cluster::Ask::{
     self, Add, CompareAndSet, Delete, Erase, Exclude, Include, Insert, Read, Take, Write,
@@ -44,7 +44,8 @@ properties! { for Convergent;
     pub const IT_UPDATES_TWICE = witness("it-updates-twice", |view| view.running().any(|(_, it)| it.durable.taken >= 2));
 }
 
-/// For each type of data: its name, a past with concurrent updates and one that takes something away, and what a client asks.
+/// For each type of data: its name, a past with concurrent updates and one that takes something
+/// away, and what a client asks.
 const fn of_kind(kind: Kind) -> (&'static str, &'static [Made], &'static [Ask]) {
     match kind {
         Kind::Register => (
@@ -86,7 +87,8 @@ const fn of_kind(kind: Kind) -> (&'static str, &'static [Made], &'static [Ask]) 
     }
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one, with their names.
+/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, Convergent)>) -> Vec<Case> {
     let (three, kinds) = (nodes(3), [Kind::Register, Kind::Counter, Kind::Set, Kind::Text]);
@@ -153,8 +155,8 @@ pub fn cases(settings: Vec<(String, Convergent)>) -> Vec<Case> {
     all
 }
 
-/// Generated requests: each pair at a new replica, and each one beside concurrent updates of every type of data, also in longer
-/// random runs.
+/// Generated requests: each pair at a new replica, and each one beside concurrent updates of every
+/// type of data, also in longer random runs.
 fn with_any_requests() -> Vec<Case> {
     let three = nodes(3);
     let asking = |name, past, witness, most| {
@@ -212,7 +214,8 @@ fn with_data(setting: &str, policy: Convergent, kind: Kind) -> Case {
     })
 }
 
-/// Clients that read first, that track their context, that mix types of data, and whose update a peer writes over.
+/// Clients that read first, that track their context, that mix types of data, and whose update a
+/// peer writes over.
 fn clients() -> Vec<Case> {
     let (siblings, text) = (&of_kind(Kind::Register).1[..2], &of_kind(Kind::Text).1[..2]);
     let first: Context = [Dot { replica: ReplicaId(1), counter: 1 }].into_iter().collect();

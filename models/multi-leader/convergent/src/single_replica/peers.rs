@@ -1,5 +1,5 @@
-//! The inputs of the single-replica check: the messages and requests that other replicas and clients may send to the replica
-//! under test.
+//! The inputs of the single-replica check: the messages and requests that other replicas and
+//! clients may send to the replica under test.
 
 use holdfast_cluster::{Ask, Peers, Scripts};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
@@ -11,7 +11,8 @@ use crate::{
     Convergent, Delivery, Event, Limit, Message, Propagation, Replica, Told, Topology, Want,
 };
 
-/// An update of a past: its maker, the earlier updates of others that it has seen by their numbers, and its cause.
+/// An update of a past: its maker, the earlier updates of others that it has seen by their numbers,
+/// and its cause.
 pub(super) type Made = (u8, &'static [usize], Cause);
 
 /// Why a replica has made an update.
@@ -29,7 +30,8 @@ pub(super) enum Cause {
 pub(super) struct Cast {
     pub(super) policy: Convergent,
     pub(super) me: ReplicaId,
-    /// The past: each update, with the state of its maker after it. One of this replica is its first, or is forgotten.
+    /// The past: each update, with the state of its maker after it. One of this replica is its
+    /// first, or is forgotten.
     pub(super) past: Vec<(Event, Told)>,
     pub(super) clients: Scripts,
     /// Whether another replica recovers, and whether its receivers say what they have.
@@ -47,7 +49,8 @@ const FOREIGN_NONCE: u64 = 7;
 pub(super) const KEY: &str = "x";
 
 impl Cast {
-    /// The peers of `me` after `history`. Real replicas make its updates, since their form depends on every setting.
+    /// The peers of `me` after `history`. Real replicas make its updates, since their form depends
+    /// on every setting.
     pub(super) fn new((policy, me): (Convergent, ReplicaId), history: &[Made]) -> Self {
         let maker =
             Convergent { propagation: Propagation::Events, topology: Topology::AllToAll, ..policy };
@@ -126,7 +129,8 @@ impl Cast {
         )
     }
 
-    /// The other replicas that may speak, if those in `done` have. Beyond three replicas they are alike, and take turns.
+    /// The other replicas that may speak, if those in `done` have. Beyond three replicas they are
+    /// alike, and take turns.
     fn next_after(&self, done: ReplicaSet) -> impl Iterator<Item = ReplicaId> {
         self.policy.ids().filter(|id| *id != self.me).take((done.len() + 1).max(2))
     }
@@ -157,7 +161,8 @@ impl Cast {
         }
     }
 
-    /// Its receivers have nothing, or the whole past and its own updates. One may lack escrow rights.
+    /// Its receivers have nothing, or the whole past and its own updates. One may lack escrow
+    /// rights.
     fn receivers(&self, replica: &Replica, sent: &mut Sent) {
         let (policy, durable) = (&self.policy, &replica.durable);
         let mut all: Context =

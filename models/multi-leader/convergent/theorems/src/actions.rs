@@ -1,5 +1,5 @@
-//! Defines the abstract steps (actions) that a replica can take in the proof of convergence. The first argument of each action is
-//! that replica.
+//! Defines the abstract steps (actions) that a replica can take in the proof of convergence. The
+//! first argument of each action is that replica.
 
 use holdfast_prove::prelude::*;
 

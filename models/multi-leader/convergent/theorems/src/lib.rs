@@ -1,16 +1,18 @@
-//! The proof of convergence: replicas that have received the same updates hold the same data. This holds for any number of
-//! replicas and updates, and for any order of arrival.
+//! The proof of convergence: replicas that have received the same updates hold the same data. This
+//! holds for any number of replicas and updates, and for any order of arrival.
 //!
-//! The proof follows Shapiro and others (*Conflict-free replicated data types*, 2011). An update stores at most one *item* at its
-//! key, for example a version of a register or an element of a set. Items are merged in one of two ways:
+//! The proof follows Shapiro and others (*Conflict-free replicated data types*, 2011). An update
+//! stores at most one *item* at its key, for example a version of a register or an element of a
+//! set. Items are merged in one of two ways:
 //!
-//! * Some items compete for a *slot*, which keeps only the greatest of them. Examples of slots are a register that keeps one
-//!   version, and one replica's sum in a counter.
-//! * All other items stay until an update replaces or removes them. These are siblings, and the elements of sets and texts.
+//! * Some items compete for a *slot*, which keeps only the greatest of them. Examples of slots are
+//!   a register that keeps one version, and one replica's sum in a counter.
+//! * All other items stay until an update replaces or removes them. These are siblings, and the
+//!   elements of sets and texts.
 //!
-//! The theorem does not cover the order of a text or the total of a counter. `actions` defines the theorem's abstract steps,
-//! `statements` has the invariants that those steps preserve, and the protocol's `proof/refinement/` checks the steps of the real
-//! state machine against the actions.
+//! The theorem does not cover the order of a text or the total of a counter. `actions` defines the
+//! theorem's abstract steps, `statements` has the invariants that those steps preserve, and the
+//! protocol's `proof/refinement/` checks the steps of the real state machine against the actions.
 
 mod actions;
 #[doc(hidden)]

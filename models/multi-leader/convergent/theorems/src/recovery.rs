@@ -1,11 +1,12 @@
-//! The theorem about recovery after a loss of data: the recovering replica merges the states of all other replicas, and sends
-//! them the result. The home-region protocol recovers in the same way, so the theorem covers both protocols and identifies an
-//! update by an abstract *name*. A name is an update id (dot) in this protocol, and the number of a log entry in the home-region
-//! protocol.
+//! The theorem about recovery after a loss of data: the recovering replica merges the states of all
+//! other replicas, and sends them the result. The home-region protocol recovers in the same way, so
+//! the theorem covers both protocols and identifies an update by an abstract *name*. A name is an
+//! update id (dot) in this protocol, and the number of a log entry in the home-region protocol.
 //!
-//! The theorem assumes that only one replica is recovering at a time. Otherwise the recovery could miss an update: a replica that
-//! has not answered yet could send the update to one that has already answered, and then lose its own copy (Michael and others,
-//! *Recovering Shared Objects Without Stable Storage*, 2017).
+//! The theorem assumes that only one replica is recovering at a time. Otherwise the recovery could
+//! miss an update: a replica that has not answered yet could send the update to one that has
+//! already answered, and then lose its own copy (Michael and others, *Recovering Shared Objects
+//! Without Stable Storage*, 2017).
 
 use holdfast_prove::prelude::*;
 
@@ -21,7 +22,8 @@ fn maker(update: Update) -> Replica {
 }
 
 state! {
-    /// Updates, and the last recovery. Answers with an earlier nonce are ignored, so a new recovery clears them.
+    /// Updates, and the last recovery. Answers with an earlier nonce are ignored, so a new recovery
+    /// clears them.
     pub struct Merging {
         /// {replica} has {update}
         has(replica: Replica, update: Update),

@@ -1,4 +1,5 @@
-//! Holds a deprecated type that the convergence proof does not use. The type remains because it is part of a released API.
+//! Holds a deprecated type that the convergence proof does not use. The type remains because it is
+//! part of a released API.
 
 #![allow(deprecated)]
 

@@ -1,4 +1,5 @@
-//! The abstract state of the convergence theorem: the logical predicates (relations) that its actions change.
+//! The abstract state of the convergence theorem: the logical predicates (relations) that its
+//! actions change.
 
 use holdfast_prove::prelude::*;
 
@@ -17,7 +18,8 @@ sorts! {
     Value,
 }
 
-/// The relations that belong to one replica. Those of the others that guards read stay true once they hold.
+/// The relations that belong to one replica. Those of the others that guards read stay true once
+/// they hold.
 pub const OWN: &[&str] = &["used", "applied", "shows", "contains", "removed"];
 
 state! {

@@ -1,5 +1,5 @@
-//! The statements of the convergence theorem: the guarantees to clients, and the supporting invariants that are needed to prove
-//! them.
+//! The statements of the convergence theorem: the guarantees to clients, and the supporting
+//! invariants that are needed to prove them.
 
 use holdfast_prove::prelude::*;
 

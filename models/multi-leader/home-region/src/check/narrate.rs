@@ -1,4 +1,5 @@
-//! Describes messages, timeouts and state changes in words, for the model checker's traces and sequence diagrams.
+//! Describes messages, timeouts and state changes in words, for the model checker's traces and
+//! sequence diagrams.
 
 use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use crate::machine::state::{Change, Entry};

@@ -1,4 +1,5 @@
-//! Defines predicates on the states of regions. The model checker's properties and reachability checks (witnesses) use them.
+//! Defines predicates on the states of regions. The model checker's properties and reachability
+//! checks (witnesses) use them.
 
 use crate::{Disaster, Durable, HomeRegion, Record, Replica, Timer};
 use holdfast_cluster::View;
@@ -40,8 +41,8 @@ pub(crate) fn has_the_latest(view: &Moment<'_>, key: &Key, home: &Record) -> boo
     view.running().all(|(_, replica)| stamp(&record(view, replica, key)) <= stamp(home))
 }
 
-/// Whether a region that may take over has armed a silence timeout for every other region that it does not
-/// suspect.
+/// Whether a region that may take over has armed a silence timeout for every other region that it
+/// does not suspect.
 pub(crate) fn detects_silence(view: &Moment<'_>, id: ReplicaId, replica: &Replica) -> bool {
     let (policy, timers) = (view.protocol(), view.timers(id));
     policy.disaster == Disaster::Wait

@@ -1,4 +1,5 @@
-//! The properties that the model checker checks for this protocol: invariants of states, invariants of transitions, and liveness.
+//! The properties that the model checker checks for this protocol: invariants of states, invariants
+//! of transitions, and liveness.
 
 use super::predicates::{
     detects_silence, has_the_latest, hold_the_same, homes, latest_home, record,
@@ -13,7 +14,8 @@ common_properties! { for HomeRegion;
     ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
-/// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem.
+/// Every step of a replica, with its messages and replies, is allowed by the actions of the
+/// theorem.
 pub const STEPS_ARE_PROVED: Property<HomeRegion> = Property {
     name: "steps-are-proved",
     ..Property::refinement(|view| view.every_step(HomeRegion::proof_allows))
@@ -95,7 +97,8 @@ properties! { for HomeRegion;
         })
     });
 
-    /// A region keeps its decisions until every other region has them. A recovering region may have lost some.
+    /// A region keeps its decisions until every other region has them. A recovering region may have
+    /// lost some.
     pub const WHAT_SOMEBODY_LACKS_IS_KEPT = invariant("what-somebody-lacks-is-kept", |view| {
         view.running().filter(|(_, replica)| replica.durable.doubt.is_none()).all(|(id, replica)| {
             view.running().all(|(_, other)| {
@@ -125,7 +128,8 @@ properties! { for HomeRegion;
         |before, after| {
             after.running().all(|(id, replica)| {
                 let Some(earlier) = durable_of(before, id) else { return true };
-                // A region that merges a state only learns again what it had decided, and makes no entry.
+                // A region that merges a state only learns again what it had decided, and makes no
+                // entry.
                 let made = replica.durable.applied(id);
                 let decides = earlier.applied(id) < made && replica.durable.entries.get(&made).is_some();
                 keys(after).all(|key| {

@@ -1,5 +1,6 @@
-//! Defines the reachability checks (*witnesses*), which are situations that a scenario must reach. They show that the scenario's
-//! properties do not hold merely because nothing interesting happened.
+//! Defines the reachability checks (*witnesses*), which are situations that a scenario must reach.
+//! They show that the scenario's properties do not hold merely because nothing interesting
+//! happened.
 
 use super::predicates::homes;
 use crate::HomeRegion;

@@ -3,7 +3,8 @@
 use crate::{Disaster, HomeRegion};
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
 
-/// The default for the maximum number of log entries in one message. It is large, so that a lagging region catches up quickly.
+/// The default for the maximum number of log entries in one message. It is large, so that a lagging
+/// region catches up quickly.
 const BATCH: u16 = 1_024;
 
 impl Deployed for HomeRegion {

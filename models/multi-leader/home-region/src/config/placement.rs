@@ -1,5 +1,5 @@
-//! Chooses each key's first home, the region that initially executes its updates. The choice depends only on a hash of the key,
-//! so all regions agree on it without communicating.
+//! Chooses each key's first home, the region that initially executes its updates. The choice
+//! depends only on a hash of the key, so all regions agree on it without communicating.
 
 use crate::HomeRegion;
 use holdfast_contract::vocabulary::{Key, ReplicaId};
@@ -16,7 +16,8 @@ impl HomeRegion {
     }
 }
 
-/// The 64-bit FNV-1a hash (Fowler, Noll & Vo). Its result must be the same on every machine and in every release.
+/// The 64-bit FNV-1a hash (Fowler, Noll & Vo). Its result must be the same on every machine and in
+/// every release.
 fn fingerprint(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xcbf2_9ce4_8422_2325, |print, byte| {
         (print ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3)

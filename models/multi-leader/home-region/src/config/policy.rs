@@ -1,12 +1,13 @@
-//! The settings of the protocol. Each design decision is a separate value, so that scenarios can compare two configurations that
-//! differ in only one decision.
+//! The settings of the protocol. Each design decision is a separate value, so that scenarios can
+//! compare two configurations that differ in only one decision.
 
 use crate::{Safeguard, Safeguards};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::ReplicaId;
 use serde::Serialize;
 
-/// The configuration of the home-region protocol, in which each key has one region, its home, that accepts its updates.
+/// The configuration of the home-region protocol, in which each key has one region, its home, that
+/// accepts its updates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct HomeRegion {
     /// The number of regions. Each region is one replica.
@@ -19,13 +20,14 @@ pub struct HomeRegion {
     pub read: ReadRule,
     /// The maximum number of log entries in one message.
     pub batch: u16,
-    /// The safeguards that are switched on. Only scenarios switch any off; a node always has all of them.
+    /// The safeguards that are switched on. Only scenarios switch any off; a node always has all of
+    /// them.
     pub safeguards: Safeguards,
 }
 
 impl HomeRegion {
-    /// The base configuration, which scenarios modify: homes never move, reads return the local copy, and no region takes over
-    /// from a silent one.
+    /// The base configuration, which scenarios modify: homes never move, reads return the local
+    /// copy, and no region takes over from a silent one.
     #[must_use]
     pub const fn fixed(replicas: u8) -> Self {
         Self {
@@ -60,7 +62,8 @@ impl HomeRegion {
 pub enum Homing {
     /// Every key stays at its first home.
     Fixed,
-    /// After the home has executed a forwarded update, it hands the key over to the region that the client contacted.
+    /// After the home has executed a forwarded update, it hands the key over to the region that the
+    /// client contacted.
     FollowsWriters,
 }
 
@@ -69,7 +72,8 @@ pub enum Homing {
 pub enum Disaster {
     /// The key cannot be updated until its home is back.
     Wait,
-    /// If a region receives an update of the key while it suspects that the home has failed, it makes itself the home.
+    /// If a region receives an update of the key while it suspects that the home has failed, it
+    /// makes itself the home.
     TakeOver,
 }
 
@@ -78,7 +82,8 @@ pub enum Disaster {
 pub enum ReadRule {
     /// The latest version that the contacted region has, which may be stale.
     Copy,
-    /// The version in a consistent snapshot: all keys are read as of one time, up to which the region has applied every update.
+    /// The version in a consistent snapshot: all keys are read as of one time, up to which the
+    /// region has applied every update.
     Snapshot,
     /// The latest version at the key's home. Other regions forward the read there.
     Home,

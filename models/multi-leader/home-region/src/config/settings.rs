@@ -1,4 +1,5 @@
-//! The settings of the home-region protocol, with the names and help texts that command lines, cluster files and reports use.
+//! The settings of the home-region protocol, with the names and help texts that command lines,
+//! cluster files and reports use.
 
 use crate::HomeRegion;
 use holdfast_contract::settings;
@@ -13,7 +14,8 @@ impl Configured for HomeRegion {
             homing: "homing <RULE>",
             /// What happens to updates of a key whose home does not respond.
             disaster: "disaster <RULE>",
-            /// Which version a read returns: the local copy, that of a consistent snapshot, or that at the key's home.
+            /// Which version a read returns: the local copy, that of a consistent snapshot, or that
+            /// at the key's home.
             read: "read <WHAT>",
             /// The maximum number of log entries in one message.
             batch: "batch <N>" in 1..=65_535,

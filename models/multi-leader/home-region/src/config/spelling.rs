@@ -3,10 +3,12 @@
 use crate::{Disaster, Homing, ReadRule};
 use holdfast_contract::protocol::Choices;
 
-/// The values of the setting `homing`: whether a key's home moves to the region from which the key is updated.
+/// The values of the setting `homing`: whether a key's home moves to the region from which the key
+/// is updated.
 pub const HOMINGS: &[(&str, Homing)] = Homing::CHOICES;
 
-/// The values of the setting `disaster`: what happens to updates of a key whose home does not respond.
+/// The values of the setting `disaster`: what happens to updates of a key whose home does not
+/// respond.
 pub const DISASTERS: &[(&str, Disaster)] = Disaster::CHOICES;
 
 /// The values of the setting `read`: which version of a key a read returns.

@@ -1,10 +1,12 @@
-//! Recovers a region whose disk may have lost synced data, for example because it was restored from a backup (Liskov & Cowling
-//! 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the state of such a region `doubt`.
+//! Recovers a region whose disk may have lost synced data, for example because it was restored from
+//! a backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the
+//! state of such a region `doubt`.
 //!
-//! The region cannot simply continue. It would reuse the numbers of log entries that it has lost. Also, the other regions have
-//! already discarded the entries that it once confirmed. So it serves neither reads nor updates until it has completed two
-//! phases. First it merges the states of all other regions. Then it sends them the merged state, because some of its lost entries
-//! may have reached only one of them.
+//! The region cannot simply continue. It would reuse the numbers of log entries that it has lost.
+//! Also, the other regions have already discarded the entries that it once confirmed. So it serves
+//! neither reads nor updates until it has completed two phases. First it merges the states of all
+//! other regions. Then it sends them the merged state, because some of its lost entries may have
+//! reached only one of them.
 
 use super::state::{Durable, Recovery};
 use super::step::Turn;
@@ -12,8 +14,8 @@ use crate::{HomeRegion, Message, RELAY, Safeguard, Told};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl HomeRegion {
-    /// Decides at startup whether the region must recover lost data. Returns the durable state to start the recovery with, or
-    /// `None`. See [`holdfast_contract::protocol::Protocol::doubting`].
+    /// Decides at startup whether the region must recover lost data. Returns the durable state to
+    /// start the recovery with, or `None`. See [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostEntriesRecovered);
         doubts.then(|| Durable { doubt: Some(nonce), ..durable.clone() })
@@ -24,13 +26,15 @@ impl Turn<'_> {
     /// If this region is recovering, sends `Recover` to the regions that have not answered yet.
     ///
     /// # Rule 3.1: Recover
-    /// 1. If a region finds at startup that synced data is missing, and there are other regions, it sets `doubt` to a new nonce
-    ///    and persists.
-    /// 2. Whenever the region starts with `doubt` set, begin phase 1: send all other regions `Recover` with the nonce and no
-    ///    state. As soon as all have answered, begin phase 2: send them `Recover` with the nonce and this region's state.
-    /// 3. While the region is recovering, each `Gossip` timeout begins by resending `Recover` to the regions that have not
-    ///    answered in the current phase.
-    /// 4. While the region is recovering, refuse every request with `Behind`, including forwarded requests.
+    /// 1. If a region finds at startup that synced data is missing, and there are other regions, it
+    ///    sets `doubt` to a new nonce and persists.
+    /// 2. Whenever the region starts with `doubt` set, begin phase 1: send all other regions
+    ///    `Recover` with the nonce and no state. As soon as all have answered, begin phase 2: send
+    ///    them `Recover` with the nonce and this region's state.
+    /// 3. While the region is recovering, each `Gossip` timeout begins by resending `Recover` to
+    ///    the regions that have not answered in the current phase.
+    /// 4. While the region is recovering, refuse every request with `Behind`, including forwarded
+    ///    requests.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
@@ -40,19 +44,22 @@ impl Turn<'_> {
         }
     }
 
-    /// Handles a message from a region that is recovering, or that passes on the log entries of an unresponsive third region.
+    /// Handles a message from a region that is recovering, or that passes on the log entries of an
+    /// unresponsive third region.
     ///
     /// # Rule 3.2: On message `Recover`
     /// 1. If the message contains a state, *merge* it.
-    /// 2. Answer `Recovered` with the message's nonce. Include this region's state in two cases: the message contains no state,
-    ///    or a recovering sender still lacks entries of its own log. The second case holds if the nonce is not 0, and
-    ///    `applied[sender]` is greater here than in the received state.
+    /// 2. Answer `Recovered` with the message's nonce. Include this region's state in two cases:
+    ///    the message contains no state, or a recovering sender still lacks entries of its own log.
+    ///    The second case holds if the nonce is not 0, and `applied[sender]` is greater here than
+    ///    in the received state.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if told.is_some_and(|told| self.merge(from, told)) {
             self.persist();
         }
-        // Send our state again if we have entries of the recovering region's log that it still lacks. A third region may have sent
-        // us such entries after our first answer, and then lost them before it sent its own answer.
+        // Send our state again if we have entries of the recovering region's log that it still
+        // lacks. A third region may have sent us such entries after our first answer, and then lost
+        // them before it sent its own answer.
         let made = |told: &Told| told.applied.get(&from).copied().unwrap_or_default();
         let has_more = |told| nonce != RELAY && made(told) < self.replica.durable.applied(from);
         let told = told.is_none_or(has_more).then(|| self.replica.durable.told());
@@ -63,9 +70,10 @@ impl Turn<'_> {
     ///
     /// # Rule 3.3: On message `Recovered`, if its nonce equals `doubt`
     /// 1. If the message contains a state, *merge* it.
-    /// 2. In phase 1, count the sender as having answered only if the message contains a state. In phase 2, count the sender only
-    ///    if the message contains no state.
-    /// 3. Once all other regions have answered in phase 2, the recovery is complete: clear `doubt`, and persist.
+    /// 2. In phase 1, count the sender as having answered only if the message contains a state. In
+    ///    phase 2, count the sender only if the message contains no state.
+    /// 3. Once all other regions have answered in phase 2, the recovery is complete: clear `doubt`,
+    ///    and persist.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
             // ignored: the answer does not belong to a recovery that is in progress.
@@ -76,8 +84,8 @@ impl Turn<'_> {
         }
         let recovery = &mut self.replica.recovery;
         if recovery.is_sharing != told.is_none() {
-            // ignored: the answer does not fit the current phase. Phase 1 waits for states, and phase 2 for acknowledgements
-            // without a state.
+            // ignored: the answer does not fit the current phase. Phase 1 waits for states, and
+            // phase 2 for acknowledgements without a state.
             return;
         }
         recovery.answered = recovery.answered.with(from);
@@ -93,17 +101,20 @@ impl Turn<'_> {
         self.persist();
     }
 
-    /// Merges the state of region `from` into this region's state. Returns whether anything changed.
+    /// Merges the state of region `from` into this region's state. Returns whether anything
+    /// changed.
     ///
-    /// Each of the two states reflects a prefix of every region's log, so the merged state reflects the longer of the two
-    /// prefixes.
+    /// Each of the two states reflects a prefix of every region's log, so the merged state reflects
+    /// the longer of the two prefixes.
     ///
     /// # Rule 3.4: *Merge* a state
-    /// 1. Keep the greater of the local and the received value for `time`, for each region in `applied`, and for each other
-    ///    region in `closed`. In `answered`, keep the later request of each client.
+    /// 1. Keep the greater of the local and the received value for `time`, for each region in
+    ///    `applied`, and for each other region in `closed`. In `answered`, keep the later request
+    ///    of each client.
     /// 2. Raise `closed[sender]` to the received `time`.
-    /// 3. For each key whose received record differs from the local one, keep the greater pair `(epoch, home)`. Add the received
-    ///    versions. Then drop old versions, as after applying an entry (rule 2.2).
+    /// 3. For each key whose received record differs from the local one, keep the greater pair
+    ///    `(epoch, home)`. Add the received versions. Then drop old versions, as after applying an
+    ///    entry (rule 2.2).
     /// 4. Persist if the durable state has changed.
     fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {
         let before = self.replica.durable.clone();

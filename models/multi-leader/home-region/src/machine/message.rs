@@ -24,11 +24,12 @@ use crate::{Answered, Entry, Record};
 use holdfast_contract::protocol::Kinds;
 use holdfast_contract::vocabulary::{ClientId, Epoch, Key, Map, ReplicaId, Reply, Request};
 
-/// A reserved nonce that no recovery uses. It identifies the messages of a relay, in which regions pass on the log entries of an
-/// unresponsive region. [`Message::Recovered`] with this nonce asks for a relay, and [`Message::Recover`] with this nonce carries
-/// the relayed state.
+/// A reserved nonce that no recovery uses. It identifies the messages of a relay, in which regions
+/// pass on the log entries of an unresponsive region. [`Message::Recovered`] with this nonce asks
+/// for a relay, and [`Message::Recover`] with this nonce carries the relayed state.
 ///
-/// Reusing these messages keeps earlier releases compatible: they ignore the request, and merge the relayed state.
+/// Reusing these messages keeps earlier releases compatible: they ignore the request, and merge the
+/// relayed state.
 pub const RELAY: u64 = 0;
 
 /// A message between regions.
@@ -36,14 +37,15 @@ pub const RELAY: u64 = 0;
 pub enum Message {
     /// Consecutive entries of the sender's own log.
     Entries(Vec<Entry>),
-    /// A periodic progress report. It has the number of the receiver's log entries that the sender has applied, the length of the
-    /// sender's own log (`made`), and the sender's clock.
+    /// A periodic progress report. It has the number of the receiver's log entries that the sender
+    /// has applied, the length of the sender's own log (`made`), and the sender's clock.
     Have {
         /// How many entries of the receiver's log the sender has applied.
         applied: u64,
         /// How many entries the sender has created in its own log.
         made: u64,
-        /// The sender's clock. It serves as a closed timestamp: all future entries of the sender will have later times.
+        /// The sender's clock. It serves as a closed timestamp: all future entries of the sender
+        /// will have later times.
         time: u64,
     },
     /// A client's request, forwarded to its key's home.
@@ -54,8 +56,8 @@ pub enum Message {
         request: Request,
         /// The region to which the client sent the request, and through which the reply must go.
         by: ReplicaId,
-        /// The key's epoch (a number that grows whenever the key moves), as the sender knows it. The sender believes that the
-        /// receiver is the key's home region in this epoch.
+        /// The key's epoch (a number that grows whenever the key moves), as the sender knows it.
+        /// The sender believes that the receiver is the key's home region in this epoch.
         epoch: Epoch,
     },
     /// The reply to a forwarded request, which the receiver passes on to its client.
@@ -65,21 +67,25 @@ pub enum Message {
         /// The reply to pass on to the client.
         reply: Reply,
     },
-    /// Sent by a recovering region: in phase 1 to ask for the receiver's state, and in phase 2 to share the merged state.
+    /// Sent by a recovering region: in phase 1 to ask for the receiver's state, and in phase 2 to
+    /// share the merged state.
     Recover {
-        /// The nonce that identifies this recovery, or `RELAY` if the message passes on the entries of an unresponsive region.
+        /// The nonce that identifies this recovery, or `RELAY` if the message passes on the entries
+        /// of an unresponsive region.
         nonce: u64,
-        /// The sender's state, or `None` if the sender is asking for the receiver's state (phase 1).
+        /// The sender's state, or `None` if the sender is asking for the receiver's state (phase
+        /// 1).
         told: Option<Told>,
     },
     /// The answer to `Recover`: the sender's state in phase 1, and an acknowledgement in phase 2.
     Recovered {
-        /// The nonce of the `Recover` message that this message answers, or `RELAY` if the message asks for the log entries of an
-        /// unresponsive region.
+        /// The nonce of the `Recover` message that this message answers, or `RELAY` if the message
+        /// asks for the log entries of an unresponsive region.
         nonce: u64,
-        /// The sender's state. An acknowledgement of the merged state (phase 2) has `None`, unless the recovering region still
-        /// lacks entries of its own log. In a request to relay an unresponsive region's entries, it holds only the number of those
-        /// entries that the sender has applied.
+        /// The sender's state. An acknowledgement of the merged state (phase 2) has `None`, unless
+        /// the recovering region still lacks entries of its own log. In a request to relay an
+        /// unresponsive region's entries, it holds only the number of those entries that the sender
+        /// has applied.
         told: Option<Told>,
     },
 }
@@ -91,7 +97,8 @@ pub struct Told {
     pub time: u64,
     /// For each region, how many entries of its log the snapshot includes.
     pub applied: BTreeMap<ReplicaId, u64>,
-    /// For each other region, the time up to which the snapshot includes all of that region's entries.
+    /// For each other region, the time up to which the snapshot includes all of that region's
+    /// entries.
     pub closed: BTreeMap<ReplicaId, u64>,
     /// The home region, the epoch and the versions of each key.
     pub records: Map<Key, Record>,

@@ -1,11 +1,12 @@
-//! Detects obsolete messages: those that can never again have an effect on their receiver. The model checker drops them from the
-//! network, so that it has fewer states to explore.
+//! Detects obsolete messages: those that can never again have an effect on their receiver. The
+//! model checker drops them from the network, so that it has fewer states to explore.
 
 use super::message::RELAY;
 use crate::{Disaster, HomeRegion, Message, Replica};
 use holdfast_contract::vocabulary::ReplicaId;
 
-/// Whether `message` can never again affect `receiver`. See [`holdfast_contract::protocol::Protocol::is_obsolete`].
+/// Whether `message` can never again affect `receiver`. See
+/// [`holdfast_contract::protocol::Protocol::is_obsolete`].
 pub(crate) fn is_obsolete(
     policy: &HomeRegion,
     message: &Message,
@@ -22,7 +23,8 @@ pub(crate) fn is_obsolete(
         Message::Recovered { nonce, .. } => {
             policy.disaster == Disaster::Wait && receiver.durable.doubt != Some(*nonce)
         }
-        // All other messages count as never obsolete. That is the safe default, so a new kind of message needs no arm here.
+        // All other messages count as never obsolete. That is the safe default, so a new kind of
+        // message needs no arm here.
         _ => false,
     }
 }

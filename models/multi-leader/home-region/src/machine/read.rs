@@ -1,5 +1,6 @@
-//! Handles read requests. Depending on the setting `read`, a region forwards a read to the key's home (the region that executes the
-//! key's updates), answers from its own copy, or answers from a local snapshot.
+//! Handles read requests. Depending on the setting `read`, a region forwards a read to the key's
+//! home (the region that executes the key's updates), answers from its own copy, or answers from a
+//! local snapshot.
 
 use super::relocation::Role;
 use super::step::{Asked, Turn};
@@ -7,20 +8,23 @@ use crate::ReadRule;
 use holdfast_contract::vocabulary::{Key, Outcome, Refusal};
 
 impl Turn<'_> {
-    /// Handles a client's read, which either came directly from the client or was forwarded by another region.
+    /// Handles a client's read, which either came directly from the client or was forwarded by
+    /// another region.
     ///
     /// # Core rule 1.2: On request to read
-    /// 1. Refuse with `Behind` if this region is not the key's home, and the request's token is greater than the stable time. The
-    ///    client may have seen entries that have not arrived here.
-    /// 2. Answer `Found` with the value of the key's latest version, and with that version's time as the token. If the key has no
-    ///    version, the token is 0.
+    /// 1. Refuse with `Behind` if this region is not the key's home, and the request's token is
+    ///    greater than the stable time. The client may have seen entries that have not arrived
+    ///    here.
+    /// 2. Answer `Found` with the value of the key's latest version, and with that version's time
+    ///    as the token. If the key has no version, the token is 0.
     ///
     /// # Other settings
-    /// - `read home`: only the key's home answers a read. Other regions forward it as they forward an update, but a read never
-    ///   makes a region take over the key.
-    /// - `read snapshot`: every region, even the key's home, refuses a read if the request's token is later than the region's
-    ///   stable time. Otherwise it answers with the version that the key had at the stable time, and returns the stable time as
-    ///   the token. A region therefore keeps that version and all later ones.
+    /// - `read home`: only the key's home answers a read. Other regions forward it as they forward
+    ///   an update, but a read never makes a region take over the key.
+    /// - `read snapshot`: every region, even the key's home, refuses a read if the request's token
+    ///   is later than the region's stable time. Otherwise it answers with the version that the key
+    ///   had at the stable time, and returns the stable time as the token. A region therefore keeps
+    ///   that version and all later ones.
     pub(crate) fn on_read(&mut self, asked: Asked) {
         let Some(key) = asked.request.operation.key().cloned() else {
             return self.answer(&asked, Outcome::Refused(Refusal::Unsupported), 0);
@@ -38,13 +42,15 @@ impl Turn<'_> {
             Role::NotYetHome => {
                 self.answer(&asked, Outcome::Refused(Refusal::Unavailable), 0);
             }
-            // Forward the read even if the home is suspected, because only an update can cause a takeover.
+            // Forward the read even if the home is suspected, because only an update can cause a
+            // takeover.
             Role::Elsewhere(home, epoch) => self.forward(home, epoch, asked),
         }
     }
 
-    /// Answers a read from the local copy, provided that everything the client's session has seen has arrived here. The key's
-    /// home region needs no such check, because it always has the latest version.
+    /// Answers a read from the local copy, provided that everything the client's session has seen
+    /// has arrived here. The key's home region needs no such check, because it always has the
+    /// latest version.
     fn read_copy(&mut self, key: &Key, asked: &Asked) {
         let is_home = self.replica.durable.record(self.policy, key).home == self.me;
         if is_home || !self.is_behind(asked) {
@@ -70,8 +76,8 @@ impl Turn<'_> {
         self.answer(asked, Outcome::Found(record.value().cloned()), time);
     }
 
-    /// Whether the request's session token is later than the time up to which this region has all entries. If so, the client may
-    /// have seen entries that have not arrived here.
+    /// Whether the request's session token is later than the time up to which this region has all
+    /// entries. If so, the client may have seen entries that have not arrived here.
     fn is_behind(&self, asked: &Asked) -> bool {
         asked.request.token.0.0 > self.stable()
     }

@@ -1,4 +1,5 @@
-//! Defines what a region stores about one key: the key's versions, and its home (the region that executes its updates).
+//! Defines what a region stores about one key: the key's versions, and its home (the region that
+//! executes its updates).
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -14,12 +15,14 @@ pub struct Record {
     pub home: ReplicaId,
     /// The key's epoch, which starts at 1 and grows each time the key moves to a new home region.
     pub epoch: Epoch,
-    /// The latest version, and any older versions that snapshot reads still need. A deletion is a version with the value `None`.
+    /// The latest version, and any older versions that snapshot reads still need. A deletion is a
+    /// version with the value `None`.
     pub versions: BTreeMap<Stamp, Option<Value>>,
 }
 
-/// The timestamp of a version, which orders the versions of a key. Timestamps are compared by the key's epoch first. The epoch
-/// grows whenever the key moves to another region. So the new owner's writes win over all writes of earlier owners.
+/// The timestamp of a version, which orders the versions of a key. Timestamps are compared by the
+/// key's epoch first. The epoch grows whenever the key moves to another region. So the new owner's
+/// writes win over all writes of earlier owners.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Stamp {
     /// The key's epoch when the version was written.
@@ -31,7 +34,8 @@ pub struct Stamp {
 }
 
 impl Record {
-    /// The record of a key that was never written or moved, and that initially belongs to the region `home`.
+    /// The record of a key that was never written or moved, and that initially belongs to the
+    /// region `home`.
     #[must_use]
     pub const fn new(home: ReplicaId) -> Self {
         Self { home, epoch: Epoch(1), versions: BTreeMap::new() }
@@ -55,8 +59,9 @@ impl Record {
         self.latest()?.1.as_ref()
     }
 
-    /// Records that `home` is the key's home region from `epoch` on, unless a later epoch is already known. If two regions took
-    /// the key over in the same epoch, the one with the higher id wins, so that all regions agree.
+    /// Records that `home` is the key's home region from `epoch` on, unless a later epoch is
+    /// already known. If two regions took the key over in the same epoch, the one with the higher
+    /// id wins, so that all regions agree.
     #[doc(hidden)]
     pub fn move_to(&mut self, epoch: Epoch, home: ReplicaId) {
         if (epoch, home) > (self.epoch, self.home) {
@@ -64,15 +69,16 @@ impl Record {
         }
     }
 
-    /// Adds a version. Only a key's home region writes versions, so the version's timestamp also shows which region was the key's
-    /// home in that epoch.
+    /// Adds a version. Only a key's home region writes versions, so the version's timestamp also
+    /// shows which region was the key's home in that epoch.
     #[doc(hidden)]
     pub fn put(&mut self, stamp: Stamp, value: Option<Value>) {
         self.move_to(stamp.epoch, stamp.home);
         self.versions.insert(stamp, value);
     }
 
-    /// Drops the versions that no snapshot at `time` or later needs. If `time` is `None`, keeps only the latest version.
+    /// Drops the versions that no snapshot at `time` or later needs. If `time` is `None`, keeps
+    /// only the latest version.
     #[doc(hidden)]
     pub fn forget_before(&mut self, time: Option<u64>) {
         let first = match time {

@@ -1,4 +1,5 @@
-//! Replicates logs between regions. Each region sends its own log to all others, which apply it in order and without gaps.
+//! Replicates logs between regions. Each region sends its own log to all others, which apply it in
+//! order and without gaps.
 
 use super::record::Stamp;
 use super::state::{Change, Entry};
@@ -7,8 +8,9 @@ use crate::{Message, ReadRule, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 
 impl Turn<'_> {
-    /// Appends an entry to this region's log, and applies it. The entry's time is later than that of every entry applied here, and
-    /// later than `seen`, the latest time that the client has seen (its session token).
+    /// Appends an entry to this region's log, and applies it. The entry's time is later than that
+    /// of every entry applied here, and later than `seen`, the latest time that the client has seen
+    /// (its session token).
     pub(crate) fn make(&mut self, key: Key, epoch: Epoch, change: Change, seen: u64) -> Entry {
         let durable = &self.replica.durable;
         let number = durable.applied(self.me).saturating_add(1);
@@ -31,16 +33,18 @@ impl Turn<'_> {
     /// Applies a log entry. `maker` is the entry's origin: the region whose log it belongs to.
     ///
     /// # Core rule 2.2: *Apply* an entry
-    /// 1. Set `applied[origin] := entry.number` and `time := max(time, entry.time)`. If the origin is another region, also set
-    ///    `closed[origin] := max(closed[origin], entry.time)`.
+    /// 1. Set `applied[origin] := entry.number` and `time := max(time, entry.time)`. If the origin
+    ///    is another region, also set `closed[origin] := max(closed[origin], entry.time)`.
     /// 2. If the key has no record yet, create one with epoch 1 and the key's first home.
-    /// 3. A `Put` adds a version with the stamp `(entry.epoch, entry.time, origin)`. A `Move` adds the version that it carries,
-    ///    if any. Then keep only the key's latest version.
-    /// 4. For a `Put`, update the key's record: `(epoch, home) := max((epoch, home), (entry.epoch, origin))`. For a `Move`, do
-    ///    the same with the new home `to` in place of the origin.
-    /// 5. For a `Put` or a `Keep`, record the request in `answered`, with its outcome and the entry's time. Skip this if
-    ///    `answered` already has that request or a later one of the same client. A `Move` carries a whole client table: record
-    ///    each of its rows under the same condition.
+    /// 3. A `Put` adds a version with the stamp `(entry.epoch, entry.time, origin)`. A `Move` adds
+    ///    the version that it carries, if any. Then keep only the key's latest version.
+    /// 4. For a `Put`, update the key's record:
+    ///    `(epoch, home) := max((epoch, home), (entry.epoch, origin))`. For a `Move`, do the same
+    ///    with the new home `to` in place of the origin.
+    /// 5. For a `Put` or a `Keep`, record the request in `answered`, with its outcome and the
+    ///    entry's time. Skip this if `answered` already has that request or a later one of the same
+    ///    client. A `Move` carries a whole client table: record each of its rows under the same
+    ///    condition.
     fn apply(&mut self, maker: ReplicaId, entry: &Entry) {
         let Entry { number, time, key, epoch, change } = entry;
         let mut record = self.replica.durable.record(self.policy, key);
@@ -67,8 +71,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Records `time` as the closed timestamp of `region`: all its entries up to `time` have been applied here, and its future
-    /// entries will have later times. Returns whether this changed `closed`.
+    /// Records `time` as the closed timestamp of `region`: all its entries up to `time` have been
+    /// applied here, and its future entries will have later times. Returns whether this changed
+    /// `closed`.
     pub(crate) fn close(&mut self, region: ReplicaId, time: u64) -> bool {
         let closed = &mut self.replica.durable.closed;
         let is_new = closed.get(&region).is_none_or(|known| *known < time);
@@ -78,8 +83,8 @@ impl Turn<'_> {
         is_new
     }
 
-    /// The time of the oldest snapshot that a read may still use, or `None` if reads use no snapshots. It is the stable time, up
-    /// to which this region has every entry.
+    /// The time of the oldest snapshot that a read may still use, or `None` if reads use no
+    /// snapshots. It is the stable time, up to which this region has every entry.
     pub(crate) fn kept_from(&self) -> Option<u64> {
         match self.policy.read {
             ReadRule::Snapshot => Some(self.stable()),
@@ -90,10 +95,11 @@ impl Turn<'_> {
     /// Handles entries of another region's log.
     ///
     /// # Core rule 2.1: On message `Entries`
-    /// 1. Go through the entries in order. *Apply* an entry if it is the next one of the sender's log
-    ///    (`entry.number = applied[sender] + 1`), and drop it otherwise.
-    /// 2. If any entry was applied, persist. If in addition the message held at least `batch` entries, the sender may have more,
-    ///    so send it the `Have` that the timer `Gossip` would send.
+    /// 1. Go through the entries in order. *Apply* an entry if it is the next one of the sender's
+    ///    log (`entry.number = applied[sender] + 1`), and drop it otherwise.
+    /// 2. If any entry was applied, persist. If in addition the message held at least `batch`
+    ///    entries, the sender may have more, so send it the `Have` that the timer `Gossip` would
+    ///    send.
     ///
     /// # Other settings
     /// - `batch N`: the maximum number of entries in one message.
@@ -112,8 +118,8 @@ impl Turn<'_> {
         }
         if self.replica.durable.applied(from) > before {
             self.persist();
-            // After a full batch, ask for more at once. With only one batch per timeout, a region that was down might never catch
-            // up while the sender keeps accepting writes.
+            // After a full batch, ask for more at once. With only one batch per timeout, a region
+            // that was down might never catch up while the sender keeps accepting writes.
             if may_be_more {
                 self.send_progress(from);
             }
@@ -121,7 +127,8 @@ impl Turn<'_> {
     }
 
     /// # Core rule 2.3: On timer `Gossip`
-    /// 1. Send `Have` to each other region `r`, with `m.applied := applied[r]`, `m.made := applied[me]` and `m.time := time`.
+    /// 1. Send `Have` to each other region `r`, with `m.applied := applied[r]`,
+    ///    `m.made := applied[me]` and `m.time := time`.
     /// 2. Arm the timer again.
     pub(crate) fn on_gossip(&mut self) {
         self.recover();
@@ -137,17 +144,19 @@ impl Turn<'_> {
         self.send(to, Message::Have { applied: durable.applied(to), made, time });
     }
 
-    /// Handles another region's progress report, and sends that region the entries that it is missing, oldest first.
+    /// Handles another region's progress report, and sends that region the entries that it is
+    /// missing, oldest first.
     ///
     /// # Core rule 2.4: On message `Have`
     /// 1. If there are at least three regions, restart `Silence` for the sender. In any case, set
     ///    `known[sender] := max(known[sender], m.applied)`.
-    /// 2. If `applied[sender] >= m.made`, this region has every entry that the sender had created, so set
-    ///    `closed[sender] := max(closed[sender], m.time)`. If `closed` has no value for the sender yet, store one, even if
-    ///    `m.time` is 0.
-    /// 3. Remove from `entries` each entry that every other region has applied, according to `known`. Persist if `entries` or
-    ///    `closed` has changed.
-    /// 4. If `entries` has entries with numbers above `m.applied`, send up to `batch` of them back in `Entries`, oldest first.
+    /// 2. If `applied[sender] >= m.made`, this region has every entry that the sender had created,
+    ///    so set `closed[sender] := max(closed[sender], m.time)`. If `closed` has no value for the
+    ///    sender yet, store one, even if `m.time` is 0.
+    /// 3. Remove from `entries` each entry that every other region has applied, according to
+    ///    `known`. Persist if `entries` or `closed` has changed.
+    /// 4. If `entries` has entries with numbers above `m.applied`, send up to `batch` of them back
+    ///    in `Entries`, oldest first.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
         if self.policy.relays() {
             self.effects.arm.push(Timer::Silence(from));
@@ -173,7 +182,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Drops the entries of this region's log that all other regions have confirmed. Returns whether any were dropped.
+    /// Drops the entries of this region's log that all other regions have confirmed. Returns
+    /// whether any were dropped.
     fn drop_what_all_have(&mut self) -> bool {
         let known = |region| self.replica.known.get(&region).copied().unwrap_or_default();
         let everywhere = self.policy.others(self.me).map(known).min().unwrap_or_default();

@@ -17,18 +17,20 @@ pub struct Replica {
     pub durable: Durable,
     /// For each other region, how many entries of this region's log it has reported as applied.
     pub known: BTreeMap<ReplicaId, u64>,
-    /// The regions that this region suspects of having failed, because no message has arrived from them for too long.
+    /// The regions that this region suspects of having failed, because no message has arrived from
+    /// them for too long.
     pub suspected: ReplicaSet,
     /// How far this region has got with its recovery after a loss of data.
     pub recovery: Recovery,
 }
 
-/// The progress of a region that is recovering after its disk lost data. In the first phase it collects the states of all other
-/// regions, and in the second phase it sends them the merged state.
+/// The progress of a region that is recovering after its disk lost data. In the first phase it
+/// collects the states of all other regions, and in the second phase it sends them the merged
+/// state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// Whether the second phase has begun: all other regions have sent their states, and this region is sending them the merged
-    /// state.
+    /// Whether the second phase has begun: all other regions have sent their states, and this
+    /// region is sending them the merged state.
     pub is_sharing: bool,
     /// The regions that have answered in the current phase.
     pub answered: ReplicaSet,
@@ -39,26 +41,28 @@ pub struct Recovery {
 pub struct Durable {
     /// A Lamport clock: the highest time of any entry that this region has created or applied.
     pub time: u64,
-    /// For each region, including this one, how many entries of that region's log have been applied here. The applied entries are
-    /// always a prefix of the log.
+    /// For each region, including this one, how many entries of that region's log have been applied
+    /// here. The applied entries are always a prefix of the log.
     pub applied: BTreeMap<ReplicaId, u64>,
-    /// The closed timestamp of each other region. All entries of that region up to this time have been applied here, and its
-    /// future entries will have later times.
+    /// The closed timestamp of each other region. All entries of that region up to this time have
+    /// been applied here, and its future entries will have later times.
     pub closed: BTreeMap<ReplicaId, u64>,
     /// The home region, the epoch and the versions of each key that has been written or moved.
     pub records: Map<Key, Record>,
-    /// The client table: each client's last update request and its outcome, so that a retry is not executed twice.
+    /// The client table: each client's last update request and its outcome, so that a retry is not
+    /// executed twice.
     pub answered: Map<ClientId, Answered>,
-    /// The entries of this region's own log that are kept for retransmission because another region may lack them, indexed by
-    /// number.
+    /// The entries of this region's own log that are kept for retransmission because another region
+    /// may lack them, indexed by number.
     pub entries: Map<u64, Entry>,
-    /// The nonce that identifies the current recovery. It is set only while this region is recovering from a possible loss of
-    /// data.
+    /// The nonce that identifies the current recovery. It is set only while this region is
+    /// recovering from a possible loss of data.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
 
-/// An entry of the client table: a client's last update request, its outcome, and the logical time at which it was decided.
+/// An entry of the client table: a client's last update request, its outcome, and the logical time
+/// at which it was decided.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answered {
     /// The id of the request.
@@ -69,7 +73,8 @@ pub struct Answered {
     pub time: u64,
 }
 
-/// An entry of a region's log: the result of one update of a key, or the move of a key to another region.
+/// An entry of a region's log: the result of one update of a key, or the move of a key to another
+/// region.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Entry {
     /// The index of the entry in its region's log, starting at 1.
@@ -78,14 +83,16 @@ pub struct Entry {
     pub time: u64,
     /// The key that the entry is about.
     pub key: Key,
-    /// The key's epoch, which grows each time the key moves to another home region. For a `Move`, this is the new epoch.
+    /// The key's epoch, which grows each time the key moves to another home region. For a `Move`,
+    /// this is the new epoch.
     pub epoch: Epoch,
     /// What the entry does to the key.
     pub change: Change,
 }
 
-/// What a log entry does to its key: `Put` writes or deletes the value, `Keep` only records the outcome of a request that changed
-/// nothing, and `Move` hands the key over to another region, its new home.
+/// What a log entry does to its key: `Put` writes or deletes the value, `Keep` only records the
+/// outcome of a request that changed nothing, and `Move` hands the key over to another region, its
+/// new home.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Change {
     /// The key's home region has written or deleted the value.
@@ -95,22 +102,27 @@ pub enum Change {
         /// The request that caused the write, and its outcome.
         settled: Settled,
     },
-    /// The key's home region has executed a request without changing the value, for example a compare-and-set that failed.
+    /// The key's home region has executed a request without changing the value, for example a
+    /// compare-and-set that failed.
     Keep(Settled),
-    /// Another region becomes the key's home and executes its updates, starting with the epoch of this entry.
+    /// Another region becomes the key's home and executes its updates, starting with the epoch of
+    /// this entry.
     Move {
         /// The region that becomes the key's home.
         to: ReplicaId,
-        /// The key's latest version, if it has one. The move carries this version because an earlier owner of the key may have
-        /// written it, and that owner's log may reach the new owner after the move does.
+        /// The key's latest version, if it has one. The move carries this version because an
+        /// earlier owner of the key may have written it, and that owner's log may reach the new
+        /// owner after the move does.
         latest: Option<(Stamp, Option<Value>)>,
-        /// The client table of the region that created this entry, including what it has learned from the key's earlier owners.
-        /// The new owner needs the table to recognise retries of requests whose log entries have not arrived yet.
+        /// The client table of the region that created this entry, including what it has learned
+        /// from the key's earlier owners. The new owner needs the table to recognise retries of
+        /// requests whose log entries have not arrived yet.
         answered: Map<ClientId, Answered>,
     },
 }
 
-/// A client's request, together with the outcome that it had when the key's home region executed it.
+/// A client's request, together with the outcome that it had when the key's home region executed
+/// it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Settled {
     /// The client and the id of its request.
@@ -125,7 +137,8 @@ pub struct Settled {
 pub enum Timer {
     /// Fires periodically, so that the region can make up for lost messages (anti-entropy).
     Gossip,
-    /// Fires when no `Have` has arrived from the given region for too long. With takeovers, any message restarts the timer.
+    /// Fires when no `Have` has arrived from the given region for too long. With takeovers, any
+    /// message restarts the timer.
     Silence(ReplicaId),
 }
 
@@ -136,23 +149,24 @@ impl Durable {
         self.applied.get(&region).copied().unwrap_or_default()
     }
 
-    /// This region's record of `key`. A key that was never written or moved has no versions, and belongs to the region that its
-    /// hash selects.
+    /// This region's record of `key`. A key that was never written or moved has no versions, and
+    /// belongs to the region that its hash selects.
     #[must_use]
     pub fn record(&self, policy: &HomeRegion, key: &Key) -> Record {
         let known = self.records.get(key).cloned();
         known.unwrap_or_else(|| Record::new(policy.first_home(key)))
     }
 
-    /// Records a decided request in the client table, unless the table already has that request or a later one of the same
-    /// client.
+    /// Records a decided request in the client table, unless the table already has that request or
+    /// a later one of the same client.
     pub(crate) fn note(&mut self, settled: &Settled, time: u64) {
         let Settled { author, outcome } = settled;
         let answered = Answered { request: author.request, outcome: outcome.clone(), time };
         self.note_answered(author.client, answered);
     }
 
-    /// Merges another region's client table into this one, keeping the later request of each client.
+    /// Merges another region's client table into this one, keeping the later request of each
+    /// client.
     pub(crate) fn merge_client_table(&mut self, answered: &Map<ClientId, Answered>) {
         for (client, answered) in answered.iter() {
             self.note_answered(*client, answered.clone());
@@ -165,8 +179,8 @@ impl Durable {
         }
     }
 
-    /// The stable time of region `me`: it has applied every entry of every region up to this time, and no region will create
-    /// another entry with a time this early.
+    /// The stable time of region `me`: it has applied every entry of every region up to this time,
+    /// and no region will create another entry with a time this early.
     #[must_use]
     pub fn stable(&self, policy: &HomeRegion, me: ReplicaId) -> u64 {
         let closed = |region| self.closed.get(&region).copied().unwrap_or_default();

@@ -28,7 +28,8 @@ impl Protocol for HomeRegion {
 
     /// # Core rule 1.1: On start
     /// 1. If this is the region's first start, persist the empty state.
-    /// 2. Arm `Gossip`. If there are at least three regions, also arm `Silence` for each other region.
+    /// 2. Arm `Gossip`. If there are at least three regions, also arm `Silence` for each other
+    ///    region.
     fn start(
         &self,
         me: ReplicaId,
@@ -75,7 +76,8 @@ impl Protocol for HomeRegion {
     }
 }
 
-/// Everything that a handler needs while one region processes one input: settings, state, and the effects to fill in.
+/// Everything that a handler needs while one region processes one input: settings, state, and the
+/// effects to fill in.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a HomeRegion,
     pub(crate) me: ReplicaId,
@@ -89,8 +91,8 @@ pub(crate) struct Asked {
     pub(crate) request: Request,
     /// The region to which the client sent the request, and through which the reply must go.
     pub(crate) by: ReplicaId,
-    /// The epoch in which the forwarding region believed this region to be the key's home (its owner). It is 0 if the request was
-    /// not forwarded.
+    /// The epoch in which the forwarding region believed this region to be the key's home (its
+    /// owner). It is 0 if the request was not forwarded.
     pub(crate) epoch: Epoch,
 }
 
@@ -118,8 +120,9 @@ impl Turn<'_> {
     }
 
     /// # Core rule 1.5: On message `Forward`
-    /// 1. Handle the forwarded request as if the client had sent it here. Send any reply in an `Answer` message to the region
-    ///    `m.by`. If `m.by` is this region, reply to the client directly.
+    /// 1. Handle the forwarded request as if the client had sent it here. Send any reply in an
+    ///    `Answer` message to the region `m.by`. If `m.by` is this region, reply to the client
+    ///    directly.
     ///
     /// # Core rule 1.6: On message `Answer`
     /// 1. Pass the reply on to the client.
@@ -154,8 +157,8 @@ impl Turn<'_> {
         self.effects.send.push((to, message));
     }
 
-    /// Replies to a client, through the region that the client contacted. `time` is returned as the session token, which the client
-    /// sends with later requests to avoid older data.
+    /// Replies to a client, through the region that the client contacted. `time` is returned as the
+    /// session token, which the client sends with later requests to avoid older data.
     pub(crate) fn answer(&mut self, asked: &Asked, outcome: Outcome, time: u64) {
         let token = Token(LogPosition(time));
         let reply = Reply { request: asked.request.id, outcome, token, context: None };

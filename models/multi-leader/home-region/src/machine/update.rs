@@ -1,4 +1,5 @@
-//! Handles update requests. Each key has one home region that executes its updates, and every other region forwards them there.
+//! Handles update requests. Each key has one home region that executes its updates, and every other
+//! region forwards them there.
 
 use super::relocation::Role;
 use super::state::{Change, Entry, Settled};
@@ -6,28 +7,33 @@ use super::step::{Asked, Turn};
 use crate::{Homing, Safeguard};
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, Refusal, Value, added};
 
-/// How far a client's session token (the latest logical time that the client has seen) may be ahead of a region's clock. An update
-/// advances the clock past the token, so without this limit a client could make the clock overflow.
+/// How far a client's session token (the latest logical time that the client has seen) may be ahead
+/// of a region's clock. An update advances the clock past the token, so without this limit a client
+/// could make the clock overflow.
 const MOST_AHEAD: u64 = 1 << 32;
 
 impl Turn<'_> {
-    /// Handles a client's update, which either came directly from the client or was forwarded by another region.
+    /// Handles a client's update, which either came directly from the client or was forwarded by
+    /// another region.
     ///
     /// # Core rule 1.3: On request to update
-    /// 1. Look up the client's last request in `answered`. If the request is older than the recorded one, drop it. If it is the
-    ///    recorded request, it is a retry: send the recorded outcome again, with the recorded time as the token, and stop.
-    /// 2. Refuse with `Behind` if `token > time + 2³²`. An update advances the clock past the token, so a huge token could make
-    ///    the clock overflow.
+    /// 1. Look up the client's last request in `answered`. If the request is older than the
+    ///    recorded one, drop it. If it is the recorded request, it is a retry: send the recorded
+    ///    outcome again, with the recorded time as the token, and stop.
+    /// 2. Refuse with `Behind` if `token > time + 2³²`. An update advances the clock past the
+    ///    token, so a huge token could make the clock overflow.
     /// 3. If this region is the key's home, *decide* the request.
-    /// 4. If this region is not the key's home, but the request was forwarded with a later epoch of the key than this region
-    ///    knows, refuse with `Unavailable`. The key is moving here, but the move has not arrived yet.
-    /// 5. Otherwise, send the request to the key's home in a `Forward` message. Set the message's field `epoch` to the key's
-    ///    epoch, and its field `by` to the region that the client contacted.
+    /// 4. If this region is not the key's home, but the request was forwarded with a later epoch of
+    ///    the key than this region knows, refuse with `Unavailable`. The key is moving here, but
+    ///    the move has not arrived yet.
+    /// 5. Otherwise, send the request to the key's home in a `Forward` message. Set the message's
+    ///    field `epoch` to the key's epoch, and its field `by` to the region that the client
+    ///    contacted.
     ///
     /// # Other settings
-    /// - `disaster take-over`: a region does not forward an update if it suspects that the key's home has failed (rule 4.1).
-    ///   Instead it makes itself the home, by appending a `Move` entry that increments the key's epoch. It then executes the
-    ///   update.
+    /// - `disaster take-over`: a region does not forward an update if it suspects that the key's
+    ///   home has failed (rule 4.1). Instead it makes itself the home, by appending a `Move` entry
+    ///   that increments the key's epoch. It then executes the update.
     pub(crate) fn on_update(&mut self, asked: Asked) {
         let Some(key) = asked.request.operation.register().cloned() else {
             let (_, refused) = resulting(&asked.request.operation, None);
@@ -52,7 +58,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this request, or a later one of the same client, was decided. The client's latest request is answered again.
+    /// Whether this request, or a later one of the same client, was decided. The client's latest
+    /// request is answered again.
     fn is_duplicate(&mut self, asked: &Asked) -> bool {
         if self.policy.has(Safeguard::RequestsRecognised)
             && let Some(last) = self.replica.durable.answered.get(&asked.client)
@@ -67,22 +74,24 @@ impl Turn<'_> {
         false
     }
 
-    /// Executes an update at the key's home region: logs and persists the result, sends it to the other regions, and answers the
-    /// client.
+    /// Executes an update at the key's home region: logs and persists the result, sends it to the
+    /// other regions, and answers the client.
     ///
     /// # Core rule 1.4: *Decide* a request
     /// 1. Execute the operation on the value of the key's latest version.
-    /// 2. Create the next entry of this region's log, with the key's epoch and the time `max(time, token) + 1`. The entry's
-    ///    change is `Put` if the operation writes or deletes the value. Otherwise it is `Keep`, which records only the outcome,
-    ///    for example the refusal `NotANumber`.
-    /// 3. *Apply* the entry. If there are other regions, keep it in `entries`. Persist, and send the entry to all other regions
-    ///    in `Entries`.
+    /// 2. Create the next entry of this region's log, with the key's epoch and the time
+    ///    `max(time, token) + 1`. The entry's change is `Put` if the operation writes or deletes
+    ///    the value. Otherwise it is `Keep`, which records only the outcome, for example the
+    ///    refusal `NotANumber`.
+    /// 3. *Apply* the entry. If there are other regions, keep it in `entries`. Persist, and send
+    ///    the entry to all other regions in `Entries`.
     /// 4. Answer the client, with the entry's time as the token.
     ///
     /// # Other settings
-    /// - `homing follows-writers`: after executing a forwarded update (rule 1.4), the key's home hands the key over to the region
-    ///   that the client contacted (`by`). To do so, it appends a `Move` entry that increments the key's epoch. That entry
-    ///   carries the key's latest version and `answered`.
+    /// - `homing follows-writers`: after executing a forwarded update (rule 1.4), the key's home
+    ///   hands the key over to the region that the client contacted (`by`). To do so, it appends a
+    ///   `Move` entry that increments the key's epoch. That entry carries the key's latest version
+    ///   and `answered`.
     fn decide(&mut self, key: &Key, asked: &Asked, mut new: Vec<Entry>) {
         let record = self.replica.durable.record(self.policy, key);
         let operation = &asked.request.operation;
@@ -93,8 +102,9 @@ impl Turn<'_> {
             Some(value) => Change::Put { value, settled },
             None => Change::Keep(settled),
         };
-        // Give the entry a later time than any that the client has seen (its session token). A snapshot that includes this update
-        // then also includes everything that the client had seen.
+        // Give the entry a later time than any that the client has seen (its session token). A
+        // snapshot that includes this update then also includes everything that the client had
+        // seen.
         let seen = asked.request.token.0.0;
         new.push(self.make(key.clone(), record.epoch, change, seen));
         let time = self.replica.durable.time;
@@ -107,8 +117,8 @@ impl Turn<'_> {
     }
 }
 
-/// Executes `operation` on the current `value`. Returns the change and the outcome for the client. The change is `None` if the
-/// value stays as it is, and `Some(None)` if the key is deleted.
+/// Executes `operation` on the current `value`. Returns the change and the outcome for the client.
+/// The change is `None` if the value stays as it is, and `Some(None)` if the key is deleted.
 fn resulting(operation: &Operation, value: Option<&Value>) -> (Option<Option<Value>>, Outcome) {
     match operation {
         Operation::Write { value, .. } => (Some(Some(value.clone())), Outcome::Done),
@@ -123,8 +133,8 @@ fn resulting(operation: &Operation, value: Option<&Value>) -> (Option<Option<Val
         },
         Operation::Take { .. } => (value.map(|_| None), Outcome::Found(value.cloned())),
         Operation::Read { .. } => (None, Outcome::Found(value.cloned())),
-        // Multi-key operations are unsupported because different regions may own the keys. Only the convergent protocol has sets
-        // and texts.
+        // Multi-key operations are unsupported because different regions may own the keys. Only the
+        // convergent protocol has sets and texts.
         Operation::Clear
         | Operation::Edit { .. }
         | Operation::Transact { .. }

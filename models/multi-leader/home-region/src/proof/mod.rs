@@ -1,4 +1,5 @@
-//! Links the state machine to its theorems, which are in the package `holdfast-home-region-theorems`.
+//! Links the state machine to its theorems, which are in the package
+//! `holdfast-home-region-theorems`.
 //!
 //! `refinement` maps each step of a replica to the actions of a theorem.
 

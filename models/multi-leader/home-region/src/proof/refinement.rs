@@ -1,8 +1,10 @@
-//! The refinement mapping: for each key, it translates a step of the state machine into the abstract actions of the proof in
-//! `theorem.rs`. The theorem then determines whether those actions are allowed.
+//! The refinement mapping: for each key, it translates a step of the state machine into the
+//! abstract actions of the proof in `theorem.rs`. The theorem then determines whether those actions
+//! are allowed.
 //!
-//! The proof relies on this mapping to state correctly how the timestamps of versions and a key's ownership epochs are ordered.
-//! Values and replies are not checked here, but by the postconditions in `single_replica/postconditions`.
+//! The proof relies on this mapping to state correctly how the timestamps of versions and a key's
+//! ownership epochs are ordered. Values and replies are not checked here, but by the postconditions
+//! in `single_replica/postconditions`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -15,7 +17,8 @@ use holdfast_prove::refinement::{Account, Refinement, Side, Thing};
 use crate::{Change, Durable, Entry, HomeRegion, Message, Record, Stamp};
 use holdfast_home_region_theorems::theorem::{self as sort, ONE_HOME, OWN};
 
-/// What an entry or a state says of a key: the home of an epoch, and a version with which it may begin.
+/// What an entry or a state says of a key: the home of an epoch, and a version with which it may
+/// begin.
 #[derive(Clone, Copy)]
 struct Claim {
     epoch: Epoch,
@@ -72,7 +75,8 @@ impl<'a> Omitted<'a> {
         let is_new = was.answered.get(client).is_none_or(|last| last.request < request.id);
         let (epoch, home) = (was.record(step.protocol, key).epoch, step.me);
         let claim = Claim { epoch, home, version: Some(Stamp { epoch, time: was.time + 1, home }) };
-        // The theorem leaves out recovery, and the refusal of a token that could overflow the clock.
+        // The theorem leaves out recovery, and the refusal of a token that could overflow the
+        // clock.
         let is_plausible = request.token.0.0.saturating_sub(was.time) <= 1 << 32;
         (is_new && is_plausible && was.doubt.is_none() && was.applied(home) == is.applied(home))
             .then_some(Self { key, claim, is_heard: false })

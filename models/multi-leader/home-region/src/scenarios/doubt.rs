@@ -1,5 +1,5 @@
-//! Scenarios in which a region detects that its disk has lost synced data, and recovers from the other regions before it serves
-//! clients.
+//! Scenarios in which a region detects that its disk has lost synced data, and recovers from the
+//! other regions before it serves clients.
 
 use super::reads::MONOTONIC_READS;
 use super::*;

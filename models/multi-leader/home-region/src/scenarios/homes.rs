@@ -1,4 +1,5 @@
-//! Scenarios in which every key stays at its first home region, the one that the key's hash selects.
+//! Scenarios in which every key stays at its first home region, the one that the key's hash
+//! selects.
 
 use super::*;
 

@@ -1,12 +1,14 @@
-//! The model-checking scenarios that `check` runs, and that `spec-docs/multi-leader-home-region.md` cites. Each scenario has a
-//! configuration, a set of faults, and the expected verdict for each of its properties.
+//! The model-checking scenarios that `check` runs, and that `spec-docs/multi-leader-home-region.md`
+//! cites. Each scenario has a configuration, a set of faults, and the expected verdict for each of
+//! its properties.
 //!
-//! A scenario answers one question. It changes only the settings of a base configuration that the question is about, and uses the
-//! smallest cluster and workload that show the answer.
+//! A scenario answers one question. It changes only the settings of a base configuration that the
+//! question is about, and uses the smallest cluster and workload that show the answer.
 //!
-//! A key's hash determines its first home, the region that initially accepts its updates. With two regions, region 0 is the first
-//! home of `m` and `y`, and region 1 of `n`, `x` and `packet`. With three regions, region 0 is the first home of `packet`, region 1
-//! of `y`, and region 2 of `n` and `x`.
+//! A key's hash determines its first home, the region that initially accepts its updates. With two
+//! regions, region 0 is the first home of `m` and `y`, and region 1 of `n`, `x` and `packet`. With
+//! three regions, region 0 is the first home of `packet`, region 1 of `y`, and region 2 of `n` and
+//! `x`.
 
 mod designs;
 mod doubt;
@@ -68,5 +70,6 @@ const CALM: Environment = Environment::CALM;
 /// The same, where a message arrives at most once.
 const ONCE: Environment = CALM.arriving_once();
 
-/// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
+/// A disk returns to an older copy. Messages from before do not arrive after those that follow the
+/// restart.
 const FORGETFUL: Environment = CALM.in_order().with_older_copies(1);

@@ -1,4 +1,5 @@
-//! Scenarios about snapshot reads, while keys are updated, keys move between regions, or regions stop responding.
+//! Scenarios about snapshot reads, while keys are updated, keys move between regions, or regions
+//! stop responding.
 
 use super::reads::{CAUSAL, MONOTONIC_READS, READ_YOUR_WRITES, repeats};
 use super::*;

@@ -6,7 +6,8 @@ use super::*;
 const TWO_COUNT: &[Client] =
     &[client(&[add("n", 1, 1), add("n", 4, 1)]), client(&[add("n", 2, 0)])];
 
-/// One client writes at the first home, and others try a compare-and-set in two other regions, in vain.
+/// One client writes at the first home, and others try a compare-and-set in two other regions, in
+/// vain.
 const TWO_COMPARE: &[Client] = &[
     client(&[write("x", "1", 2)]),
     client(&[compare_and_set("x", Some("0"), "2", 1)]),

@@ -15,8 +15,8 @@ pub(super) const MONOTONIC_READS: Property<HomeRegion> =
 const PACKET: [&[Step]; 2] =
     [&[write("packet", "1", 1), Step::Tell(1)], &[Step::HearFrom(0), read("packet", 0)]];
 
-/// A question at its home, an answer at another home, and a reader in a third region that reads the answer
-/// first.
+/// A question at its home, an answer at another home, and a reader in a third region that reads the
+/// answer first.
 const ANSWERED: &[Client] = &[
     client(&[write("y", "1", 1)]),
     client(&[read("y", 2), write("x", "2", 2)]),
@@ -32,8 +32,8 @@ pub(super) const fn repeats(repeats: u8) -> Environment {
     ONCE.with_repeats(repeats)
 }
 
-/// One client writes one key twice and then another, at the homes of both; another client reads the two
-/// copies.
+/// One client writes one key twice and then another, at the homes of both; another client reads the
+/// two copies.
 const WRITER_OF_TWO_KEYS: &[Client] = &[
     client_with_token(&[write("y", "1", 1), write("y", "2", 1), write("x", "3", 2)]),
     client(&[read("x", 0), read("y", 0)]),

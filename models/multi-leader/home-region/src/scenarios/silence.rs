@@ -1,4 +1,5 @@
-//! Scenarios in which a region takes keys over because their home region, which owns them, does not respond.
+//! Scenarios in which a region takes keys over because their home region, which owns them, does not
+//! respond.
 
 use super::*;
 

@@ -1,5 +1,5 @@
-//! Lists the cases in which one region is checked in isolation: each role that a region can have for a key, combined with each
-//! cluster size and each setting.
+//! Lists the cases in which one region is checked in isolation: each role that a region can have
+//! for a key, combined with each cluster size and each setting.
 
 use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};
@@ -35,7 +35,8 @@ properties! { for HomeRegion;
     });
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one, with their names.
+/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, HomeRegion)>) -> Vec<Case> {
     let mut all = roles("", nodes(3));
@@ -99,7 +100,8 @@ pub fn cases(settings: Vec<(String, HomeRegion)>) -> Vec<Case> {
     all
 }
 
-/// Generated requests: each pair at the key's home, each one while the key moves, and longer random runs.
+/// Generated requests: each pair at the key's home, each one while the key moves, and longer random
+/// runs.
 fn with_any_requests() -> Vec<Case> {
     let asking = |name, cast: Cast, most| {
         let has_taken_up =
@@ -134,7 +136,8 @@ fn case(name: impl Into<String>, cast: Cast, witness: Property<HomeRegion>) -> C
     Alone::new(name, cast.past(), (cast.policy, cast.me), cast, &[OF_ONE, &[witness]].concat())
 }
 
-/// A region that copies a key while that moves, and one to which it moves. Sessions have seen some of the past.
+/// A region that copies a key while that moves, and one to which it moves. Sessions have seen some
+/// of the past.
 fn roles(setting: &str, policy: HomeRegion) -> Vec<Case> {
     let ([_, second, me], read) = (regions(policy), [Ask::Read(KEY).operation()]);
     let having_seen = |time| move |request: &mut Request| request.token = Token(LogPosition(time));

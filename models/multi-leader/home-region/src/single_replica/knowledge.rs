@@ -1,5 +1,6 @@
-//! Computes which data a region should have after it has received certain messages, so that checks can compare the real region with
-//! that. Single log entries and complete states are merged by the same operation, a semilattice join that never drops a version.
+//! Computes which data a region should have after it has received certain messages, so that checks
+//! can compare the real region with that. Single log entries and complete states are merged by the
+//! same operation, a semilattice join that never drops a version.
 
 use holdfast_contract::vocabulary::{Map, ReplicaId};
 

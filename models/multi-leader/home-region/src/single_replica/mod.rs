@@ -1,9 +1,11 @@
-//! The single-replica check for home regions: it runs one region in isolation against every input that its peers may send.
+//! The single-replica check for home regions: it runs one region in isolation against every input
+//! that its peers may send.
 //!
-//! `peers` generates the logs of the other regions, and `cases` lists the cases that are explored. Each step of the region is
-//! compared with the abstract protocol in `proof/`. The step must take only actions that are allowed there, and every action that
-//! is required. It must also meet the `postconditions`. `knowledge` computes what a region should know after receiving
-//! given entries and states.
+//! `peers` generates the logs of the other regions, and `cases` lists the cases that are explored.
+//! Each step of the region is compared with the abstract protocol in `proof/`. The step must take
+//! only actions that are allowed there, and every action that is required. It must also meet the
+//! `postconditions`. `knowledge` computes what a region should know after receiving given entries
+//! and states.
 
 mod postconditions;
 mod knowledge;
@@ -16,7 +18,8 @@ pub use cases::cases;
 
 use crate::HomeRegion;
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
+/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// rules demand.
 pub const STEPS_ARE_RIGHT: Property<HomeRegion> =
     Property::right_steps(|view| view.every_step(is_right));
 

@@ -1,5 +1,5 @@
-//! The inputs of the single-replica check: the messages and requests that other regions and clients may send to the region under
-//! test.
+//! The inputs of the single-replica check: the messages and requests that other regions and clients
+//! may send to the region under test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;
@@ -25,7 +25,8 @@ pub(super) enum Did {
 pub(super) struct Cast {
     pub(super) policy: HomeRegion,
     pub(super) me: ReplicaId,
-    /// The past: the entries of the key, with their makers. Those of this region are known to its peers only.
+    /// The past: the entries of the key, with their makers. Those of this region are known to its
+    /// peers only.
     pub(super) past: Vec<(ReplicaId, Entry)>,
     /// The state of a region after each prefix of the past.
     pub(super) states: Vec<Told>,
@@ -113,7 +114,8 @@ impl Cast {
         self.past.iter().filter(|(of, _)| *of == maker).map(|(_, entry)| entry.clone()).collect()
     }
 
-    /// The other regions that may speak, if those in `done` have. Beyond three regions they are alike, and take turns.
+    /// The other regions that may speak, if those in `done` have. Beyond three regions they are
+    /// alike, and take turns.
     fn next_after(&self, done: ReplicaSet) -> impl Iterator<Item = ReplicaId> {
         self.policy.others(self.me).take((done.len() + 1).max(2))
     }

@@ -1,5 +1,5 @@
-//! States the theorem that only one region at a time executes a key's updates. This module defines the theorem's abstract
-//! actions, and the invariants that they preserve.
+//! States the theorem that only one region at a time executes a key's updates. This module defines
+//! the theorem's abstract actions, and the invariants that they preserve.
 
 use holdfast_prove::prelude::*;
 

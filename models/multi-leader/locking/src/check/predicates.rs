@@ -1,4 +1,5 @@
-//! Helper predicates over the replicas' states, from which the checked properties and reachability checks are built.
+//! Helper predicates over the replicas' states, from which the checked properties and reachability
+//! checks are built.
 
 use crate::machine::state::{Durable, Transaction};
 use crate::{Locking, Replica};
@@ -85,7 +86,8 @@ pub(crate) fn has_update(
         || has_applied(history, durable, (id, update))
 }
 
-/// Whether `replica` would now answer a read of the key of `operation`. One replica is a read quorum.
+/// Whether `replica` would now answer a read of the key of `operation`. One replica is a read
+/// quorum.
 pub(crate) fn answers_a_read(
     view: &Moment<'_>,
     id: ReplicaId,
@@ -99,8 +101,8 @@ pub(crate) fn answers_a_read(
     effects.reply.iter().any(|(_, it)| matches!(it.outcome, Outcome::Found(_)))
 }
 
-/// Whether a replica has applied an acknowledged update. The key then has the value of that update, or of another one that may have come
-/// later.
+/// Whether a replica has applied an acknowledged update. The key then has the value of that update,
+/// or of another one that may have come later.
 pub(crate) fn has_applied(
     history: &History,
     durable: &Durable,

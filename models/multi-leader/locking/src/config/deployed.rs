@@ -1,4 +1,5 @@
-//! The configuration of nodes that run the locking protocol: their defaults, and the settings that they reject.
+//! The configuration of nodes that run the locking protocol: their defaults, and the settings that
+//! they reject.
 
 use crate::{Conflict, LockLife, Locking, ReadRule};
 use holdfast_contract::settings::{Deployed, GivenUp, Unfit};

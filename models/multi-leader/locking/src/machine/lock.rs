@@ -1,4 +1,5 @@
-//! The lock table of one replica: it grants locks on keys, and queues or refuses the transactions that find a key locked.
+//! The lock table of one replica: it grants locks on keys, and queues or refuses the transactions
+//! that find a key locked.
 
 use super::state::{Lock, Transaction};
 use super::step::Turn;
@@ -6,46 +7,51 @@ use crate::{Conflict, LockLife, Message};
 use holdfast_contract::vocabulary::Key;
 
 impl Turn<'_> {
-    /// Handles a coordinator's request to lock a key: grants the lock, queues the transaction, or refuses it.
+    /// Handles a coordinator's request to lock a key: grants the lock, queues the transaction, or
+    /// refuses it.
     ///
     /// # Core rule 3.1: On message `Lock`
-    /// 1. Raise `time` to the transaction's time, without persisting. If the transaction already holds the lock, send `Granted`
-    ///    again and stop. If the transaction is already prepared here, drop the message.
-    /// 2. If the cell's `granted[coordinator]` is at least this transaction's time, answer `Refused` and stop. The key was
-    ///    already granted to this transaction or to a younger one of the same coordinator, and a delayed or duplicated `Lock`
-    ///    must not lock it again.
-    /// 3. If no transaction holds the key, add this transaction to the key's queue in `waiting`, and *pass the key on*.
-    /// 4. If another transaction holds the key, add this transaction to the queue in `waiting` if it is older than the holder, and
-    ///    answer `Refused` if it is younger. Because only older transactions wait for younger ones, no deadlock can form
-    ///    (wait-die).
+    /// 1. Raise `time` to the transaction's time, without persisting. If the transaction already
+    ///    holds the lock, send `Granted` again and stop. If the transaction is already prepared
+    ///    here, drop the message.
+    /// 2. If the cell's `granted[coordinator]` is at least this transaction's time, answer
+    ///    `Refused` and stop. The key was already granted to this transaction or to a younger one
+    ///    of the same coordinator, and a delayed or duplicated `Lock` must not lock it again.
+    /// 3. If no transaction holds the key, add this transaction to the key's queue in `waiting`,
+    ///    and *pass the key on*.
+    /// 4. If another transaction holds the key, add this transaction to the queue in `waiting` if
+    ///    it is older than the holder, and answer `Refused` if it is younger. Because only older
+    ///    transactions wait for younger ones, no deadlock can form (wait-die).
     ///
     /// # Other settings
-    /// - `conflict wait`, `conflict die`: these settings replace wait-die when a lock is requested or passed on (rules 3.1 and
-    ///   3.2). With `conflict wait`, a transaction always waits for the key's holder. With `conflict die`, it never waits, and is
-    ///   refused.
-    /// - `lock-life N`: a lock expires N ticks after it was granted, and a new `Lock` then treats the key as having no holder (step
-    ///   3 of rule 3.1). An expired lock still belongs to its transaction until the key is granted to another one.
+    /// - `conflict wait`, `conflict die`: these settings replace wait-die when a lock is requested
+    ///   or passed on (rules 3.1 and 3.2). With `conflict wait`, a transaction always waits for the
+    ///   key's holder. With `conflict die`, it never waits, and is refused.
+    /// - `lock-life N`: a lock expires N ticks after it was granted, and a new `Lock` then treats
+    ///   the key as having no holder (step 3 of rule 3.1). An expired lock still belongs to its
+    ///   transaction until the key is granted to another one.
     pub(crate) fn on_lock(&mut self, transaction: Transaction, key: Key) {
         let durable = &mut self.replica.durable;
         durable.time = durable.time.max(transaction.time);
         if let Some(lock) = self.replica.locks.get(&key)
             && lock.holder == transaction
         {
-            // Send `Granted` again, in case the first one was lost. Even an expired lock belongs to its holder until the key is
-            // granted to another transaction.
+            // Send `Granted` again, in case the first one was lost. Even an expired lock belongs to
+            // its holder until the key is granted to another transaction.
             let grant = lock.grant;
             return self.send(transaction.coordinator, Message::Granted { transaction, grant });
         }
         let is_over = self.was_granted(transaction, &key);
         match self.holder(&key) {
-            // ignored: the transaction is prepared here, so its coordinator has already received the grant.
+            // ignored: the transaction is prepared here, so its coordinator has already received
+            // the grant.
             Some(holder) if holder == transaction => {}
             None | Some(_) if is_over => {
                 self.send(transaction.coordinator, Message::Refused(transaction));
             }
             None => {
-                // Join the queue instead of taking the lock directly: older transactions may be waiting for a lock that has just
-                // expired.
+                // Join the queue instead of taking the lock directly: older transactions may be
+                // waiting for a lock that has just expired.
                 self.replica.waiting.entry(key.clone()).or_default().insert(transaction);
                 self.pass_on(&key);
             }
@@ -56,7 +62,8 @@ impl Turn<'_> {
         }
     }
 
-    /// The transaction that holds `key` at this replica, because it is prepared for the key or has an unexpired lock on it.
+    /// The transaction that holds `key` at this replica, because it is prepared for the key or has
+    /// an unexpired lock on it.
     fn holder(&self, key: &Key) -> Option<Transaction> {
         if let Some(prepared) = self.replica.durable.prepared.get(key) {
             return Some(prepared.transaction);
@@ -66,8 +73,9 @@ impl Turn<'_> {
         (!is_over).then_some(lock.holder)
     }
 
-    /// Whether this replica has already granted `key` to `transaction`, or to a younger transaction of the same coordinator. If
-    /// so, `transaction` must be refused, so that a delayed or duplicated `Lock` cannot lock the key again.
+    /// Whether this replica has already granted `key` to `transaction`, or to a younger transaction
+    /// of the same coordinator. If so, `transaction` must be refused, so that a delayed or
+    /// duplicated `Lock` cannot lock the key again.
     fn was_granted(&self, transaction: Transaction, key: &Key) -> bool {
         let cell = self.replica.durable.cell(key);
         let youngest = cell.granted.get(&transaction.coordinator);
@@ -97,15 +105,18 @@ impl Turn<'_> {
         self.send(transaction.coordinator, Message::Granted { transaction, grant });
     }
 
-    /// Grants a free key to the oldest transaction that waits for it. Each other waiting transaction keeps waiting if the
-    /// conflict rule lets it wait for the new holder, and is refused otherwise.
+    /// Grants a free key to the oldest transaction that waits for it. Each other waiting
+    /// transaction keeps waiting if the conflict rule lets it wait for the new holder, and is
+    /// refused otherwise.
     ///
     /// # Core rule 3.2: *Pass a key on*
-    /// 1. Remove the oldest transaction from the key's queue in `waiting`, and stop if there is none. In the key's cell, set
-    ///    `grants := grants + 1`, and set `granted[coordinator]` to the transaction's time. Persist.
-    /// 2. Record the transaction's lock in `locks`, and send its coordinator `Granted`, both with the grant number `grants`. All
-    ///    other transactions in the queue are younger than the new holder, so wait-die does not let them wait for it. Remove them
-    ///    from `waiting`, and send `Refused` to their coordinators.
+    /// 1. Remove the oldest transaction from the key's queue in `waiting`, and stop if there is
+    ///    none. In the key's cell, set `grants := grants + 1`, and set `granted[coordinator]` to
+    ///    the transaction's time. Persist.
+    /// 2. Record the transaction's lock in `locks`, and send its coordinator `Granted`, both with
+    ///    the grant number `grants`. All other transactions in the queue are younger than the new
+    ///    holder, so wait-die does not let them wait for it. Remove them from `waiting`, and send
+    ///    `Refused` to their coordinators.
     pub(crate) fn pass_on(&mut self, key: &Key) {
         let Some(mut waiting) = self.replica.waiting.remove(key) else { return };
         let Some(next) = waiting.pop_first() else { return };
@@ -122,8 +133,8 @@ impl Turn<'_> {
         }
     }
 
-    /// Removes `transaction` from the queue for `key`. If the transaction holds the lock, unlocks the key and grants it to the
-    /// next waiting transaction.
+    /// Removes `transaction` from the queue for `key`. If the transaction holds the lock, unlocks
+    /// the key and grants it to the next waiting transaction.
     pub(crate) fn release_lock(&mut self, transaction: Transaction, key: &Key) {
         self.stop_waiting(transaction, key);
         if self.replica.locks.get(key).is_some_and(|lock| lock.holder == transaction) {

@@ -1,14 +1,17 @@
-//! Recovery of a replica whose disk may have lost synced data, for example because it was restored from a backup (Liskov & Cowling
-//! 2012, *Viewstamped Replication Revisited*, §4.3). The code calls this state `doubt`.
+//! Recovery of a replica whose disk may have lost synced data, for example because it was restored
+//! from a backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls
+//! this state `doubt`.
 //!
-//! A recovering replica may have lost its votes, writes that it had applied, and commit decisions that it had made as a
-//! coordinator. It therefore takes no part in transactions until it has recovered, which takes two rounds:
+//! A recovering replica may have lost its votes, writes that it had applied, and commit decisions
+//! that it had made as a coordinator. It therefore takes no part in transactions until it has
+//! recovered, which takes two rounds:
 //!
-//! 1. With the message `Disregard`, the recovering replica makes every other replica abort its undecided transactions, so that no
-//!    coordinator still relies on a lost vote. From then on no transaction can commit, because a commit needs a new vote from the
-//!    recovering replica.
-//! 2. With the message `Recover`, it fetches the other replicas' states. Every committed transaction is prepared or applied at
-//!    every replica with an intact disk, so the state of any one of them contains all committed writes.
+//! 1. With the message `Disregard`, the recovering replica makes every other replica abort its
+//!    undecided transactions, so that no coordinator still relies on a lost vote. From then on no
+//!    transaction can commit, because a commit needs a new vote from the recovering replica.
+//! 2. With the message `Recover`, it fetches the other replicas' states. Every committed
+//!    transaction is prepared or applied at every replica with an intact disk, so the state of any
+//!    one of them contains all committed writes.
 
 use std::collections::BTreeMap;
 
@@ -18,8 +21,8 @@ use crate::{Locking, Message, Safeguard, Told};
 use holdfast_contract::vocabulary::{Author, Key, Outcome, Refusal, ReplicaId, ReplicaSet, Value};
 
 impl Locking {
-    /// The durable state with which a recovery begins, if the disk has lost data and there are other replicas to recover from.
-    /// See [`holdfast_contract::protocol::Protocol::doubting`].
+    /// The durable state with which a recovery begins, if the disk has lost data and there are
+    /// other replicas to recover from. See [`holdfast_contract::protocol::Protocol::doubting`].
     pub(crate) fn doubts(&self, durable: &Durable, is_short: bool, nonce: u64) -> Option<Durable> {
         let doubts = is_short && self.replicas > 1 && self.has(Safeguard::LostPromisesRecovered);
         doubts.then(|| Durable { doubt: Some(nonce), ..durable.clone() })
@@ -31,18 +34,21 @@ impl Turn<'_> {
         ReplicaSet::first(self.policy.replicas).without(self.me)
     }
 
-    /// If this replica is recovering, sends its current recovery request (first `Disregard`, then `Recover`) to the replicas that
-    /// have not answered it.
+    /// If this replica is recovering, sends its current recovery request (first `Disregard`, then
+    /// `Recover`) to the replicas that have not answered it.
     ///
     /// # Rule 4.1: Recover
-    /// 1. If the replica finds at its start that its disk has lost synced data, and the cluster has other replicas, set `doubt`
-    ///    to a new nonce and persist. The replica is recovering as long as `doubt` is set, even across restarts. At every start
-    ///    of a recovering replica, send the recovery requests, as the next step describes.
-    /// 2. Send `Disregard` with the recovery's nonce to each other replica that has not answered it. Once all have answered, send
-    ///    `Recover` instead, to each other replica that has not yet sent its state.
-    /// 3. While recovering, refuse all requests with `Behind`. A received message still restarts `Silence` for its sender, but is
-    ///    then dropped unless it is `Disregard`, `Disregarded`, `Recover` or `Recovered`. When the timer `Repeat` fires, only
-    ///    resend the recovery requests and arm the timer again.
+    /// 1. If the replica finds at its start that its disk has lost synced data, and the cluster has
+    ///    other replicas, set `doubt` to a new nonce and persist. The replica is recovering as long
+    ///    as `doubt` is set, even across restarts. At every start of a recovering replica, send the
+    ///    recovery requests, as the next step describes.
+    /// 2. Send `Disregard` with the recovery's nonce to each other replica that has not answered
+    ///    it. Once all have answered, send `Recover` instead, to each other replica that has not
+    ///    yet sent its state.
+    /// 3. While recovering, refuse all requests with `Behind`. A received message still restarts
+    ///    `Silence` for its sender, but is then dropped unless it is `Disregard`, `Disregarded`,
+    ///    `Recover` or `Recovered`. When the timer `Repeat` fires, only resend the recovery
+    ///    requests and arm the timer again.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { disregarding, told } = &self.replica.recovery;
@@ -57,17 +63,20 @@ impl Turn<'_> {
         }
     }
 
-    /// Stops relying on the sender's earlier votes and confirmations, because the sender's disk may have lost them.
+    /// Stops relying on the sender's earlier votes and confirmations, because the sender's disk may
+    /// have lost them.
     ///
     /// # Rule 4.2: On message `Disregard`
-    /// 1. *Abort* every pending transaction. If it has no `change` yet, refuse its request with `Locked`. Otherwise answer
-    ///    `Indeterminate`, because all other replicas may have prepared it. If this replica then lost its disk too, its recovery
-    ///    could commit the transaction. Then remove the sender's confirmations of commits from `heard`, so that those commits are
+    /// 1. *Abort* every pending transaction. If it has no `change` yet, refuse its request with
+    ///    `Locked`. Otherwise answer `Indeterminate`, because all other replicas may have prepared
+    ///    it. If this replica then lost its disk too, its recovery could commit the transaction.
+    ///    Then remove the sender's confirmations of commits from `heard`, so that those commits are
     ///    sent to it again. Answer `Disregarded`.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for (transaction, pending) in self.replica.pending.clone() {
-            // Once `Prepare` was sent, the client cannot be told that the update failed. If all other replicas are prepared and
-            // this replica then loses its disk, too, its recovery commits the transaction.
+            // Once `Prepare` was sent, the client cannot be told that the update failed. If all
+            // other replicas are prepared and this replica then loses its disk, too, its recovery
+            // commits the transaction.
             let outcome = match pending.change {
                 Some(_) => Outcome::Indeterminate,
                 None => Outcome::Refused(Refusal::Locked),
@@ -80,17 +89,19 @@ impl Turn<'_> {
         self.send(from, Message::Disregarded(nonce));
     }
 
-    /// Records an answer to `Disregard`. Once all other replicas have answered, the recovering replica asks for their states.
+    /// Records an answer to `Disregard`. Once all other replicas have answered, the recovering
+    /// replica asks for their states.
     ///
     /// # Rule 4.3: On message `Disregarded`, whose nonce equals `doubt`
-    /// 1. Add the sender to `recovery.disregarding`. If the sender was the last one missing, send `Recover` to all other
-    ///    replicas.
+    /// 1. Add the sender to `recovery.disregarding`. If the sender was the last one missing, send
+    ///    `Recover` to all other replicas.
     pub(crate) fn on_disregarded(&mut self, from: ReplicaId, nonce: u64) {
         let others = self.others();
         let recovery = &mut self.replica.recovery;
         let is_news = !recovery.disregarding.contains(from);
         if self.replica.durable.doubt != Some(nonce) || !is_news {
-            // ignored: the message is not an answer that the current round of the recovery is waiting for.
+            // ignored: the message is not an answer that the current round of the recovery is
+            // waiting for.
             return;
         }
         recovery.disregarding = recovery.disregarding.with(from);
@@ -108,25 +119,29 @@ impl Turn<'_> {
         self.send(from, Message::Recovered(nonce, told));
     }
 
-    /// Records another replica's state. Once all states have arrived, rebuilds this replica's state from them and ends the
-    /// recovery.
+    /// Records another replica's state. Once all states have arrived, rebuilds this replica's state
+    /// from them and ends the recovery.
     ///
     /// # Rule 4.5: On message `Recovered`, whose nonce equals `doubt`, after all other replicas have answered `Disregard`
-    /// 1. Keep the sender's state, and stop unless all other replicas have sent theirs. Then clear `doubt`, and raise `time` to
-    ///    the highest time in those states.
-    /// 2. Among the replicas that are not recovering, copy the state of the one with the lowest id. To copy a state, replace the
-    ///    local `prepared` and the values of the keys by those of the state. Each cell's `grants`, each time in its `granted`,
-    ///    and each client's request in `answered` must never decrease, so for these keep the greater of the local and the copied
-    ///    value. If all other replicas are recovering too, choose the most recent of all states (rule 4.6) instead, persist, and
-    ///    stop.
-    /// 3. Decide each transaction that this replica coordinates, and that is prepared at some replica that is not recovering.
-    ///    Commit the transaction if it is in `decided`, or if every replica that is not recovering has either prepared it or
-    ///    holds the value that it writes. In those cases the client may already have received an acknowledgement. Abort the
-    ///    transaction otherwise. Add each committed transaction to `decided`, persist, and send `Decided` to all replicas.
+    /// 1. Keep the sender's state, and stop unless all other replicas have sent theirs. Then clear
+    ///    `doubt`, and raise `time` to the highest time in those states.
+    /// 2. Among the replicas that are not recovering, copy the state of the one with the lowest id.
+    ///    To copy a state, replace the local `prepared` and the values of the keys by those of the
+    ///    state. Each cell's `grants`, each time in its `granted`, and each client's request in
+    ///    `answered` must never decrease, so for these keep the greater of the local and the copied
+    ///    value. If all other replicas are recovering too, choose the most recent of all states
+    ///    (rule 4.6) instead, persist, and stop.
+    /// 3. Decide each transaction that this replica coordinates, and that is prepared at some
+    ///    replica that is not recovering. Commit the transaction if it is in `decided`, or if every
+    ///    replica that is not recovering has either prepared it or holds the value that it writes.
+    ///    In those cases the client may already have received an acknowledgement. Abort the
+    ///    transaction otherwise. Add each committed transaction to `decided`, persist, and send
+    ///    `Decided` to all replicas.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {
         let is_asked = self.replica.recovery.disregarding == self.others();
         if self.replica.durable.doubt != Some(nonce) || !is_asked {
-            // ignored: the message is not an answer that the current round of the recovery is waiting for.
+            // ignored: the message is not an answer that the current round of the recovery is
+            // waiting for.
             return;
         }
         self.replica.recovery.told.insert(from, told);
@@ -135,7 +150,8 @@ impl Turn<'_> {
             let latest = told.values().map(|told| told.time).max().unwrap_or_default();
             if let Some(source) = told.values().find(|told| !told.is_in_doubt) {
                 self.copy(source);
-                // Do not count replicas that are recovering themselves: their disks may have lost a vote that they had given.
+                // Do not count replicas that are recovering themselves: their disks may have lost a
+                // vote that they had given.
                 told.retain(|_, told| !told.is_in_doubt);
                 self.decide_own(&told);
             } else {
@@ -148,21 +164,24 @@ impl Turn<'_> {
         }
     }
 
-    /// Recovers when all replicas are recovering at once, for example because the whole cluster was restored from backups of
-    /// different ages.
+    /// Recovers when all replicas are recovering at once, for example because the whole cluster was
+    /// restored from backups of different ages.
     ///
-    /// No transaction commits without all replicas, so the latest backup has applied or prepared every transaction that any other
-    /// backup has applied. All replicas rank the same backups by the same rule, so they agree on which is the latest.
+    /// No transaction commits without all replicas, so the latest backup has applied or prepared
+    /// every transaction that any other backup has applied. All replicas rank the same backups by
+    /// the same rule, so they agree on which is the latest.
     ///
     /// # Rule 4.6: Take the latest disk
-    /// 1. Rank the states of all replicas, including this one. A state is *complete* if it has applied or prepared every request
-    ///    that any replica's `answered` records. Complete states rank highest. Ties go to the later `time`, and then to the
-    ///    higher replica id. Copy the states one after another (step 2 of rule 4.5), from the lowest rank to the highest. The
-    ///    highest-ranked state thus supplies the values, and counters that must never decrease keep their maximum over all
-    ///    states.
-    /// 2. Resolve each transaction that is still prepared, and remove it from `prepared`. Apply it in two cases: all replicas'
-    ///    states have it prepared, or some state has already applied it. A state has applied it if the state holds the written
-    ///    value and has answered the request.
+    /// 1. Rank the states of all replicas, including this one. A state is *complete* if it has
+    ///    applied or prepared every request that any replica's `answered` records. Complete states
+    ///    rank highest. Ties go to the later `time`, and then to the higher replica id. Copy the
+    ///    states one after another (step 2 of rule 4.5), from the lowest rank to the highest. The
+    ///    highest-ranked state thus supplies the values, and counters that must never decrease keep
+    ///    their maximum over all states.
+    /// 2. Resolve each transaction that is still prepared, and remove it from `prepared`. Apply it
+    ///    in two cases: all replicas' states have it prepared, or some state has already applied
+    ///    it. A state has applied it if the state holds the written value and has answered the
+    ///    request.
     fn take_latest(&mut self, all: &BTreeMap<ReplicaId, Told>) {
         let mut states: Vec<_> = all.values().collect();
         states.sort_by_cached_key(|one| (all.values().all(|other| one.covers(other)), one.time));
@@ -183,8 +202,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Copies another replica's values and prepared transactions. Grant numbers and clients' request numbers must never decrease,
-    /// so for those it keeps the higher of the two replicas' numbers.
+    /// Copies another replica's values and prepared transactions. Grant numbers and clients'
+    /// request numbers must never decrease, so for those it keeps the higher of the two replicas'
+    /// numbers.
     fn copy(&mut self, source: &Told) {
         let Told { time: _, cells, prepared, answered, is_in_doubt: _ } = source;
         let durable = &mut self.replica.durable;
@@ -206,12 +226,13 @@ impl Turn<'_> {
         }
     }
 
-    /// Decides the transactions that this replica coordinated before its disk lost data, and that other replicas still have
-    /// prepared.
+    /// Decides the transactions that this replica coordinated before its disk lost data, and that
+    /// other replicas still have prepared.
     ///
-    /// If all other replicas had prepared such a transaction, it may have committed, so it is committed again. A replica may have
-    /// applied the transaction in the meantime, in which case its key holds the transaction's value. That value cannot have changed
-    /// again, because the transaction still holds the key at another replica.
+    /// If all other replicas had prepared such a transaction, it may have committed, so it is
+    /// committed again. A replica may have applied the transaction in the meantime, in which case
+    /// its key holds the transaction's value. That value cannot have changed again, because the
+    /// transaction still holds the key at another replica.
     fn decide_own(&mut self, told: &BTreeMap<ReplicaId, Told>) {
         let prepared = told.values().flat_map(|told| told.prepared.iter());
         let own = prepared.filter(|(_, prepared)| prepared.transaction.coordinator == self.me);
@@ -241,7 +262,8 @@ impl Told {
         self.answered.get(&client).is_some_and(|last| last.request >= request)
     }
 
-    /// Whether this state has applied or prepared every update that `other` records as the last one of a client.
+    /// Whether this state has applied or prepared every update that `other` records as the last one
+    /// of a client.
     fn covers(&self, other: &Self) -> bool {
         other.answered.iter().all(|(client, last)| {
             let author = Author { client: *client, request: last.request };

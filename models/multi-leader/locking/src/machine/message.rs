@@ -1,5 +1,5 @@
-//! The messages between replicas. A coordinator is also a participant in its own transactions, so it sends these messages to
-//! itself, too.
+//! The messages between replicas. A coordinator is also a participant in its own transactions, so
+//! it sends these messages to itself, too.
 //!
 //! ```text
 //! coordinator --Lock-->     participant   lock this key for the transaction
@@ -32,25 +32,30 @@ pub enum Message {
     Granted {
         /// The transaction that holds the lock.
         transaction: Transaction,
-        /// The grant number, which counts how often the sender has granted this key. It serves as a fencing token.
+        /// The grant number, which counts how often the sender has granted this key. It serves as a
+        /// fencing token.
         grant: u64,
     },
-    /// The coordinator asks a participant to prepare the change, which is the first phase of two-phase commit.
+    /// The coordinator asks a participant to prepare the change, which is the first phase of
+    /// two-phase commit.
     Prepare {
         /// The transaction.
         transaction: Transaction,
         /// The key that the transaction updates.
         key: Key,
-        /// The grant number that the receiver sent in `Granted`. The receiver prepares only if it still has that lock.
+        /// The grant number that the receiver sent in `Granted`. The receiver prepares only if it
+        /// still has that lock.
         grant: u64,
         /// The new value and the outcome that take effect if the transaction commits.
         change: Change,
     },
     /// A participant votes to commit, after it has saved the change on its disk.
     Prepared(Transaction),
-    /// A participant refuses to lock the key, or refuses to prepare because the transaction no longer holds the lock.
+    /// A participant refuses to lock the key, or refuses to prepare because the transaction no
+    /// longer holds the lock.
     Refused(Transaction),
-    /// The coordinator announces whether the transaction commits or aborts, which is the second phase of two-phase commit.
+    /// The coordinator announces whether the transaction commits or aborts, which is the second
+    /// phase of two-phase commit.
     Decided {
         /// The transaction.
         transaction: Transaction,
@@ -63,12 +68,13 @@ pub enum Message {
     Applied(Transaction),
     /// A participant asks the coordinator for its decision about the transaction.
     Inquire(Transaction, Key),
-    /// A recovering replica asks the others not to rely on its earlier votes, which its disk may have lost. The number is the
-    /// nonce of the recovery, which all four recovery messages carry.
+    /// A recovering replica asks the others not to rely on its earlier votes, which its disk may
+    /// have lost. The number is the nonce of the recovery, which all four recovery messages carry.
     Disregard(u64),
     /// A replica answers `Disregard`, after it has aborted all its pending transactions.
     Disregarded(u64),
-    /// A recovering replica asks for another replica's state, after all replicas have answered `Disregard`.
+    /// A recovering replica asks for another replica's state, after all replicas have answered
+    /// `Disregard`.
     Recover(u64),
     /// A replica answers `Recover` with its state.
     Recovered(u64, Told),

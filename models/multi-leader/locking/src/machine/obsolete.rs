@@ -1,9 +1,10 @@
-//! Identifies obsolete messages, which their receiver will ignore whenever they arrive. The model checker drops such messages, so
-//! that it has fewer states to explore.
+//! Identifies obsolete messages, which their receiver will ignore whenever they arrive. The model
+//! checker drops such messages, so that it has fewer states to explore.
 
 use crate::{Message, Replica};
 
-/// Whether `receiver` will always ignore `message`. See [`holdfast_contract::protocol::Protocol::is_obsolete`].
+/// Whether `receiver` will always ignore `message`. See
+/// [`holdfast_contract::protocol::Protocol::is_obsolete`].
 pub(crate) fn is_obsolete(message: &Message, receiver: &Replica) -> bool {
     match message {
         // A transaction that is no longer pending never becomes pending again.
@@ -14,7 +15,8 @@ pub(crate) fn is_obsolete(message: &Message, receiver: &Replica) -> bool {
         Message::Disregarded(nonce) | Message::Recovered(nonce, _) => {
             receiver.durable.doubt != Some(*nonce)
         }
-        // Treating a message as not obsolete is always correct, so a new kind of message needs no arm here.
+        // Treating a message as not obsolete is always correct, so a new kind of message needs no
+        // arm here.
         _ => false,
     }
 }

@@ -18,10 +18,11 @@ pub struct Replica {
     pub durable: Durable,
     /// The transactions that this replica coordinates and has not yet committed or aborted.
     pub pending: BTreeMap<Transaction, Pending>,
-    /// For each committed transaction in `decided`, the replicas that have confirmed that they applied it.
+    /// For each committed transaction in `decided`, the replicas that have confirmed that they
+    /// applied it.
     pub heard: BTreeMap<Transaction, ReplicaSet>,
-    /// The lock on each key that is locked at this replica. When a transaction prepares, its lock is replaced by an entry in
-    /// `prepared`.
+    /// The lock on each key that is locked at this replica. When a transaction prepares, its lock
+    /// is replaced by an entry in `prepared`.
     pub locks: BTreeMap<Key, Lock>,
     /// For each key, the queue of transactions that wait for its lock at this replica.
     pub waiting: BTreeMap<Key, BTreeSet<Transaction>>,
@@ -32,7 +33,8 @@ pub struct Replica {
 /// The answers that a replica has collected while it recovers from a disk that has lost data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// The replicas that have answered `Disregard`, and therefore no longer rely on this replica's earlier votes.
+    /// The replicas that have answered `Disregard`, and therefore no longer rely on this replica's
+    /// earlier votes.
     pub disregarding: ReplicaSet,
     /// The state that each other replica has sent in answer to `Recover`.
     pub told: BTreeMap<ReplicaId, Told>,
@@ -41,36 +43,44 @@ pub struct Recovery {
 /// The part of a replica's state that is saved on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Durable {
-    /// The replica's Lamport clock: the highest time that it has assigned to a transaction or received in a `Lock`.
+    /// The replica's Lamport clock: the highest time that it has assigned to a transaction or
+    /// received in a `Lock`.
     pub time: u64,
     /// The value of each key, and a record of the locks that were granted on it.
     pub cells: Map<Key, Cell>,
-    /// For each key, the transaction that the replica has prepared and whose decision it still awaits.
+    /// For each key, the transaction that the replica has prepared and whose decision it still
+    /// awaits.
     pub prepared: Map<Key, Prepared>,
-    /// The last applied update of each client with its outcome, so that a retried request is not executed twice.
+    /// The last applied update of each client with its outcome, so that a retried request is not
+    /// executed twice.
     pub answered: Map<ClientId, Answered>,
-    /// The commit records: the transactions, with their keys, that this replica has committed as coordinator and that some
-    /// replica may not have applied yet.
+    /// The commit records: the transactions, with their keys, that this replica has committed as
+    /// coordinator and that some replica may not have applied yet.
     pub decided: Map<Transaction, Key>,
-    /// The nonce of the current recovery, or none if the replica is not recovering. It is `None` in normal operation.
+    /// The nonce of the current recovery, or none if the replica is not recovering. It is `None` in
+    /// normal operation.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }
 
-/// What a replica stores for one key: the value, and a record of the locks that it has granted on the key.
+/// What a replica stores for one key: the value, and a record of the locks that it has granted on
+/// the key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Cell {
     /// The key's value, or `None` if the key was never written or was deleted.
     pub value: Option<Value>,
-    /// How often this replica has granted the key's lock. Each grant takes the next number as its fencing token.
+    /// How often this replica has granted the key's lock. Each grant takes the next number as its
+    /// fencing token.
     pub grants: u64,
-    /// For each coordinator, the Lamport time of its youngest transaction that was granted this key's lock. The coordinator's
-    /// transactions up to that time are not granted the lock again, so a delayed or duplicated `Lock` cannot lock it.
+    /// For each coordinator, the Lamport time of its youngest transaction that was granted this
+    /// key's lock. The coordinator's transactions up to that time are not granted the lock again,
+    /// so a delayed or duplicated `Lock` cannot lock it.
     pub granted: BTreeMap<ReplicaId, u64>,
 }
 
-/// A participant's vote to commit, as it is saved on disk. The participant must apply the change if the transaction commits, and
-/// must not lock the key for another transaction until it knows the decision.
+/// A participant's vote to commit, as it is saved on disk. The participant must apply the change if
+/// the transaction commits, and must not lock the key for another transaction until it knows the
+/// decision.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Prepared {
     /// The transaction that is prepared.
@@ -79,7 +89,8 @@ pub struct Prepared {
     pub change: Change,
 }
 
-/// The effect that an update has if it commits: the key's new value, and the outcome for the client's request.
+/// The effect that an update has if it commits: the key's new value, and the outcome for the
+/// client's request.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Change {
     /// The key's new value, or `None` if the key will have no value.
@@ -90,7 +101,8 @@ pub struct Change {
     pub outcome: Outcome,
 }
 
-/// The last applied update of one client. A retry of that request is answered with the recorded outcome.
+/// The last applied update of one client. A retry of that request is answered with the recorded
+/// outcome.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Answered {
     /// The number of the request.
@@ -99,7 +111,8 @@ pub struct Answered {
     pub outcome: Outcome,
 }
 
-/// The id of a transaction, which performs one update. Ids are unique, and a lower id means an older transaction.
+/// The id of a transaction, which performs one update. Ids are unique, and a lower id means an
+/// older transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Transaction {
     /// The coordinator's Lamport time when the transaction began.
@@ -117,8 +130,8 @@ pub struct Pending {
     pub request: Request,
     /// The replicas that have locked the key for this transaction, each with its grant number.
     pub granted: BTreeMap<ReplicaId, u64>,
-    /// The transaction's effect. It is `None` until all replicas have locked the key, because it depends on the key's current
-    /// value.
+    /// The transaction's effect. It is `None` until all replicas have locked the key, because it
+    /// depends on the key's current value.
     pub change: Option<Change>,
     /// The replicas that have voted to commit.
     pub prepared: ReplicaSet,
@@ -129,9 +142,11 @@ pub struct Pending {
 pub struct Lock {
     /// The transaction that holds the lock.
     pub holder: Transaction,
-    /// The grant number, which serves as a fencing token: a `Prepare` is accepted only if it carries this number.
+    /// The grant number, which serves as a fencing token: a `Prepare` is accepted only if it
+    /// carries this number.
     pub grant: u64,
-    /// The time at which the lock expires, so that the key may be granted to another transaction. `None` if it never expires.
+    /// The time at which the lock expires, so that the key may be granted to another transaction.
+    /// `None` if it never expires.
     pub until: Option<Timestamp>,
 }
 
@@ -146,7 +161,8 @@ pub enum Timer {
 }
 
 impl Durable {
-    /// The value and the lock records of `key`. They are empty if the replica has stored nothing for that key.
+    /// The value and the lock records of `key`. They are empty if the replica has stored nothing
+    /// for that key.
     #[must_use]
     pub fn cell(&self, key: &Key) -> Cell {
         self.cells.get(key).cloned().unwrap_or_default()
@@ -158,8 +174,9 @@ impl Durable {
         self.prepared.get(key).is_some_and(|prepared| prepared.transaction == transaction)
     }
 
-    /// Records an applied update as its client's last one, unless a later update of that client is already recorded. That can
-    /// happen because the decisions about two different keys may arrive in either order.
+    /// Records an applied update as its client's last one, unless a later update of that client is
+    /// already recorded. That can happen because the decisions about two different keys may arrive
+    /// in either order.
     #[doc(hidden)]
     pub fn note(&mut self, author: Author, outcome: Outcome) {
         let Author { client, request } = author;
@@ -180,11 +197,13 @@ impl fmt::Display for Transaction {
 pub struct Told {
     /// Whether the sender is itself recovering, in which case this state may be incomplete.
     pub is_in_doubt: bool,
-    /// The replica's Lamport clock: the highest time that it has assigned to a transaction or received in a `Lock`.
+    /// The replica's Lamport clock: the highest time that it has assigned to a transaction or
+    /// received in a `Lock`.
     pub time: u64,
     /// The value of each key, and a record of the locks that were granted on it.
     pub cells: Map<Key, Cell>,
-    /// For each key, the transaction that the replica has prepared and whose decision it still awaits.
+    /// For each key, the transaction that the replica has prepared and whose decision it still
+    /// awaits.
     pub prepared: Map<Key, Prepared>,
     /// The last applied update of each client, with its outcome.
     pub answered: Map<ClientId, Answered>,

@@ -1,4 +1,5 @@
-//! The entry points of the state machine. This module starts a replica, passes each input to its handler, and serves reads.
+//! The entry points of the state machine. This module starts a replica, passes each input to its
+//! handler, and serves reads.
 
 use std::collections::VecDeque;
 
@@ -26,10 +27,12 @@ impl Protocol for Locking {
         }
     }
 
-    /// Starts a replica from its durable state. Locks and pending transactions are kept only in memory, so it starts with none.
+    /// Starts a replica from its durable state. Locks and pending transactions are kept only in
+    /// memory, so it starts with none.
     ///
     /// # Core rule 1.1: On start
-    /// 1. At the first start, persist the empty state. At every start, arm `Repeat`, and arm `Silence` for each other replica.
+    /// 1. At the first start, persist the empty state. At every start, arm `Repeat`, and arm
+    ///    `Silence` for each other replica.
     ///
     /// # Other settings
     /// - `replicas N`: the number of replicas. Every update needs all of them.
@@ -79,15 +82,16 @@ impl Protocol for Locking {
     }
 }
 
-/// The context in which a replica handles one input: its configuration, its state, and the effects collected so far.
+/// The context in which a replica handles one input: its configuration, its state, and the effects
+/// collected so far.
 pub(crate) struct Turn<'a> {
     pub(crate) policy: &'a Locking,
     pub(crate) me: ReplicaId,
     pub(crate) now: Timestamp,
     pub(crate) replica: &'a mut Replica,
     pub(crate) effects: &'a mut Effects<Locking>,
-    /// The messages that the replica has sent to itself. They bypass the network, and are handled before the replica finishes with
-    /// the current input.
+    /// The messages that the replica has sent to itself. They bypass the network, and are handled
+    /// before the replica finishes with the current input.
     own: VecDeque<Message>,
 }
 
@@ -135,8 +139,9 @@ impl<'a> Turn<'a> {
     ///
     /// # Core rule 1.2: Before every message
     /// 1. If the message comes from another replica, restart `Silence` for that replica.
-    /// 2. Drop `Lock`, `Prepare` and `Decided` unless the sender is the transaction's coordinator. Drop `Granted`, `Prepared`,
-    ///    `Refused`, `Applied` and `Inquire` unless this replica is the transaction's coordinator.
+    /// 2. Drop `Lock`, `Prepare` and `Decided` unless the sender is the transaction's coordinator.
+    ///    Drop `Granted`, `Prepared`, `Refused`, `Applied` and `Inquire` unless this replica is the
+    ///    transaction's coordinator.
     fn on_message(&mut self, from: ReplicaId, message: Message) {
         match message {
             Message::Disregard(nonce) => self.on_disregard(from, nonce),
@@ -153,8 +158,8 @@ impl<'a> Turn<'a> {
             | Message::Inquire(..)
                 if self.replica.durable.doubt.is_some() =>
             {
-                // ignored: a recovering replica takes no part in transactions. The sender resends the message until it gets an
-                // answer.
+                // ignored: a recovering replica takes no part in transactions. The sender resends
+                // the message until it gets an answer.
             }
             Message::Lock(transaction, _)
             | Message::Prepare { transaction, .. }
@@ -170,7 +175,8 @@ impl<'a> Turn<'a> {
             | Message::Inquire(transaction, _)
                 if transaction.coordinator != self.me =>
             {
-                // ignored: these messages are for the transaction's coordinator, which is another replica.
+                // ignored: these messages are for the transaction's coordinator, which is another
+                // replica.
             }
             Message::Lock(transaction, key) => self.on_lock(transaction, key),
             Message::Granted { transaction, grant } => self.on_granted(from, transaction, grant),
@@ -187,15 +193,17 @@ impl<'a> Turn<'a> {
         }
     }
 
-    /// Answers a client's read with this replica's value, unless a transaction is prepared for the key.
+    /// Answers a client's read with this replica's value, unless a transaction is prepared for the
+    /// key.
     ///
     /// # Core rule 1.3: On request to read
-    /// 1. If a transaction is prepared for the key, refuse the request with `Locked`, because the prepared transaction may have
-    ///    committed and the local value may be stale. Otherwise answer `Found` with the key's value.
+    /// 1. If a transaction is prepared for the key, refuse the request with `Locked`, because the
+    ///    prepared transaction may have committed and the local value may be stale. Otherwise
+    ///    answer `Found` with the key's value.
     ///
     /// # Other settings
-    /// - `read heedless`: a read (rule 1.3) is answered with the local value even if a transaction is prepared for the key and may
-    ///   have committed, so reads may be stale.
+    /// - `read heedless`: a read (rule 1.3) is answered with the local value even if a transaction
+    ///   is prepared for the key and may have committed, so reads may be stale.
     fn on_read(&mut self, client: ClientId, request: &Request) {
         let Some(key) = request.operation.key() else {
             return self.reply(client, request.id, Outcome::Refused(Refusal::Unsupported));

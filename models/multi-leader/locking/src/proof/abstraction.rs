@@ -1,5 +1,6 @@
-//! Translates a state of the real state machine into the logical predicates (relations) in which the [`proof`] is written. With
-//! this translation, the invariants of the protocol's safety theorem can be tested on the states that the model checker explores.
+//! Translates a state of the real state machine into the logical predicates (relations) in which
+//! the [`proof`] is written. With this translation, the invariants of the protocol's safety theorem
+//! can be tested on the states that the model checker explores.
 
 use std::collections::BTreeMap;
 

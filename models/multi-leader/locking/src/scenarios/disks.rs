@@ -3,7 +3,8 @@
 use super::crashes::{ONE_WRITER, WRITER_AND_READER};
 use super::*;
 
-/// A disk returns to an older copy. Messages from before do not arrive after those that follow the restart.
+/// A disk returns to an older copy. Messages from before do not arrive after those that follow the
+/// restart.
 const FORGETFUL: Environment = QUIET.with_older_copies(1).with_repeats(1).in_order();
 
 /// The disk of the first replica does, and no message is repeated.
@@ -63,7 +64,8 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that lose synce
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
-    // The coordinator counts the late message, loses its decision, and presumes an abort. Nodes drop that message.
+    // The coordinator counts the late message, loses its decision, and presumes an abort. Nodes
+    // drop that message.
     "applied-overtaken-by-a-doubt"
         "Does a write reach a replica that applied it and lost it from its disk, if the replica's earlier messages can arrive \
          during its recovery?"

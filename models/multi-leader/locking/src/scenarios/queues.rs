@@ -1,4 +1,5 @@
-//! Scenarios in which several transactions wait for the same key. They show what happens when the key becomes free.
+//! Scenarios in which several transactions wait for the same key. They show what happens when the
+//! key becomes free.
 
 use super::*;
 

@@ -1,4 +1,5 @@
-//! Scenarios about reads at a single replica. They compare refusing a read of a prepared key with answering it.
+//! Scenarios about reads at a single replica. They compare refusing a read of a prepared key with
+//! answering it.
 
 use super::*;
 

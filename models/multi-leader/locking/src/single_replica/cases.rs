@@ -1,5 +1,5 @@
-//! Lists the cases in which one replica is checked in isolation: each role of the replica, combined with each cluster size and each
-//! setting.
+//! Lists the cases in which one replica is checked in isolation: each role of the replica, combined
+//! with each cluster size and each setting.
 
 use holdfast_cluster::requests::on_data;
 use holdfast_cluster::{Alone, Ask, Property, Scripts, properties};
@@ -27,7 +27,8 @@ properties! { for Locking;
     pub const IT_COMMITS = witness("it-commits", |view| view.running().any(|(_, it)| !it.durable.decided.is_empty()));
 }
 
-/// All worlds. `settings` has the configurations of three nodes that differ from the usual one, with their names.
+/// All worlds. `settings` has the configurations of three nodes that differ from the usual one,
+/// with their names.
 #[must_use]
 pub fn cases(settings: Vec<(String, Locking)>) -> Vec<Case> {
     let (three, none) = (Locking::wait_die(3), Scripts::default);
@@ -77,7 +78,8 @@ pub fn cases(settings: Vec<(String, Locking)>) -> Vec<Case> {
     all
 }
 
-/// Generated requests: each pair at an only replica, each one beside another coordinator's transaction, and longer random runs.
+/// Generated requests: each pair at an only replica, each one beside another coordinator's
+/// transaction, and longer random runs.
 fn with_any_requests() -> Vec<Case> {
     let asking = |name, cast: Cast, witness, most| {
         let operations = on_data(|it| cast.policy.supports(it));

@@ -1,8 +1,10 @@
-//! The single-replica check for locking: it runs one replica against every message that its peers could send, within bounds.
+//! The single-replica check for locking: it runs one replica against every message that its peers
+//! could send, within bounds.
 //!
-//! `peers` generates those messages, which are the transactions of other coordinators and the answers to the replica's own
-//! transactions. `cases` lists the cases that are explored. A step passes if the protocol's safety theorem allows it, if it takes
-//! every required action, and if it satisfies the `postconditions`.
+//! `peers` generates those messages, which are the transactions of other coordinators and the
+//! answers to the replica's own transactions. `cases` lists the cases that are explored. A step
+//! passes if the protocol's safety theorem allows it, if it takes every required action, and if it
+//! satisfies the `postconditions`.
 
 mod postconditions;
 mod peers;
@@ -14,7 +16,8 @@ pub use cases::cases;
 
 use crate::Locking;
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and rules demand.
+/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// rules demand.
 pub const STEPS_ARE_RIGHT: Property<Locking> =
     Property::right_steps(|view| view.every_step(is_right));
 

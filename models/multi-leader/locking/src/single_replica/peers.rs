@@ -1,4 +1,5 @@
-//! Generates the messages and requests that the other replicas and the clients may send to the replica under test.
+//! Generates the messages and requests that the other replicas and the clients may send to the
+//! replica under test.
 
 use holdfast_cluster::{Peers, Scripts};
 use holdfast_contract::protocol::Input;
@@ -13,7 +14,8 @@ use crate::{Answered, Cell, Change, Locking, Message, Prepared, Replica, Told, T
 pub(super) struct Cast {
     pub(super) policy: Locking,
     pub(super) me: ReplicaId,
-    /// The past: transactions that have all other locks. One of this replica is known to its peers only.
+    /// The past: transactions that have all other locks. One of this replica is known to its peers
+    /// only.
     pub(super) past: Vec<Prepared>,
     pub(super) clients: Scripts,
     /// The time of its last transaction.
@@ -27,7 +29,8 @@ const FOREIGN_NONCE: u64 = 7;
 
 pub(super) const KEY: &str = "x";
 
-/// The transaction of `coordinator` at `time` in which `client` writes its number. Client 2 deletes.
+/// The transaction of `coordinator` at `time` in which `client` writes its number. Client 2
+/// deletes.
 pub(super) fn transaction(time: u64, coordinator: u8, client: u8) -> Prepared {
     let author = Author { client: ClientId(client.into()), request: RequestId(1) };
     let change = Change {
@@ -53,11 +56,11 @@ impl Cast {
         self.policy.others(self.me).take(done.without(self.me).len() + 1)
     }
 
-    /// A transaction prepares with a grant, and commits with a vote. It may abort at any time, and seems to once all have
-    /// applied it.
+    /// A transaction prepares with a grant, and commits with a vote. It may abort at any time, and
+    /// seems to once all have applied it.
     ///
-    /// A replica that has applied it and is prepared again has recovered. Its earlier `Applied` does not count: that cannot
-    /// arrive after its `Disregard` (`applied-overtaken-by-a-doubt`).
+    /// A replica that has applied it and is prepared again has recovered. Its earlier `Applied`
+    /// does not count: that cannot arrive after its `Disregard` (`applied-overtaken-by-a-doubt`).
     fn coordinator(
         replica: &Replica,
         Prepared { transaction, change }: &Prepared,
@@ -129,7 +132,8 @@ impl Cast {
         }
     }
 
-    /// Each other replica has prepared, dropped or applied the last transaction of the past, and may be in doubt.
+    /// Each other replica has prepared, dropped or applied the last transaction of the past, and
+    /// may be in doubt.
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
         let (Some(nonce), Some(last)) = (replica.durable.doubt, self.past.last()) else { return };
         let (recovery, is_small) = (&replica.recovery, self.policy.replicas <= 3);
@@ -156,7 +160,8 @@ impl Cast {
     }
 }
 
-/// The states of a replica that has prepared a transaction, has only granted its lock, and has applied it.
+/// The states of a replica that has prepared a transaction, has only granted its lock, and has
+/// applied it.
 fn states(prepared @ Prepared { transaction, change }: &Prepared) -> [Told; 3] {
     let cell = |value| {
         let granted = [(transaction.coordinator, transaction.time)].into();

@@ -1,8 +1,9 @@
-//! The theorem about recovery from disks that have lost data, for any number of replicas that recover at the same time.
+//! The theorem about recovery from disks that have lost data, for any number of replicas that
+//! recover at the same time.
 //!
-//! First, all coordinators stop relying on a recovering replica's earlier votes, so that no further transaction can commit. From
-//! then on, every replica with an intact disk has all committed transactions, so the recovering replica can copy the state of any
-//! of them.
+//! First, all coordinators stop relying on a recovering replica's earlier votes, so that no further
+//! transaction can commit. From then on, every replica with an intact disk has all committed
+//! transactions, so the recovering replica can copy the state of any of them.
 
 use holdfast_prove::prelude::*;
 

@@ -1,4 +1,5 @@
-//! The theorem about two-phase locking with two-phase commit: its abstract actions, and the invariants that they preserve.
+//! The theorem about two-phase locking with two-phase commit: its abstract actions, and the
+//! invariants that they preserve.
 
 use holdfast_prove::prelude::*;
 use holdfast_prove::protocol::Relation;
@@ -32,7 +33,8 @@ pub const OWN: &[&str] =
     &["spent", "locked", "prepared", "stores", "named", "open", "asking", "kept"];
 
 state! {
-    /// What the proof speaks of. A replica's own relations come first; the facts after them stay true.
+    /// What the proof speaks of. A replica's own relations come first; the facts after them stay
+    /// true.
     pub struct TwoPhase {
         /// {replica} will not lock for {transaction} any more
         spent(replica: Replica, transaction: Transaction),

@@ -1,9 +1,11 @@
-//! Implements the controller, as in Kafka (KIP-966). It keeps the registry, which records the leader and the in-sync set (Kafka's
-//! ISR). When the leader fails, the controller appoints a new leader from that set.
+//! Implements the controller, as in Kafka (KIP-966). It keeps the registry, which records the
+//! leader and the in-sync set (Kafka's ISR). When the leader fails, the controller appoints a new
+//! leader from that set.
 //!
-//! The controller is a participant with the last id, so one state machine type serves both replicas and the controller. The model
-//! checker never crashes the controller, because it represents a replicated service. The controller does not answer a leader's stale
-//! proposal, because it sends the current registry to all replicas periodically anyway.
+//! The controller is a participant with the last id, so one state machine type serves both replicas
+//! and the controller. The model checker never crashes the controller, because it represents a
+//! replicated service. The controller does not answer a leader's stale proposal, because it sends
+//! the current registry to all replicas periodically anyway.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +17,8 @@ use holdfast_contract::protocol::{Effects, Input, Persist, SyncPolicy};
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Token};
 
 impl Registry {
-    /// The controller's initial registry (its record of the leader and the in-sync set) in a new cluster.
+    /// The controller's initial registry (its record of the leader and the in-sync set) in a new
+    /// cluster.
     pub(crate) fn first(policy: &SingleLeader) -> Self {
         Self {
             epoch: FIRST_EPOCH,
@@ -27,13 +30,15 @@ impl Registry {
         }
     }
 
-    /// The latest incarnation (restart count) that `replica` has reported, or 0 if it has reported no restart.
+    /// The latest incarnation (restart count) that `replica` has reported, or 0 if it has reported
+    /// no restart.
     pub(crate) fn incarnation(&self, replica: ReplicaId) -> u64 {
         self.incarnations.get(&replica).copied().unwrap_or_default()
     }
 
-    /// Replaces the in-sync set. While the set has fewer than `at_least` replicas, nothing can be committed. A replica that leaves
-    /// the set at such a time keeps every committed entry, so it stays eligible to become leader.
+    /// Replaces the in-sync set. While the set has fewer than `at_least` replicas, nothing can be
+    /// committed. A replica that leaves the set at such a time keeps every committed entry, so it
+    /// stays eligible to become leader.
     fn set_in_sync(&mut self, in_sync: ReplicaSet, policy: &SingleLeader) {
         let left = self.in_sync.difference(in_sync);
         let nothing_can_be_acknowledged = match policy.ack {
@@ -51,8 +56,8 @@ impl Registry {
         self.in_sync = in_sync;
     }
 
-    /// Makes `replica` the leader of the next epoch, unless it is already the leader or may not become leader. Returns whether it
-    /// was appointed.
+    /// Makes `replica` the leader of the next epoch, unless it is already the leader or may not
+    /// become leader. Returns whether it was appointed.
     pub(crate) fn appoint(&mut self, policy: &SingleLeader, replica: ReplicaId) -> bool {
         let may_lead = self.in_sync.union(self.eligible).contains(replica);
         let unclean = policy.election == Election::Appointed { unclean: true };
@@ -66,7 +71,8 @@ impl Registry {
             };
             self.set_in_sync(in_sync.with(replica), policy);
         } else {
-            // In an unclean election, this replica's log replaces all others, even if they hold committed entries that it lacks.
+            // In an unclean election, this replica's log replaces all others, even if they hold
+            // committed entries that it lacks.
             self.in_sync = ReplicaSet::EMPTY.with(replica);
             self.eligible = ReplicaSet::EMPTY;
         }
@@ -83,7 +89,8 @@ impl Controller {
         self.keep(effects);
     }
 
-    /// Restarts the timers that detect a failed leader. There is one timer for each replica that could be appointed.
+    /// Restarts the timers that detect a failed leader. There is one timer for each replica that
+    /// could be appointed.
     fn watch_leader(&self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         effects.arm.extend(policy.replica_ids().map(Timer::Appoint));
     }
@@ -162,15 +169,17 @@ impl Controller {
         }
     }
 
-    /// Handles a leader's proposal of a new in-sync set, as a compare-and-set on the version of the registry (the controller's record
-    /// of the leader and the in-sync set).
+    /// Handles a leader's proposal of a new in-sync set, as a compare-and-set on the version of the
+    /// registry (the controller's record of the leader and the in-sync set).
     ///
     /// # Rule 7.6: On message `Propose`, at the controller
     /// 1. Drop the proposal unless `m.version` is the registry's current version.
-    /// 2. The message shows that the leader is alive, so arm `Appoint` for each replica. Stop if `m.in_sync = in_sync`.
-    /// 3. Set `in_sync := m.in_sync`. If the set is smaller than the minimum that the setting `ack in-sync=N` requires, nothing
-    ///    can be committed, so the replicas that have left the set still have every committed entry. Add them to `eligible`.
-    ///    Otherwise clear `eligible`. A replica in `in_sync` is never also in `eligible`. Publish the registry (rule 7.9).
+    /// 2. The message shows that the leader is alive, so arm `Appoint` for each replica. Stop if
+    ///    `m.in_sync = in_sync`.
+    /// 3. Set `in_sync := m.in_sync`. If the set is smaller than the minimum that the setting
+    ///    `ack in-sync=N` requires, nothing can be committed, so the replicas that have left the
+    ///    set still have every committed entry. Add them to `eligible`. Otherwise clear `eligible`.
+    ///    A replica in `in_sync` is never also in `eligible`. Publish the registry (rule 7.9).
     fn on_propose(
         &mut self,
         policy: &SingleLeader,
@@ -180,7 +189,8 @@ impl Controller {
     ) {
         let is_current = version == self.registry.version;
         if !is_current && policy.has(Safeguard::ProposalsFenced) {
-            // ignored: the proposal is stale. Its sender has been deposed, or has not yet seen the controller's latest change.
+            // ignored: the proposal is stale. Its sender has been deposed, or has not yet seen the
+            // controller's latest change.
             return;
         }
         self.watch_leader(policy, effects);
@@ -191,16 +201,18 @@ impl Controller {
         self.change(policy, effects);
     }
 
-    /// Records that a replica has restarted. If the replica may have lost acknowledged entries, it leaves the in-sync set. If it
-    /// was the leader, the controller decides again whether it may lead.
+    /// Records that a replica has restarted. If the replica may have lost acknowledged entries, it
+    /// leaves the in-sync set. If it was the leader, the controller decides again whether it may
+    /// lead.
     ///
     /// # Rule 7.7: On message `Register`, at the controller
-    /// 1. Drop the message unless `m.incarnation` is greater than the sender's incarnation in the registry. Record the new
-    ///    incarnation.
-    /// 2. If `m.unclean` is true, the sender may have lost entries, so it must not become leader. Remove it from `in_sync` and
-    ///    from `eligible`.
-    /// 3. If the restarted replica is the current leader, increment the controller's epoch. That replica stays leader if it is still in
-    ///    the in-sync set. Otherwise the new epoch has no leader.
+    /// 1. Drop the message unless `m.incarnation` is greater than the sender's incarnation in the
+    ///    registry. Record the new incarnation.
+    /// 2. If `m.unclean` is true, the sender may have lost entries, so it must not become leader.
+    ///    Remove it from `in_sync` and from `eligible`.
+    /// 3. If the restarted replica is the current leader, increment the controller's epoch. That
+    ///    replica stays leader if it is still in the in-sync set. Otherwise the new epoch has no
+    ///    leader.
     /// 4. Publish the registry (rule 7.9).
     fn on_register(
         &mut self,
@@ -226,18 +238,21 @@ impl Controller {
         self.change(policy, effects);
     }
 
-    /// Handles a failover: the controller has not heard from the leader for too long, and tries to appoint `replica`.
+    /// Handles a failover: the controller has not heard from the leader for too long, and tries to
+    /// appoint `replica`.
     ///
     /// # Rule 7.8: On timer `Appoint`, at the controller
-    /// 1. The timer names a replica. Arm the timer again. Stop if that replica is already the leader. Also stop if it may lack
-    ///    committed entries, which means that it is in neither `in_sync` nor `eligible`.
-    /// 2. Appoint the replica that the timer names. Remove the old leader from the in-sync set, and add the new one. Update
-    ///    `eligible` as in rule 7.6. Increment the epoch, record the new leader, and publish the registry (rule 7.9).
+    /// 1. The timer names a replica. Arm the timer again. Stop if that replica is already the
+    ///    leader. Also stop if it may lack committed entries, which means that it is in neither
+    ///    `in_sync` nor `eligible`.
+    /// 2. Appoint the replica that the timer names. Remove the old leader from the in-sync set, and
+    ///    add the new one. Update `eligible` as in rule 7.6. Increment the epoch, record the new
+    ///    leader, and publish the registry (rule 7.9).
     ///
     /// # Other settings
-    /// - `election appointed-unclean`: like `appointed`, but the controller may also appoint a replica that may lack committed
-    ///   entries (rule 7.8), so those entries can be lost. That replica becomes the only one in the in-sync set, and `eligible`
-    ///   is cleared.
+    /// - `election appointed-unclean`: like `appointed`, but the controller may also appoint a
+    ///   replica that may lack committed entries (rule 7.8), so those entries can be lost. That
+    ///   replica becomes the only one in the in-sync set, and `eligible` is cleared.
     fn on_appoint(
         &mut self,
         policy: &SingleLeader,
@@ -254,20 +269,22 @@ impl Controller {
         }
     }
 
-    /// Saves a new version of the registry (the record of the leader and the in-sync set), and announces it to the replicas.
+    /// Saves a new version of the registry (the record of the leader and the in-sync set), and
+    /// announces it to the replicas.
     ///
     /// # Rule 7.9: Publish the registry
-    /// 1. Set `version := version + 1`, persist, and send every replica an `Announce` with the registry. The controller repeats
-    ///    that message on each `Heartbeat`, in case it was lost.
+    /// 1. Set `version := version + 1`, persist, and send every replica an `Announce` with the
+    ///    registry. The controller repeats that message on each `Heartbeat`, in case it was lost.
     fn change(&mut self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         self.registry.version += 1;
         self.keep(effects);
         self.announce(policy, effects);
     }
 
-    /// Sends every replica the registry, which names the leader and the in-sync set. The controller repeats this on every heartbeat,
-    /// because messages may be lost. If the announcement lacks a replica's latest restart, that replica's `Register` message was lost,
-    /// and the replica sends it again.
+    /// Sends every replica the registry, which names the leader and the in-sync set. The controller
+    /// repeats this on every heartbeat, because messages may be lost. If the announcement lacks a
+    /// replica's latest restart, that replica's `Register` message was lost, and the replica sends
+    /// it again.
     pub(crate) fn announce(&self, policy: &SingleLeader, effects: &mut Effects<SingleLeader>) {
         let announcement = Message::Announce(self.registry.clone());
         let listeners = policy.replica_ids().chain(policy.second_monitor());

@@ -1,10 +1,11 @@
-//! Maintains the leader's in-sync set, which lists the replicas that must acknowledge each entry. The leader evicts followers that
-//! stop answering, and adds them again when they have caught up.
+//! Maintains the leader's in-sync set, which lists the replicas that must acknowledge each entry.
+//! The leader evicts followers that stop answering, and adds them again when they have caught up.
 //!
-//! A write needs a minimum number of in-sync replicas. Only replicas that the controller has accepted count towards that minimum, or a
-//! write could be acknowledged with too few copies (KIP-966). The controller keeps one version number for its whole state, and
-//! increases it with every appointment. So the version alone is enough to reject a deposed leader's proposals. That might not hold with
-//! a version for each key.
+//! A write needs a minimum number of in-sync replicas. Only replicas that the controller has
+//! accepted count towards that minimum, or a write could be acknowledged with too few copies
+//! (KIP-966). The controller keeps one version number for its whole state, and increases it with
+//! every appointment. So the version alone is enough to reject a deposed leader's proposals. That
+//! might not hold with a version for each key.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -14,7 +15,8 @@ use crate::{
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl<L> Turn<'_, L> {
-    /// Restarts the timer after which the leader evicts `follower` from the in-sync set, if the settings evict silent followers.
+    /// Restarts the timer after which the leader evicts `follower` from the in-sync set, if the
+    /// settings evict silent followers.
     pub(crate) fn watch_follower(&mut self, follower: ReplicaId) {
         match self.policy.eviction {
             Eviction::Never | Eviction::Deposed => {}
@@ -26,24 +28,30 @@ impl<L> Turn<'_, L> {
 }
 
 impl Leading<'_> {
-    /// Evicts `follower` from the in-sync set, because the leader has not heard from it for too long.
+    /// Evicts `follower` from the in-sync set, because the leader has not heard from it for too
+    /// long.
     ///
     /// # Rule 7.4: On timer `Evict`, at a leader
-    /// 1. The timer names a follower. The timer is armed when this replica becomes leader (rule 2.7), on each acknowledgement from that
-    ///    follower, and after it has fired. When it fires, remove the follower from the in-sync set, in the way that the setting
-    ///    `eviction` specifies.
-    /// 2. When an evicted member acknowledges entries (rule 3.6), check whether it has reached both the commit index and the first
-    ///    entry of this epoch: `matched ≥ max(commit_position, epoch_start)`. If so, add it back to the in-sync set, in the way that
-    ///    the setting `eviction` specifies.
+    /// 1. The timer names a follower. The timer is armed when this replica becomes leader (rule
+    ///    2.7), on each acknowledgement from that follower, and after it has fired. When it fires,
+    ///    remove the follower from the in-sync set, in the way that the setting `eviction`
+    ///    specifies.
+    /// 2. When an evicted member acknowledges entries (rule 3.6), check whether it has reached both
+    ///    the commit index and the first entry of this epoch:
+    ///    `matched ≥ max(commit_position, epoch_start)`. If so, add it back to the in-sync set, in
+    ///    the way that the setting `eviction` specifies.
     ///
     /// # Other settings
-    /// - `eviction deposed`: a new leader leaves the previous leader out of the in-sync set. Silent followers are never evicted (the
-    ///   timer `Evict` is not armed).
-    /// - `eviction local`: to evict or add a follower (rule 7.4), the leader changes its in-sync set at once, without asking any other
-    ///   participant. It then recomputes the commit index (rule 3.7).
-    /// - `eviction registered`: to evict or add a follower (rule 7.4), the leader sends the new in-sync set to the controller in a
-    ///   `Propose` message, unless an earlier proposal is still unanswered. Until the answer arrives (rule 7.5), the leader waits for
-    ///   the replicas of both the old and the new set. Only the old set counts towards the minimum size of `ack in-sync=N`.
+    /// - `eviction deposed`: a new leader leaves the previous leader out of the in-sync set. Silent
+    ///   followers are never evicted (the timer `Evict` is not armed).
+    /// - `eviction local`: to evict or add a follower (rule 7.4), the leader changes its in-sync
+    ///   set at once, without asking any other participant. It then recomputes the commit index
+    ///   (rule 3.7).
+    /// - `eviction registered`: to evict or add a follower (rule 7.4), the leader sends the new
+    ///   in-sync set to the controller in a `Propose` message, unless an earlier proposal is still
+    ///   unanswered. Until the answer arrives (rule 7.5), the leader waits for the replicas of both
+    ///   the old and the new set. Only the old set counts towards the minimum size of
+    ///   `ack in-sync=N`.
     pub(crate) fn on_evict(&mut self, follower: ReplicaId) {
         self.effects.arm.push(Timer::Evict(follower));
         if !self.leader.in_sync.contains(follower) {
@@ -63,12 +71,14 @@ impl Leading<'_> {
         }
     }
 
-    /// Adds `follower` to the in-sync set if it has caught up, which means that it has every committed entry.
+    /// Adds `follower` to the in-sync set if it has caught up, which means that it has every
+    /// committed entry.
     ///
-    /// Reaching this leader's commit index is not enough, because that index may still be behind the previous leader's. So the follower
-    /// must also reach this leader's first entry (`epoch_start`), which comes after everything that earlier leaders committed
-    /// (KIP-320). A removed member is never added, even if it still answers: it gets no more entries, so the leader would wait for it
-    /// for ever.
+    /// Reaching this leader's commit index is not enough, because that index may still be behind
+    /// the previous leader's. So the follower must also reach this leader's first entry
+    /// (`epoch_start`), which comes after everything that earlier leaders committed (KIP-320). A
+    /// removed member is never added, even if it still answers: it gets no more entries, so the
+    /// leader would wait for it for ever.
     pub(crate) fn consider_in_sync(&mut self, follower: ReplicaId) {
         let committed = self.replica.commit_position;
         if self.leader.in_sync.contains(follower) || !self.replica.members.contains(follower) {
@@ -94,26 +104,31 @@ impl Leading<'_> {
 }
 
 impl Turn<'_> {
-    /// Handles the controller's announcement of its registry, which names the current epoch, leader and in-sync set.
+    /// Handles the controller's announcement of its registry, which names the current epoch, leader
+    /// and in-sync set.
     ///
     /// # Rule 7.5: On message `Announce`, at a replica
-    /// 1. If the registry's incarnation for this replica differs from `incarnation`, the controller has missed a restart. Send
-    ///    the controller `Register`, and stop. Otherwise treat the registry's epoch like the epoch of any message (rule 1.3):
-    ///    drop the message if that epoch is earlier, and adopt the epoch if it is later.
-    /// 2. If this replica is a leader, and the announced version is later than the one that it knows, adopt the announced
-    ///    version, in-sync set and incarnations of the followers. Clear any unanswered proposal to change the in-sync set. Then
-    ///    *commit*.
-    /// 3. If this replica is not a leader, but the announcement names it as the leader, become leader as if it had won an
-    ///    election (rule 2.6). Then adopt the announced version, in-sync set and incarnations. Any other follower or candidate
-    ///    sets `leader` to the announced leader.
+    /// 1. If the registry's incarnation for this replica differs from `incarnation`, the controller
+    ///    has missed a restart. Send the controller `Register`, and stop. Otherwise treat the
+    ///    registry's epoch like the epoch of any message (rule 1.3): drop the message if that epoch
+    ///    is earlier, and adopt the epoch if it is later.
+    /// 2. If this replica is a leader, and the announced version is later than the one that it
+    ///    knows, adopt the announced version, in-sync set and incarnations of the followers. Clear
+    ///    any unanswered proposal to change the in-sync set. Then *commit*.
+    /// 3. If this replica is not a leader, but the announcement names it as the leader, become
+    ///    leader as if it had won an election (rule 2.6). Then adopt the announced version, in-sync
+    ///    set and incarnations. Any other follower or candidate sets `leader` to the announced
+    ///    leader.
     ///
     /// # Other settings
-    /// - `election appointed`: there are no elections. The participant with the highest id is the controller. The registry begins
-    ///   with epoch 1, version 0, replica 0 as leader, and all members in sync. The controller refuses clients' requests with
-    ///   `NotLeader`. A replica that restarts (rule 1.2) sends `Register` to the controller. The members cannot be changed.
+    /// - `election appointed`: there are no elections. The participant with the highest id is the
+    ///   controller. The registry begins with epoch 1, version 0, replica 0 as leader, and all
+    ///   members in sync. The controller refuses clients' requests with `NotLeader`. A replica that
+    ///   restarts (rule 1.2) sends `Register` to the controller. The members cannot be changed.
     pub(crate) fn on_announce(&mut self, registry: &Registry) {
         if registry.incarnation(self.me) != self.replica.durable.incarnation {
-            // The controller does not know of this replica's last restart. The `Register` message may have been lost, so send it again.
+            // The controller does not know of this replica's last restart. The `Register` message
+            // may have been lost, so send it again.
             return self.register();
         }
         if !self.observe_epoch(registry.epoch) {
@@ -151,8 +166,9 @@ impl Turn<'_> {
 }
 
 impl Leader {
-    /// Proposes a new in-sync set, unless an earlier proposal is still unanswered, and returns the message to send. Until the
-    /// controller answers, the leader waits for the replicas of both sets, and only the old set counts towards the minimum size.
+    /// Proposes a new in-sync set, unless an earlier proposal is still unanswered, and returns the
+    /// message to send. Until the controller answers, the leader waits for the replicas of both
+    /// sets, and only the old set counts towards the minimum size.
     fn propose(
         &mut self,
         policy: &SingleLeader,
@@ -166,16 +182,17 @@ impl Leader {
         self.proposal(policy)
     }
 
-    /// The `Propose` message for the controller, if there is a controller. It repeats the proposed in-sync set that the controller has
-    /// not answered yet. If no proposal is open, it carries the current set, and serves as the leader's heartbeat.
+    /// The `Propose` message for the controller, if there is a controller. It repeats the proposed
+    /// in-sync set that the controller has not answered yet. If no proposal is open, it carries the
+    /// current set, and serves as the leader's heartbeat.
     pub(crate) fn proposal(&self, policy: &SingleLeader) -> Option<(ReplicaId, Message)> {
         let RegistryView { version, proposed, .. } = self.registry;
         let in_sync = proposed.unwrap_or(self.in_sync);
         Some((policy.controller()?, Message::Propose { version, in_sync }))
     }
 
-    /// Adopts the version, the in-sync set and the followers' restart counts that the controller has announced. Clears this leader's
-    /// open proposal to change the in-sync set.
+    /// Adopts the version, the in-sync set and the followers' restart counts that the controller
+    /// has announced. Clears this leader's open proposal to change the in-sync set.
     fn learn(&mut self, registry: &Registry) {
         for (id, incarnation) in &registry.incarnations {
             if let Some(progress) = self.followers.get_mut(id) {

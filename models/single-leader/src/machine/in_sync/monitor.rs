@@ -1,16 +1,18 @@
-//! Implements a second monitor, which watches the leader and appoints a new one based on its own copy of the registry (the record of
-//! the leader and the in-sync set).
+//! Implements a second monitor, which watches the leader and appoints a new one based on its own
+//! copy of the registry (the record of the leader and the in-sync set).
 //!
-//! The controller keeps the registry, and is the first monitor. The second monitor's copy may be out of date. So the monitor sends
-//! its appointment as the next version of the registry, and the controller accepts it only if that version directly follows the
-//! current one. If the controller refuses, the monitor tries again after it has received the current registry.
+//! The controller keeps the registry, and is the first monitor. The second monitor's copy may be
+//! out of date. So the monitor sends its appointment as the next version of the registry, and the
+//! controller accepts it only if that version directly follows the current one. If the controller
+//! refuses, the monitor tries again after it has received the current registry.
 
 use crate::{Controller, Message, Monitor, Monitors, Registry, Safeguard, SingleLeader, Timer};
 use holdfast_contract::protocol::{Effects, Input};
 use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId, Reply, Token};
 
 impl SingleLeader {
-    /// The id of the second monitor, which watches the leader alongside the controller. `None` if the settings have no such monitor.
+    /// The id of the second monitor, which watches the leader alongside the controller. `None` if
+    /// the settings have no such monitor.
     #[must_use]
     pub fn second_monitor(&self) -> Option<ReplicaId> {
         let controller = self.controller().filter(|_| self.monitors == Monitors::Two);
@@ -48,7 +50,8 @@ impl Monitor {
                     self.seen = registry;
                 }
             }
-            // ignored: these messages are not meant for a monitor, which holds no log and has no vote.
+            // ignored: these messages are not meant for a monitor, which holds no log and has no
+            // vote.
             Message::Append { .. }
             | Message::Appended { .. }
             | Message::AppendedInDoubt { .. }
@@ -66,8 +69,8 @@ impl Monitor {
         }
     }
 
-    /// Handles the monitor's `Appoint` timer: the leader seems to have failed, so the monitor asks the controller to appoint the
-    /// replica that the timer names.
+    /// Handles the monitor's `Appoint` timer: the leader seems to have failed, so the monitor asks
+    /// the controller to appoint the replica that the timer names.
     fn on_timeout(&self, policy: &SingleLeader, timer: Timer, effects: &mut Effects<SingleLeader>) {
         let (Timer::Appoint(replica), Some(controller)) = (timer, policy.controller()) else {
             return;
@@ -86,14 +89,16 @@ impl Monitor {
 }
 
 impl Controller {
-    /// Handles the second monitor's request to appoint a new leader. `next` is the monitor's changed copy of the controller's state
-    /// (the registry). The request is a compare-and-set on the registry's version.
+    /// Handles the second monitor's request to appoint a new leader. `next` is the monitor's
+    /// changed copy of the controller's state (the registry). The request is a compare-and-set on
+    /// the registry's version.
     ///
     /// # Other settings
-    /// - `monitors two`: besides the controller, a second monitor watches the leader. It appoints a new leader as the controller
-    ///   would (rule 7.8), but in its own copy of the registry. It sends the changed copy to the controller in `Announce`. The
-    ///   controller adopts and announces that registry only if its version is the current version plus 1, and its epoch is not
-    ///   earlier than the current epoch.
+    /// - `monitors two`: besides the controller, a second monitor watches the leader. It appoints a
+    ///   new leader as the controller would (rule 7.8), but in its own copy of the registry. It
+    ///   sends the changed copy to the controller in `Announce`. The controller adopts and
+    ///   announces that registry only if its version is the current version plus 1, and its epoch
+    ///   is not earlier than the current epoch.
     pub(crate) fn on_replacement(
         &mut self,
         policy: &SingleLeader,
@@ -103,7 +108,8 @@ impl Controller {
         let follows = next.version.checked_sub(1) == Some(self.registry.version);
         let is_fenced = !follows && policy.has(Safeguard::MonitorsFenced);
         if is_fenced || next.epoch < self.registry.epoch {
-            // ignored: the monitor's request is based on stale state. The controller's next announcement will update the monitor.
+            // ignored: the monitor's request is based on stale state. The controller's next
+            // announcement will update the monitor.
             return;
         }
         self.registry = next;

@@ -1,12 +1,15 @@
-//! Implements joint consensus, which changes any number of members at once (Ongaro, *Consensus*, 2014, §4.3).
+//! Implements joint consensus, which changes any number of members at once (Ongaro, *Consensus*,
+//! 2014, §4.3).
 //!
-//! A *joint change* begins with the first entry that adds or removes a member. The members before that entry are the *outgoing*
-//! members. During the change, commits, elections and read confirmations need a majority of the outgoing members and a majority of
-//! the new members. Once all entries of the change are committed, the leader appends a no-op entry, the *end* of the change. From
-//! that entry on, only the new members count.
+//! A *joint change* begins with the first entry that adds or removes a member. The members before
+//! that entry are the *outgoing* members. During the change, commits, elections and read
+//! confirmations need a majority of the outgoing members and a majority of the new members. Once
+//! all entries of the change are committed, the leader appends a no-op entry, the *end* of the
+//! change. From that entry on, only the new members count.
 //!
-//! A new leader commits an entry of its own epoch before it ends a change, and before it extends a change that an earlier leader
-//! began. Otherwise an earlier leader, whose log has different changes, could be elected again by a different set of members.
+//! A new leader commits an entry of its own epoch before it ends a change, and before it extends a
+//! change that an earlier leader began. Otherwise an earlier leader, whose log has different
+//! changes, could be elected again by a different set of members.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -26,8 +29,9 @@ impl Durable {
             .fold(self.snapshot.members, |members, (_, entry)| entry.command.members_after(members))
     }
 
-    /// A position up to which all membership changes are known to be committed, or 0. A leader ends each joint-consensus change with a
-    /// no-op, and appends that no-op only after committing the change. The result is the position before the last such no-op.
+    /// A position up to which all membership changes are known to be committed, or 0. A leader ends
+    /// each joint-consensus change with a no-op, and appends that no-op only after committing the
+    /// change. The result is the position before the last such no-op.
     fn ended_change(&self) -> LogPosition {
         let mut epoch = self.log.base().epoch;
         let mut ended = LogPosition::ZERO;
@@ -40,16 +44,18 @@ impl Durable {
         ended
     }
 
-    /// The old members of the joint-consensus change that is in progress at `position`, or the empty set if there is no such change.
+    /// The old members of the joint-consensus change that is in progress at `position`, or the
+    /// empty set if there is no such change.
     ///
-    /// A log is never compacted up to a position inside a joint change, so no change is in progress at the base of the log.
+    /// A log is never compacted up to a position inside a joint change, so no change is in progress
+    /// at the base of the log.
     fn outgoing(&self, position: LogPosition) -> ReplicaSet {
         let mut members = self.snapshot.members;
         let mut outgoing = ReplicaSet::EMPTY;
         let mut epoch = self.log.base().epoch;
         for (_, entry) in self.log.iter().take_while(|(at, _)| *at <= position) {
-            // The no-op that begins an epoch does not end a membership change, because a new leader may append it before the change is
-            // committed.
+            // The no-op that begins an epoch does not end a membership change, because a new leader
+            // may append it before the change is committed.
             let ends = entry.command == Command::NewEpoch && entry.epoch == epoch;
             if ends {
                 outgoing = ReplicaSet::EMPTY;
@@ -64,7 +70,8 @@ impl Durable {
 }
 
 impl SingleLeader {
-    /// The old members of the joint-consensus change that is in progress at the end of the log, or the empty set if there is none.
+    /// The old members of the joint-consensus change that is in progress at the end of the log, or
+    /// the empty set if there is none.
     #[doc(hidden)]
     pub fn outgoing(&self, durable: &Durable) -> ReplicaSet {
         self.outgoing_at(durable, durable.log.last_position())
@@ -79,8 +86,9 @@ impl SingleLeader {
         !self.outgoing_at(&replica.durable, position).is_empty()
     }
 
-    /// The new and the old members that `replica` uses for its quorums. With the setting `changing jointly-once-committed`, only
-    /// membership changes that the replica knows to be committed count.
+    /// The new and the old members that `replica` uses for its quorums. With the setting
+    /// `changing jointly-once-committed`, only membership changes that the replica knows to be
+    /// committed count.
     fn counted(&self, replica: &Replica) -> (ReplicaSet, ReplicaSet) {
         let durable = &replica.durable;
         if self.changing != Changing::JointlyOnceCommitted || !self.changes_jointly() {
@@ -88,21 +96,23 @@ impl SingleLeader {
         }
         let mut known = replica.commit_position;
         if self.has(Safeguard::EndProvesCommit) {
-            // A restart resets the commit index, so the no-op that ends a membership change may be the replica's only evidence that the
-            // change is committed.
+            // A restart resets the commit index, so the no-op that ends a membership change may be
+            // the replica's only evidence that the change is committed.
             known = known.max(durable.ended_change());
         }
         (durable.members_at(known), durable.outgoing(known))
     }
 
-    /// All replicas whose votes count at `replica`: the members and, during joint consensus, the old members too.
+    /// All replicas whose votes count at `replica`: the members and, during joint consensus, the
+    /// old members too.
     #[doc(hidden)]
     pub fn voters(&self, replica: &Replica) -> ReplicaSet {
         let (members, outgoing) = self.counted(replica);
         members.union(outgoing)
     }
 
-    /// The sets that must each agree by a majority: the members and, during joint consensus, the old members too.
+    /// The sets that must each agree by a majority: the members and, during joint consensus, the
+    /// old members too.
     pub(crate) fn electorates(&self, replica: &Replica) -> (ReplicaSet, Option<ReplicaSet>) {
         let (members, outgoing) = self.counted(replica);
         if outgoing.is_empty() {
@@ -116,7 +126,8 @@ impl SingleLeader {
         }
     }
 
-    /// Whether the replicas in `some` are a majority of the members and, during joint consensus, also of the old members.
+    /// Whether the replicas in `some` are a majority of the members and, during joint consensus,
+    /// also of the old members.
     pub(crate) fn can_decide(&self, replica: &Replica, some: ReplicaSet) -> bool {
         let (members, outgoing) = self.electorates(replica);
         is_majority(some, members) && outgoing.is_none_or(|outgoing| is_majority(some, outgoing))
@@ -124,32 +135,37 @@ impl SingleLeader {
 }
 
 impl<L> Turn<'_, L> {
-    /// All replicas whose votes count: the members and, during joint consensus, the old members too.
+    /// All replicas whose votes count: the members and, during joint consensus, the old members
+    /// too.
     pub(crate) fn voters(&self) -> ReplicaSet {
         self.policy.voters(self.replica)
     }
 
-    /// Whether the replicas in `some` are a majority. During a joint change, they must be a majority of both sets of members.
+    /// Whether the replicas in `some` are a majority. During a joint change, they must be a
+    /// majority of both sets of members.
     pub(crate) fn can_decide(&self, some: ReplicaSet) -> bool {
         self.policy.can_decide(self.replica, some)
     }
 }
 
 impl Leading<'_> {
-    /// Appends the no-op entry that ends a joint change, if all entries of that change are committed. Returns whether it appended
-    /// one.
+    /// Appends the no-op entry that ends a joint change, if all entries of that change are
+    /// committed. Returns whether it appended one.
     ///
     /// # Other settings
-    /// - `changing jointly`: members change by joint consensus. From the first entry that changes the members, every majority has
-    ///   to be both a majority of the old members and a majority of the new members. The leader accepts further changes at once.
-    ///   But if an earlier leader began the joint change, the leader must first commit an entry of its own epoch
-    ///   (`commit_position ≥ epoch_start`). Once it has committed such an entry and all changes, it appends `NewEpoch` to end the
-    ///   joint change. The operator gets the reply when that entry is committed.
-    /// - `changing jointly-once-committed`: members change by joint consensus, as with `changing jointly`. But a replica uses a
-    ///   membership change for its majorities only once it knows that the change is committed, or has the entry that ends the change.
+    /// - `changing jointly`: members change by joint consensus. From the first entry that changes
+    ///   the members, every majority has to be both a majority of the old members and a majority of
+    ///   the new members. The leader accepts further changes at once. But if an earlier leader
+    ///   began the joint change, the leader must first commit an entry of its own epoch
+    ///   (`commit_position ≥ epoch_start`). Once it has committed such an entry and all changes, it
+    ///   appends `NewEpoch` to end the joint change. The operator gets the reply when that entry is
+    ///   committed.
+    /// - `changing jointly-once-committed`: members change by joint consensus, as with
+    ///   `changing jointly`. But a replica uses a membership change for its majorities only once it
+    ///   knows that the change is committed, or has the entry that ends the change.
     pub(crate) fn end_joint_change(&mut self) -> bool {
-        // Return early if no membership change is in progress. This function runs for every update, and the search for uncommitted
-        // changes below is slow when many updates wait.
+        // Return early if no membership change is in progress. This function runs for every update,
+        // and the search for uncommitted changes below is slow when many updates wait.
         if self.policy.outgoing(&self.replica.durable).is_empty() {
             return false;
         }
@@ -163,15 +179,15 @@ impl Leading<'_> {
         true
     }
 
-    /// Whether the set of members that form quorums may have changed since the commit index was `known`. If so, the commit index
-    /// has to be computed again.
+    /// Whether the set of members that form quorums may have changed since the commit index was
+    /// `known`. If so, the commit index has to be computed again.
     pub(crate) fn counts_others_since(&self, known: LogPosition) -> bool {
         self.policy.changing == Changing::JointlyOnceCommitted
             && self.replica.commit_position > known
     }
 
-    /// Whether a joint change is committed, but the no-op entry that ends it is not. Until that entry is committed, the old members
-    /// are still needed.
+    /// Whether a joint change is committed, but the no-op entry that ends it is not. Until that
+    /// entry is committed, the old members are still needed.
     pub(crate) fn awaits_end(&self) -> bool {
         self.policy.is_joint(self.replica, self.replica.commit_position)
     }

@@ -1,9 +1,10 @@
-//! Implements membership changes, which are entries of the log. They change one member at a time, unless the settings choose [joint
-//! consensus](super::joint).
+//! Implements membership changes, which are entries of the log. They change one member at a time,
+//! unless the settings choose [joint consensus](super::joint).
 //!
-//! A new replica first catches up as a non-voting learner. The state machine measures its lag in entries, because measuring it in time
-//! would need a new field in the public type `Progress`. A node additionally refuses to add the learner until it is at most one
-//! election timeout behind. That refusal is temporary, and safety does not depend on it.
+//! A new replica first catches up as a non-voting learner. The state machine measures its lag in
+//! entries, because measuring it in time would need a new field in the public type `Progress`. A
+//! node additionally refuses to add the learner until it is at most one election timeout behind.
+//! That refusal is temporary, and safety does not depend on it.
 
 use crate::machine::turn::Leading;
 use crate::{AckRule, Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
@@ -12,19 +13,21 @@ use holdfast_contract::vocabulary::{
 };
 
 impl SingleLeader {
-    /// Whether a leader checks, before a membership change, that enough of the resulting members are answering it.
+    /// Whether a leader checks, before a membership change, that enough of the resulting members
+    /// are answering it.
     pub(crate) const fn checks_changes(&self) -> bool {
         matches!(self.joining, Joining::AsLearner)
     }
 
-    /// Whether replicas answer some vote requests of earlier epochs, to pass on the current epoch (rule 2.9). That is needed only if
-    /// replicas can be added, because a voter may then be unaware that it or the candidate has become a member.
+    /// Whether replicas answer some vote requests of earlier epochs, to pass on the current epoch
+    /// (rule 2.9). That is needed only if replicas can be added, because a voter may then be
+    /// unaware that it or the candidate has become a member.
     pub(crate) fn sends_current_epoch(&self) -> bool {
         self.elects_by_majority() && self.members.len() < usize::from(self.replicas)
     }
 
-    /// Whether a leader records which followers answer it. Check-quorum needs that, and so does the check before a membership
-    /// change.
+    /// Whether a leader records which followers answer it. Check-quorum needs that, and so does the
+    /// check before a membership change.
     pub(crate) const fn counts_answers(&self) -> bool {
         self.checks_changes() || matches!(self.election, Election::PreVote)
     }
@@ -33,40 +36,49 @@ impl SingleLeader {
 impl Leading<'_> {
     /// The reason to refuse a membership change, or `None` if the leader can append it now.
     ///
-    /// Majorities of two sets of members are only sure to overlap if the sets differ by at most one member. So a change waits until
-    /// the previous change is committed (Ongaro, *Consensus*, 2014, §4.1). It also waits until this leader has committed an entry
-    /// of its own epoch, because another replica may hold an uncommitted change of an earlier leader (Ongaro, raft-dev, 10
-    /// July 2015). Joint consensus needs neither rule, except that a new leader must commit an entry of its own before it extends
-    /// an earlier leader's change.
+    /// Majorities of two sets of members are only sure to overlap if the sets differ by at most one
+    /// member. So a change waits until the previous change is committed (Ongaro, *Consensus*, 2014,
+    /// §4.1). It also waits until this leader has committed an entry of its own epoch, because
+    /// another replica may hold an uncommitted change of an earlier leader (Ongaro, raft-dev, 10
+    /// July 2015). Joint consensus needs neither rule, except that a new leader must commit an
+    /// entry of its own before it extends an earlier leader's change.
     ///
     /// # Rule 5.3: Check a membership change, before it is appended
-    /// 1. Refuse with `ChangeImpossible` if the named replica is not in the configuration, if no member would be left, or if the
-    ///    settings need more members than would be left. It is not an error to add a replica that is already a member, or to remove one
-    ///    that is not.
-    /// 2. If the replica to add is neither a member nor a learner, add it to `learners`, *replicate* to it at once, and refuse
-    ///    with `ChangeUnderWay`. From then on, replicate to it whenever a rule replicates to the other members. Refuse further
-    ///    requests to add it in the same way, until its `matched` is at least nine tenths of `commit_position`, rounded up. A
-    ///    member with an empty log could otherwise stall commits.
-    /// 3. Refuse with `ChangeUnderWay` if the log has an uncommitted membership change, or if this leader has not yet committed an
-    ///    entry of its own epoch (`commit_position < epoch_start`).
-    /// 4. Refuse with `Unavailable` unless a majority of the resulting members is responsive, because the change could not be
-    ///    committed otherwise. The leader itself is responsive. A follower is responsive if it is in `heard` and has
-    ///    `matched > 0`. The second condition is dropped while nothing is committed. An operator can skip this step with
-    ///    `read_quorum = 1` in the request.
-    /// 5. A change takes effect at each replica as soon as its entry is in that replica's log, and is undone if the entry is
-    ///    truncated. If the leader has no `Progress` for a replica that is joining as a learner, it creates one with
-    ///    `next := last_position + 1`. The leader keeps the `Progress` of a removed follower.
+    /// 1. Refuse with `ChangeImpossible` if the named replica is not in the configuration, if no
+    ///    member would be left, or if the settings need more members than would be left. It is not
+    ///    an error to add a replica that is already a member, or to remove one that is not.
+    /// 2. If the replica to add is neither a member nor a learner, add it to `learners`,
+    ///    *replicate* to it at once, and refuse with `ChangeUnderWay`. From then on, replicate to
+    ///    it whenever a rule replicates to the other members. Refuse further requests to add it in
+    ///    the same way, until its `matched` is at least nine tenths of `commit_position`, rounded
+    ///    up. A member with an empty log could otherwise stall commits.
+    /// 3. Refuse with `ChangeUnderWay` if the log has an uncommitted membership change, or if this
+    ///    leader has not yet committed an entry of its own epoch (`commit_position < epoch_start`).
+    /// 4. Refuse with `Unavailable` unless a majority of the resulting members is responsive,
+    ///    because the change could not be committed otherwise. The leader itself is responsive. A
+    ///    follower is responsive if it is in `heard` and has `matched > 0`. The second condition is
+    ///    dropped while nothing is committed. An operator can skip this step with `read_quorum = 1`
+    ///    in the request.
+    /// 5. A change takes effect at each replica as soon as its entry is in that replica's log, and
+    ///    is undone if the entry is truncated. If the leader has no `Progress` for a replica that
+    ///    is joining as a learner, it creates one with `next := last_position + 1`. The leader
+    ///    keeps the `Progress` of a removed follower.
     ///
     /// # Other settings
-    /// - `joining at-once`: a replica is added without first copying the log. The leader also does not check that a majority of the
-    ///   resulting members is responsive (steps 2 and 4 of rule 5.3).
-    /// - `arbiters`: an arbiter is added without first copying the log (step 2 of rule 5.3), because it acknowledges no entries.
-    /// - `ack k=N`, `ack all`, `ack in-sync=N`: the leader accepts a membership change only if the responsive members are also enough
-    ///   to commit (step 4 of rule 5.3). With `ack k=N`, they must include N followers. With the other two settings, they must include
-    ///   the whole in-sync set as it will be after the change, and with `ack in-sync=N` that set must have at least N replicas.
-    /// - `members`: this setting lists the replicas that are members when the cluster is created. The other replicas take no part until
-    ///   they are added.
-    /// - `replicas N`: the number of replicas, which have the ids 0 to N − 1. Only these can become members.
+    /// - `joining at-once`: a replica is added without first copying the log. The leader also does
+    ///   not check that a majority of the resulting members is responsive (steps 2 and 4 of rule
+    ///   5.3).
+    /// - `arbiters`: an arbiter is added without first copying the log (step 2 of rule 5.3),
+    ///   because it acknowledges no entries.
+    /// - `ack k=N`, `ack all`, `ack in-sync=N`: the leader accepts a membership change only if the
+    ///   responsive members are also enough to commit (step 4 of rule 5.3). With `ack k=N`, they
+    ///   must include N followers. With the other two settings, they must include the whole in-sync
+    ///   set as it will be after the change, and with `ack in-sync=N` that set must have at least N
+    ///   replicas.
+    /// - `members`: this setting lists the replicas that are members when the cluster is created.
+    ///   The other replicas take no part until they are added.
+    /// - `replicas N`: the number of replicas, which have the ids 0 to N − 1. Only these can become
+    ///   members.
     pub(crate) fn change_refusal(&self, operation: &Operation, terms: &Terms) -> Option<Refusal> {
         if !self.is_possible(operation) {
             return Some(Refusal::ChangeImpossible);
@@ -83,9 +95,10 @@ impl Leading<'_> {
         (!terms.is_forced() && !self.keeps_a_quorum(operation)).then_some(Refusal::Unavailable)
     }
 
-    /// Whether enough of the members that result from `change` are answering the leader. Otherwise the change would never be
-    /// committed, and no later change could undo it (etcd's `strict-reconfig-check`). A recovering follower does not count, because
-    /// it answers but acknowledges nothing.
+    /// Whether enough of the members that result from `change` are answering the leader. Otherwise
+    /// the change would never be committed, and no later change could undo it (etcd's
+    /// `strict-reconfig-check`). A recovering follower does not count, because it answers but
+    /// acknowledges nothing.
     fn keeps_a_quorum(&self, change: &Operation) -> bool {
         let mut members = self.replica.members;
         if let Operation::AddReplica(added) = *change {
@@ -102,7 +115,8 @@ impl Leading<'_> {
             || is_majority(answering, members) && self.could_commit(answering, members)
     }
 
-    /// Whether the `answering` replicas satisfy the acknowledgement rule once the cluster has these `members`.
+    /// Whether the `answering` replicas satisfy the acknowledgement rule once the cluster has these
+    /// `members`.
     fn could_commit(&self, answering: ReplicaSet, members: ReplicaSet) -> bool {
         let joined = members.difference(self.replica.members);
         let in_sync = self.leader.in_sync.intersection(members).union(joined);
@@ -117,7 +131,8 @@ impl Leading<'_> {
         }
     }
 
-    /// Whether this leader must still commit an entry of its own epoch before it may change the members.
+    /// Whether this leader must still commit an entry of its own epoch before it may change the
+    /// members.
     pub(crate) fn awaits_own_commit(&self) -> bool {
         self.replica.commit_position < self.leader.epoch_start
             && self.policy.has(Safeguard::ChangesAfterOwnCommit)
@@ -131,8 +146,9 @@ impl Leading<'_> {
         uncommitted.filter_map(|at| log.get(at)).any(|entry| entry.command.changes_members())
     }
 
-    /// Whether `change` names an existing replica, and leaves enough members to commit updates. If a controller appoints the leaders,
-    /// no change is possible, because the controller's in-sync set decides which replicas count.
+    /// Whether `change` names an existing replica, and leaves enough members to commit updates. If
+    /// a controller appoints the leaders, no change is possible, because the controller's in-sync
+    /// set decides which replicas count.
     fn is_possible(&self, change: &Operation) -> bool {
         let members = self.replica.members;
         let is_enough =
@@ -145,8 +161,8 @@ impl Leading<'_> {
                 Operation::RemoveReplica(removed) => {
                     let has_successor =
                         *removed != self.me || self.policy.election != Election::Never;
-                    // Refuse to remove an id that does not exist. Candidates send vote requests to replicas whose removal is
-                    // uncommitted, so they would send to that id.
+                    // Refuse to remove an id that does not exist. Candidates send vote requests to
+                    // replicas whose removal is uncommitted, so they would send to that id.
                     let exists =
                         ReplicaSet::first(self.policy.replicas).union(members).contains(*removed);
                     exists && has_successor && is_enough(members.without(*removed))
@@ -165,9 +181,10 @@ impl Leading<'_> {
             }
     }
 
-    /// Whether the replica that `change` adds must first catch up. If so, this makes it a learner and starts sending it the log
-    /// (Ongaro, *Consensus*, 2014, §4.2.1). While clients write, a distant learner is always a round trip behind. So, as in etcd,
-    /// it has caught up once it has nine tenths of the committed entries.
+    /// Whether the replica that `change` adds must first catch up. If so, this makes it a learner
+    /// and starts sending it the log (Ongaro, *Consensus*, 2014, §4.2.1). While clients write, a
+    /// distant learner is always a round trip behind. So, as in etcd, it has caught up once it has
+    /// nine tenths of the committed entries.
     pub(crate) fn joiner_must_catch_up(&mut self, change: &Operation) -> bool {
         let Operation::AddReplica(added) = *change else { return false };
         let is_member = self.replica.members.with(self.me).contains(added);
@@ -188,18 +205,21 @@ impl Leading<'_> {
         true
     }
 
-    /// Steps down if this leader's own removal is committed (Ongaro, *Consensus*, 2014, §4.2.2). It first replicates once more, so
-    /// that the followers learn of that commit.
+    /// Steps down if this leader's own removal is committed (Ongaro, *Consensus*, 2014, §4.2.2). It
+    /// first replicates once more, so that the followers learn of that commit.
     ///
     /// # Rule 5.4: Leave the cluster
-    /// 1. A replica is an *outsider* if it is neither in `members` nor a member in `exposed`, and its log has no uncommitted
-    ///    entry that removes it. A replica whose removal is uncommitted is not yet an outsider, because it may have to become
-    ///    leader to commit that removal.
-    /// 2. When `Suspect` fires at an outsider, only clear `contact`. Start no election, and do not arm the timer again.
-    /// 3. If a *commit* makes the leader an outsider, it replicates to the members once more, so that they learn of the commit.
-    ///    Then it clears `leader`, becomes a follower, and arms `Suspect`.
-    /// 4. A replica that asks for votes also sends `PreVote` and `RequestVote` to each replica whose removal is uncommitted, so that
-    ///    those replicas learn the epoch. Their answers do not count.
+    /// 1. A replica is an *outsider* if it is neither in `members` nor a member in `exposed`, and
+    ///    its log has no uncommitted entry that removes it. A replica whose removal is uncommitted
+    ///    is not yet an outsider, because it may have to become leader to commit that removal.
+    /// 2. When `Suspect` fires at an outsider, only clear `contact`. Start no election, and do not
+    ///    arm the timer again.
+    /// 3. If a *commit* makes the leader an outsider, it replicates to the members once more, so
+    ///    that they learn of the commit. Then it clears `leader`, becomes a follower, and arms
+    ///    `Suspect`.
+    /// 4. A replica that asks for votes also sends `PreVote` and `RequestVote` to each replica
+    ///    whose removal is uncommitted, so that those replicas learn the epoch. Their answers do
+    ///    not count.
     pub(crate) fn leave_if_removed(&mut self) {
         let exposed = &self.replica.exposed;
         let is_removed = !self.replica.members.union(exposed.members).contains(self.me)
@@ -213,8 +233,9 @@ impl Leading<'_> {
 }
 
 impl Replica {
-    /// The replicas that are removed by entries after the commit index. This reads the log rather than comparing with the applied
-    /// state. After a restart, the applied state is the snapshot, which may be from before those replicas joined.
+    /// The replicas that are removed by entries after the commit index. This reads the log rather
+    /// than comparing with the applied state. After a restart, the applied state is the snapshot,
+    /// which may be from before those replicas joined.
     pub(crate) fn awaiting_removal(&self) -> ReplicaSet {
         let all = ReplicaSet::first(ReplicaSet::CAPACITY);
         let uncommitted = self.durable.log.iter().filter(|(at, _)| *at > self.commit_position);
@@ -225,8 +246,9 @@ impl Replica {
 }
 
 impl Leader {
-    /// Updates the in-sync set and the learners after a membership change. `before` holds the previous members. From then on, the
-    /// leader waits for added members, and no longer waits for removed ones.
+    /// Updates the in-sync set and the learners after a membership change. `before` holds the
+    /// previous members. From then on, the leader waits for added members, and no longer waits for
+    /// removed ones.
     pub(crate) fn wait_for_members(&mut self, before: ReplicaSet) {
         let after = self.tip.members;
         self.learners = self.learners.difference(after);

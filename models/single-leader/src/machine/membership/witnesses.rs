@@ -1,8 +1,9 @@
-//! Implements the members that store no data. A *witness* acknowledges entries and votes, and an *arbiter* only votes.
+//! Implements the members that store no data. A *witness* acknowledges entries and votes, and an
+//! *arbiter* only votes.
 //!
-//! A witness saves only the log id (epoch and position) of the latest entry that it has acknowledged. That is enough to refuse a
-//! candidate whose log ends before that entry. An arbiter saves no log id. It therefore votes for any candidate, and so it must not
-//! acknowledge entries.
+//! A witness saves only the log id (epoch and position) of the latest entry that it has
+//! acknowledged. That is enough to refuse a candidate whose log ends before that entry. An arbiter
+//! saves no log id. It therefore votes for any candidate, and so it must not acknowledge entries.
 
 use crate::machine::turn::{Leading, Turn};
 use crate::{AckRule, Contact, Election, FIRST_LEADER, Message, Safeguard, SingleLeader};
@@ -11,7 +12,8 @@ use holdfast_contract::vocabulary::{
 };
 
 impl SingleLeader {
-    /// The members that store no data (witnesses and arbiters). The set is empty unless both commits and elections use majorities.
+    /// The members that store no data (witnesses and arbiters). The set is empty unless both
+    /// commits and elections use majorities.
     #[must_use]
     pub const fn without_data(&self) -> ReplicaSet {
         if matches!(self.ack, AckRule::Majority) && self.elects_by_majority() {
@@ -21,19 +23,21 @@ impl SingleLeader {
         }
     }
 
-    /// Whether the leader syncs each entry before it sends anything, because its disk would not report when a witness may hear of it.
+    /// Whether the leader syncs each entry before it sends anything, because its disk would not
+    /// report when a witness may hear of it.
     pub(crate) const fn syncs_for_witnesses(&self) -> bool {
         !self.awaits_own_disk() && !self.without_data().difference(self.arbiters).is_empty()
     }
 }
 
 impl Leading<'_> {
-    /// The last position of which a witness may hear. If it recorded an entry that the leader then lost in a crash, it would refuse
-    /// its vote to every replica for ever.
+    /// The last position of which a witness may hear. If it recorded an entry that the leader then
+    /// lost in a crash, it would refuse its vote to every replica for ever.
     ///
     /// # Other settings
-    /// - `witnesses`: with `persistence in-parallel`, a witness hears only of the position `max(synced, commit_position)`, and the
-    ///   leader *replicates* to it whenever `synced` grows. With `persistence while-sending`, the leader syncs each entry first.
+    /// - `witnesses`: with `persistence in-parallel`, a witness hears only of the position
+    ///   `max(synced, commit_position)`, and the leader *replicates* to it whenever `synced` grows.
+    ///   With `persistence while-sending`, the leader syncs each entry first.
     pub(crate) fn witnessed_position(&self) -> LogPosition {
         let last = self.replica.durable.log.last_position();
         let stored = self.leader.synced.max(self.replica.commit_position);
@@ -54,16 +58,18 @@ impl Turn<'_> {
         self.policy.without_data().contains(self.me)
     }
 
-    /// Handles an `Append` or a snapshot at a member that stores no data. Such a member records at most `last`, the epoch and position
-    /// of the leader's last entry. It never goes back to an earlier value, because it may have acknowledged the later one to another
-    /// leader.
+    /// Handles an `Append` or a snapshot at a member that stores no data. Such a member records at
+    /// most `last`, the epoch and position of the leader's last entry. It never goes back to an
+    /// earlier value, because it may have acknowledged the later one to another leader.
     ///
     /// # Other settings
-    /// - `witnesses`: the leader sends a witness an `Append` without entries, whose `previous` is the log id of the leader's last
-    ///   entry. The witness acknowledges that position, and persists the highest log id that it has received, as the base of its
-    ///   empty log. When it votes, it compares the candidate's log with that log id. A witness never starts an election.
-    /// - `arbiters`: an arbiter always acknowledges position 0, votes for a candidate whatever its log is, and never starts an
+    /// - `witnesses`: the leader sends a witness an `Append` without entries, whose `previous` is
+    ///   the log id of the leader's last entry. The witness acknowledges that position, and
+    ///   persists the highest log id that it has received, as the base of its empty log. When it
+    ///   votes, it compares the candidate's log with that log id. A witness never starts an
     ///   election.
+    /// - `arbiters`: an arbiter always acknowledges position 0, votes for a candidate whatever its
+    ///   log is, and never starts an election.
     pub(crate) fn acknowledge_as_witness(
         &mut self,
         leader: ReplicaId,
@@ -71,8 +77,8 @@ impl Turn<'_> {
         last: LogMark,
     ) {
         if self.policy.arbiters.contains(self.me) {
-            // An arbiter stores nothing, so it acknowledges position 0. That commits nothing, but shows the leader that the arbiter is
-            // up.
+            // An arbiter stores nothing, so it acknowledges position 0. That commits nothing, but
+            // shows the leader that the arbiter is up.
             return self.confirm_appended(leader, epoch, LogPosition::ZERO);
         }
         let is_news = last > self.replica.durable.log.last_mark();
@@ -84,21 +90,25 @@ impl Turn<'_> {
         self.confirm_appended(leader, epoch, last.position);
     }
 
-    /// Handles an `Append` from the leader of an earlier epoch. A member that stores no data (a witness or arbiter) answers with its
-    /// own epoch, so that this leader steps down. Other replicas spread their epoch by starting an election, which a witness never
-    /// does. Without check-quorum, a leader that needs the witness's acknowledgement would otherwise wait for ever.
+    /// Handles an `Append` from the leader of an earlier epoch. A member that stores no data (a
+    /// witness or arbiter) answers with its own epoch, so that this leader steps down. Other
+    /// replicas spread their epoch by starting an election, which a witness never does. Without
+    /// check-quorum, a leader that needs the witness's acknowledgement would otherwise wait for
+    /// ever.
     ///
     /// # Other settings
-    /// - `witnesses`, `arbiters`: with `election majority`, these members answer an `Append` of an earlier epoch with `Vote` and
-    ///   `granted = false`. The old leader learns the later epoch from that answer, and steps down.
+    /// - `witnesses`, `arbiters`: with `election majority`, these members answer an `Append` of an
+    ///   earlier epoch with `Vote` and `granted = false`. The old leader learns the later epoch
+    ///   from that answer, and steps down.
     pub(crate) fn depose(&mut self, leader: ReplicaId) {
         if self.keeps_no_data() && self.policy.election == Election::Majority {
             self.send(leader, Message::Vote { epoch: self.replica.durable.epoch, granted: false });
         }
     }
 
-    /// Handles the election timeout at a member that stores no data. Such a member starts no election. It only records that it has lost
-    /// contact with the leader, so that it grants pre-votes to other replicas.
+    /// Handles the election timeout at a member that stores no data. Such a member starts no
+    /// election. It only records that it has lost contact with the leader, so that it grants
+    /// pre-votes to other replicas.
     pub(crate) fn lose_leader_contact(&mut self) {
         self.replica.contact = Contact::None;
     }

@@ -1,11 +1,11 @@
-//! Models a crash in the middle of a save. A save may write several files, and these functions compute the state that a replica
-//! finds if only the first file was written.
+//! Models a crash in the middle of a save. A save may write several files, and these functions
+//! compute the state that a replica finds if only the first file was written.
 
 use crate::{Durable, Part, Remembered, SAVING_ORDER, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{Log, LogMark, LogPosition, Sequence, StateMachine};
 
-/// The state on disk after a crash between the two writes that replace `earlier` by `later`, or `None` if that save is atomic. See
-/// [`holdfast_contract::protocol::Protocol::half_saved`].
+/// The state on disk after a crash between the two writes that replace `earlier` by `later`, or
+/// `None` if that save is atomic. See [`holdfast_contract::protocol::Protocol::half_saved`].
 pub(crate) fn half_saved(
     policy: &SingleLeader,
     earlier: &Remembered,
@@ -23,9 +23,10 @@ pub(crate) fn half_saved(
     })
 }
 
-/// The state after a crash during a save that leaves the snapshot unchanged. Normally entries are saved atomically with the epoch, so
-/// this returns `None`. If the model checker switches off the safeguard `epoch-not-behind`, the epoch and the vote are instead in a
-/// separate file that is written last.
+/// The state after a crash during a save that leaves the snapshot unchanged. Normally entries are
+/// saved atomically with the epoch, so this returns `None`. If the model checker switches off the
+/// safeguard `epoch-not-behind`, the epoch and the vote are instead in a separate file that is
+/// written last.
 fn half_appended(policy: &SingleLeader, was: &Durable, is: &Durable) -> Option<Durable> {
     if policy.has(Safeguard::EpochNotBehind) || was.epoch == is.epoch || was.log == is.log {
         return None;
@@ -33,8 +34,8 @@ fn half_appended(policy: &SingleLeader, was: &Durable, is: &Durable) -> Option<D
     Some(Durable { epoch: was.epoch, vote: was.vote, ..is.clone() })
 }
 
-/// The state after a crash during a save that replaces the snapshot. The snapshot and the log are written one after the other, and
-/// only the first has reached the disk.
+/// The state after a crash during a save that replaces the snapshot. The snapshot and the log are
+/// written one after the other, and only the first has reached the disk.
 fn half_replaced(policy: &SingleLeader, was: &Durable, is: &Durable) -> Durable {
     let [first, second] = SAVING_ORDER;
     let saved = if policy.has(Safeguard::SnapshotBeforeLog) { first } else { second };
@@ -46,9 +47,10 @@ fn half_replaced(policy: &SingleLeader, was: &Durable, is: &Durable) -> Durable 
     Durable { snapshot, log, ..is.clone() }
 }
 
-/// The snapshot that is on disk after a crash in the middle of replacing `was` by `is`. Normally it is `is`. The model checker can
-/// switch off one of the safeguards `position-not-ahead` and `position-not-behind`. The snapshot's log position and its data are then
-/// in separate files, and only one of the two has been replaced.
+/// The snapshot that is on disk after a crash in the middle of replacing `was` by `is`. Normally it
+/// is `is`. The model checker can switch off one of the safeguards `position-not-ahead` and
+/// `position-not-behind`. The snapshot's log position and its data are then in separate files, and
+/// only one of the two has been replaced.
 fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> StateMachine {
     let (data, applied) = if !policy.has(Safeguard::PositionNotAhead) {
         (was, is.applied)
@@ -62,9 +64,10 @@ fn snapshot(policy: &SingleLeader, was: &StateMachine, is: &StateMachine) -> Sta
     snapshot
 }
 
-/// The entries of `log` that follow a snapshot whose last entry is `applied`. There are none if the log ends before that entry, begins
-/// after it, or has a different entry at that position. The model checker can skip the last of these tests, by switching off the
-/// safeguard `snapshot-continued`.
+/// The entries of `log` that follow a snapshot whose last entry is `applied`. There are none if the
+/// log ends before that entry, begins after it, or has a different entry at that position. The
+/// model checker can skip the last of these tests, by switching off the safeguard
+/// `snapshot-continued`.
 fn continued(policy: &SingleLeader, log: &Log, applied: LogMark) -> Log {
     let is_same = |epoch| epoch == applied.epoch || !policy.has(Safeguard::SnapshotContinued);
     if !log.epoch_at(applied.position).is_some_and(is_same) {
@@ -75,9 +78,9 @@ fn continued(policy: &SingleLeader, log: &Log, applied: LogMark) -> Log {
     Log::new(applied, log.entries().clone())
 }
 
-/// Whether `durable` can only result from an interrupted save. There are three signs of that. The snapshot's data may be newer than
-/// its applied position. The log may have entries of a later epoch than the replica's. Or the entries that compaction keeps after a
-/// snapshot may be missing.
+/// Whether `durable` can only result from an interrupted save. There are three signs of that. The
+/// snapshot's data may be newer than its applied position. The log may have entries of a later
+/// epoch than the replica's. Or the entries that compaction keeps after a snapshot may be missing.
 pub(crate) fn is_half_saved(policy: &SingleLeader, durable: &Durable) -> bool {
     let Durable { epoch, snapshot, log, .. } = durable;
     let applied = snapshot.applied.position;

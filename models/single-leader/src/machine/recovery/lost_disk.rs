@@ -1,20 +1,26 @@
-//! Recovers a replica whose disk may have lost synced data. The code calls such a replica *in doubt*.
+//! Recovers a replica whose disk may have lost synced data. The code calls such a replica *in
+//! doubt*.
 //!
-//! Raft relies on each replica remembering its acknowledgements and votes. A recovering replica may have lost some of them. So it
-//! copies the log like any follower, but it does not acknowledge, vote or confirm reads. The leader appends a *recovery entry* for
-//! it, and the recovery ends when the other replicas have committed that entry. By then the lost acknowledgements and votes no
-//! longer matter: either the leader that they supported has been replaced, or the recovering replica has that leader's log.
+//! Raft relies on each replica remembering its acknowledgements and votes. A recovering replica may
+//! have lost some of them. So it copies the log like any follower, but it does not acknowledge,
+//! vote or confirm reads. The leader appends a *recovery entry* for it, and the recovery ends when
+//! the other replicas have committed that entry. By then the lost acknowledgements and votes no
+//! longer matter: either the leader that they supported has been replaced, or the recovering
+//! replica has that leader's log.
 //!
-//! A candidate may also lose the record of its candidacy, and start a second election in the same epoch. A vote does not say which
-//! of the two elections it belongs to. So the protocol relies on a guarantee of the network layer: an answer is never delivered to
-//! a replica that has restarted since it asked.
+//! A candidate may also lose the record of its candidacy, and start a second election in the same
+//! epoch. A vote does not say which of the two elections it belongs to. So the protocol relies on a
+//! guarantee of the network layer: an answer is never delivered to a replica that has restarted
+//! since it asked.
 //!
-//! A disk that was restored from a backup may look intact, so the replica does not start a recovery by itself. But the leader knows
-//! what each follower has acknowledged. If a follower reports less than that, the leader sends it a *reminder*, and the follower
-//! detects the loss. This works only until that leader is replaced.
+//! A disk that was restored from a backup may look intact, so the replica does not start a recovery
+//! by itself. But the leader knows what each follower has acknowledged. If a follower reports less
+//! than that, the leader sends it a *reminder*, and the follower detects the loss. This works only
+//! until that leader is replaced.
 //!
-//! Recovery ends only with a committed entry of the current epoch. The replica's log then makes it refuse every candidate of that
-//! epoch, so it cannot vote twice in the epoch, and no extra field is needed for that.
+//! Recovery ends only with a committed entry of the current epoch. The replica's log then makes it
+//! refuse every candidate of that epoch, so it cannot vote twice in the epoch, and no extra field
+//! is needed for that.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -24,48 +30,55 @@ use holdfast_contract::vocabulary::{
     ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
 };
 
-/// The value of `nonce` that turns a [`Message::AppendedInDoubt`] into a reminder. The leader sends a reminder to show a follower what
-/// it has acknowledged, so that the follower can detect lost data. No recovery uses this value. Earlier releases ignore a reminder,
-/// because to them it is an answer sent to a replica that is not the leader.
+/// The value of `nonce` that turns a [`Message::AppendedInDoubt`] into a reminder. The leader sends
+/// a reminder to show a follower what it has acknowledged, so that the follower can detect lost
+/// data. No recovery uses this value. Earlier releases ignore a reminder, because to them it is an
+/// answer sent to a replica that is not the leader.
 pub const REMINDER: u64 = 0;
 
 impl SingleLeader {
-    /// Whether this configuration lets a replica recover from the loss of synced data. The other replicas must be able to commit and
-    /// elect without the recovering one, which needs majority quorums and at least three replicas. All replicas count here, because any
-    /// of them may become a member.
+    /// Whether this configuration lets a replica recover from the loss of synced data. The other
+    /// replicas must be able to commit and elect without the recovering one, which needs majority
+    /// quorums and at least three replicas. All replicas count here, because any of them may become
+    /// a member.
     #[must_use]
     pub fn can_doubt(&self) -> bool {
-        // A recovery ends when a special log entry is committed. A witness stores no entries, so it could not see that happen.
+        // A recovery ends when a special log entry is committed. A witness stores no entries, so it
+        // could not see that happen.
         self.ack == AckRule::Majority
             && self.elects_by_majority()
             && self.replicas >= 3
             && self.without_data().is_empty()
     }
 
-    /// Whether replica `me` skips recovery although its disk may have lost data. With fewer than three `members`, the others could
-    /// never commit the entry that ends the recovery, so it is skipped. A cluster that began with three or more members never skips it:
-    /// there the replica's log may just end in the middle of replacing a member.
+    /// Whether replica `me` skips recovery although its disk may have lost data. With fewer than
+    /// three `members`, the others could never commit the entry that ends the recovery, so it is
+    /// skipped. A cluster that began with three or more members never skips it: there the replica's
+    /// log may just end in the middle of replacing a member.
     #[must_use]
     pub const fn is_indispensable(&self, me: ReplicaId, members: ReplicaSet) -> bool {
         self.members.len() < 3 && members.len() < 3 && members.contains(me)
     }
 
-    /// The durable state with which a replica starts a recovery, or `None` if it does not need one. `is_short` says that the disk
-    /// is known to lack synced data. See [`holdfast_contract::protocol::Protocol::doubting`].
+    /// The durable state with which a replica starts a recovery, or `None` if it does not need one.
+    /// `is_short` says that the disk is known to lack synced data. See
+    /// [`holdfast_contract::protocol::Protocol::doubting`].
     ///
     /// # Rule 6.1: *Start a recovery*, when the replica starts
-    /// 1. If the disk lacks data that was synced, and the configuration has at least three replicas, choose a nonce that is
-    ///    greater than all earlier ones, and store it in `doubt`. Set `incarnation := max(incarnation + 1, nonce)`, and persist
-    ///    both fields.
-    /// 2. A restart does not end a recovery. A member skips recovery altogether if the cluster has fewer than three members and also
-    ///    began with fewer than three, because the others could not commit without it.
+    /// 1. If the disk lacks data that was synced, and the configuration has at least three
+    ///    replicas, choose a nonce that is greater than all earlier ones, and store it in `doubt`.
+    ///    Set `incarnation := max(incarnation + 1, nonce)`, and persist both fields.
+    /// 2. A restart does not end a recovery. A member skips recovery altogether if the cluster has
+    ///    fewer than three members and also began with fewer than three, because the others could
+    ///    not commit without it.
     ///
     /// # Other settings
-    /// - `rejoin trusted`: replicas always trust their disks. No replica starts a recovery, and the leader does not send
-    ///   reminders (rule 6.4). With the other values of `rejoin`, a replica starts a recovery (rule 6.1) only if commits and
-    ///   elections need a majority, and all members store data.
-    /// - `rejoin always-in-doubt`: at every restart, a replica assumes that its disk has lost data, even if the disk looks intact. It
-    ///   starts a recovery (rule 6.1).
+    /// - `rejoin trusted`: replicas always trust their disks. No replica starts a recovery, and the
+    ///   leader does not send reminders (rule 6.4). With the other values of `rejoin`, a replica
+    ///   starts a recovery (rule 6.1) only if commits and elections need a majority, and all
+    ///   members store data.
+    /// - `rejoin always-in-doubt`: at every restart, a replica assumes that its disk has lost data,
+    ///   even if the disk looks intact. It starts a recovery (rule 6.1).
     pub(crate) fn doubts(
         &self,
         remembered: &Remembered,
@@ -78,16 +91,16 @@ impl SingleLeader {
             Rejoin::AlwaysInDoubt => true,
         };
         let mut durable = remembered.durable().filter(|_| doubts && self.can_doubt())?.clone();
-        // Acknowledgements carry the counter `incarnation`. Raise it above any value that a leader has seen, so that the leader
-        // discards the acknowledgements from before the data loss.
+        // Acknowledgements carry the counter `incarnation`. Raise it above any value that a leader
+        // has seen, so that the leader discards the acknowledgements from before the data loss.
         durable.incarnation = durable.incarnation.saturating_add(1).max(nonce);
         Some(Remembered::InDoubt { durable, nonce })
     }
 }
 
 impl Replica {
-    /// Whether this replica has lost data, given that it acknowledged `position` earlier in this epoch. `incarnation` is the value that
-    /// its counter of possible data losses had then.
+    /// Whether this replica has lost data, given that it acknowledged `position` earlier in this
+    /// epoch. `incarnation` is the value that its counter of possible data losses had then.
     pub(crate) fn has_forgotten(&self, position: LogPosition, incarnation: u64) -> bool {
         let acknowledged =
             if self.doubt.is_some() { LogPosition::ZERO } else { self.durable.log.last_position() };
@@ -99,21 +112,22 @@ impl Turn<'_> {
     /// Handles the leader's reminder that this replica has acknowledged the log up to `position`.
     ///
     /// # Rule 6.5: On message `AppendedInDoubt` with the nonce 0, which is a reminder
-    /// 1. Do not adopt a later epoch from this message, unlike from other messages (rule 1.3). Drop the message unless
-    ///    `m.epoch = epoch`.
+    /// 1. Do not adopt a later epoch from this message, unlike from other messages (rule 1.3). Drop
+    ///    the message unless `m.epoch = epoch`.
     /// 2. The message says what this replica has acknowledged earlier. If
-    ///    `(incarnation, last_position) < (m.incarnation, m.position)`, comparing incarnations first, the replica has lost data:
-    ///    *start a recovery* with the nonce `m.incarnation + 1`.
-    /// 3. A recovering replica has acknowledged nothing in its incarnation, so it uses 0 as its `last_position` in that test. It
-    ///    thus detects if its lost disk had the same incarnation.
+    ///    `(incarnation, last_position) < (m.incarnation, m.position)`, comparing incarnations
+    ///    first, the replica has lost data: *start a recovery* with the nonce `m.incarnation + 1`.
+    /// 3. A recovering replica has acknowledged nothing in its incarnation, so it uses 0 as its
+    ///    `last_position` in that test. It thus detects if its lost disk had the same incarnation.
     pub(crate) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
         if epoch != self.replica.durable.epoch || !self.replica.has_forgotten(position, incarnation)
         {
-            // ignored: the leader's message is from another epoch, or this replica still has everything that it acknowledged.
+            // ignored: the leader's message is from another epoch, or this replica still has
+            // everything that it acknowledged.
             return;
         }
-        // Each recovery needs an unused number (nonce). This one is unused, because every recovery raises the counter `incarnation` to
-        // at least its own nonce.
+        // Each recovery needs an unused number (nonce). This one is unused, because every recovery
+        // raises the counter `incarnation` to at least its own nonce.
         let nonce = incarnation.saturating_add(1);
         let remembered = Remembered::Replica(self.replica.durable.clone());
         if let Some(Remembered::InDoubt { durable, nonce }) =
@@ -125,15 +139,17 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this replica must withhold a vote, acknowledgement or read confirmation because it is recovering from data loss.
-    /// `safeguard` names the restriction, which only the model checker can switch off.
+    /// Whether this replica must withhold a vote, acknowledgement or read confirmation because it
+    /// is recovering from data loss. `safeguard` names the restriction, which only the model
+    /// checker can switch off.
     pub(crate) fn withholds_during_recovery(&self, safeguard: Safeguard) -> bool {
         self.replica.doubt.is_some() && self.policy.has(safeguard)
     }
 
-    /// Sends a recovering replica's epoch to the other members, so that a leader of an earlier epoch steps down. The replica may
-    /// have raised its epoch before it detected the loss of data. It would then ignore that leader for ever, since it starts no
-    /// election that could replace the leader. Part of rule 6.7.
+    /// Sends a recovering replica's epoch to the other members, so that a leader of an earlier
+    /// epoch steps down. The replica may have raised its epoch before it detected the loss of data.
+    /// It would then ignore that leader for ever, since it starts no election that could replace
+    /// the leader. Part of rule 6.7.
     pub(crate) fn announce_epoch(&mut self) {
         if self.replica.doubt.is_some() {
             let epoch = self.replica.durable.epoch;
@@ -143,22 +159,25 @@ impl Turn<'_> {
         }
     }
 
-    /// Ends the recovery from data loss, once the entry that the leader appended for this recovery is known to be committed.
+    /// Ends the recovery from data loss, once the entry that the leader appended for this recovery
+    /// is known to be committed.
     ///
-    /// The replica must also have a committed entry of its current epoch. It may have voted in that epoch and lost the vote, and
-    /// such an entry makes it refuse every candidate of that epoch.
+    /// The replica must also have a committed entry of its current epoch. It may have voted in that
+    /// epoch and lost the vote, and such an entry makes it refuse every candidate of that epoch.
     ///
     /// # Rule 6.2: While recovering, instead of answering `Appended`
-    /// 1. The recovery is complete if the client table of `exposed` has this replica's recovery entry with the nonce in `doubt`,
-    ///    and the entry at `commit_position` has the current `epoch`. In that case, clear `doubt`, persist, and answer
-    ///    `Appended`.
-    /// 2. Otherwise answer `AppendedInDoubt`, with the nonce and the position that `Appended` would have had.
+    /// 1. The recovery is complete if the client table of `exposed` has this replica's recovery
+    ///    entry with the nonce in `doubt`, and the entry at `commit_position` has the current
+    ///    `epoch`. In that case, clear `doubt`, persist, and answer `Appended`.
+    /// 2. Otherwise answer `AppendedInDoubt`, with the nonce and the position that `Appended` would
+    ///    have had.
     ///
     /// # Rule 6.7: While recovering, do not vote or confirm
-    /// 1. When `Suspect` fires, start no election. Instead, send `Vote` with `granted = false` to the other members, so that a
-    ///    leader of an earlier epoch steps down. Arm `Suspect` again.
+    /// 1. When `Suspect` fires, start no election. Instead, send `Vote` with `granted = false` to
+    ///    the other members, so that a leader of an earlier epoch steps down. Arm `Suspect` again.
     /// 2. On `Confirm`, *follow* the sender, but do not answer.
-    /// 3. On `PreVote` or `RequestVote`, first apply rule 2.9. Then drop the message without adopting its epoch.
+    /// 3. On `PreVote` or `RequestVote`, first apply rule 2.9. Then drop the message without
+    ///    adopting its epoch.
     pub(crate) fn end_recovery(&mut self) {
         let Some(nonce) = self.replica.doubt else { return };
         let committed = self.replica.commit_position;
@@ -176,14 +195,16 @@ impl Turn<'_> {
 }
 
 impl Leading<'_> {
-    /// Warns `follower` that it may have lost data, if it has earlier acknowledged more than it reports now. `position` and
-    /// `incarnation` are from the follower's report.
+    /// Warns `follower` that it may have lost data, if it has earlier acknowledged more than it
+    /// reports now. `position` and `incarnation` are from the follower's report.
     ///
     /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before the incarnations are compared (6.8)
     /// 1. If `m.resume` is not empty, compare the message with the follower's `Progress`. If
-    ///    `(m.incarnation, m.resume) < (incarnation, matched)`, comparing incarnations first, the follower may have lost data.
-    ///    Send it `AppendedInDoubt` with that `incarnation`, with `matched` as the position, and with the nonce 0.
-    /// 2. A cluster of fewer than three replicas sends no reminders, because its replicas trust their disks.
+    ///    `(m.incarnation, m.resume) < (incarnation, matched)`, comparing incarnations first, the
+    ///    follower may have lost data. Send it `AppendedInDoubt` with that `incarnation`, with
+    ///    `matched` as the position, and with the nonce 0.
+    /// 2. A cluster of fewer than three replicas sends no reminders, because its replicas trust
+    ///    their disks.
     pub(crate) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
         let Some(known) = self.leader.followers.get(&follower) else { return };
         if self.policy.rejoin != Rejoin::Trusted
@@ -198,14 +219,15 @@ impl Leading<'_> {
         }
     }
 
-    /// Handles a recovering follower's report that it has the log up to `position`. The report does not count as an acknowledgement.
-    /// The leader appends an entry whose commit will end the follower's recovery, unless the log already has that entry.
+    /// Handles a recovering follower's report that it has the log up to `position`. The report does
+    /// not count as an acknowledgement. The leader appends an entry whose commit will end the
+    /// follower's recovery, unless the log already has that entry.
     ///
     /// # Rule 6.3: On message `AppendedInDoubt` with a nonce other than 0, at a leader
-    /// 1. Handle the message like a follower's `Appended` (rule 3.6), but do not commit. Record its position in `held` instead of
-    ///    `matched`, so that it does not count towards a majority.
-    /// 2. *Append* the sender's recovery entry for `m.nonce`, unless the log already has it according to the client table of
-    ///    `tip`. Appending also runs *commit* and *replicate*.
+    /// 1. Handle the message like a follower's `Appended` (rule 3.6), but do not commit. Record its
+    ///    position in `held` instead of `matched`, so that it does not count towards a majority.
+    /// 2. *Append* the sender's recovery entry for `m.nonce`, unless the log already has it
+    ///    according to the client table of `tip`. Appending also runs *commit* and *replicate*.
     pub(crate) fn on_appended_in_doubt(
         &mut self,
         from: ReplicaId,
@@ -232,7 +254,7 @@ impl Leading<'_> {
     }
 }
 
-/// The operation of the log entry whose commit ends a follower's recovery: an empty transaction. Only the entry's client id and request
-/// id matter.
+/// The operation of the log entry whose commit ends a follower's recovery: an empty transaction.
+/// Only the entry's client id and request id matter.
 const NOTHING: Operation =
     Operation::Transact { reads: Vec::new(), writes: Vec::new(), unchanged: Vec::new() };

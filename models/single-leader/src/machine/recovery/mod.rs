@@ -1,4 +1,5 @@
-//! Starts and restarts a replica, models what is on its disk after a crash, and recovers from the loss of synced data.
+//! Starts and restarts a replica, models what is on its disk after a crash, and recovers from the
+//! loss of synced data.
 
 mod start;
 pub(crate) mod lost_disk;

@@ -1,7 +1,7 @@
 //! Starts a replica, both for the first time and after a crash.
 //!
-//! A replica receives a clock reading when it starts, because a follower that has granted a lease must still honour it after a restart.
-//! Leases are the only reason for this.
+//! A replica receives a clock reading when it starts, because a follower that has granted a lease
+//! must still honour it after a restart. Leases are the only reason for this.
 
 use crate::machine::state::{Contact, Durable, FIRST_EPOCH, FIRST_LEADER, Replica, Role};
 use crate::machine::turn::Turn;
@@ -13,10 +13,12 @@ impl Turn<'_> {
     /// Starts a replica of a new cluster.
     ///
     /// # Core rule 1.1: On start, the first time
-    /// 1. Set `epoch := 1`, set `vote` to replica 0, set `snapshot` to an empty store with the initial members, and persist.
-    /// 2. Unlike in Raft, the first epoch needs no election, because every replica begins with a vote for replica 0. Replica 0 runs
-    ///    *become leader* with `epoch_start := 0`, but appends no entry and sends no message. Every other replica runs *follow*, with
-    ///    replica 0 as its leader.
+    /// 1. Set `epoch := 1`, set `vote` to replica 0, set `snapshot` to an empty store with the
+    ///    initial members, and persist.
+    /// 2. Unlike in Raft, the first epoch needs no election, because every replica begins with a
+    ///    vote for replica 0. Replica 0 runs *become leader* with `epoch_start := 0`, but appends
+    ///    no entry and sends no message. Every other replica runs *follow*, with replica 0 as its
+    ///    leader.
     pub(crate) fn start_first(&mut self) {
         self.replica.leader = Some(FIRST_LEADER);
         if self.me == FIRST_LEADER {
@@ -29,22 +31,26 @@ impl Turn<'_> {
         self.keep(SyncPolicy::BeforeRelease);
     }
 
-    /// Restarts a replica from its durable state, normally as a follower. With `election never`, `anyone` or `best-reachable`, a
-    /// replica that was the leader resumes its epoch instead, because the other replicas may not have detected its crash.
+    /// Restarts a replica from its durable state, normally as a follower. With `election never`,
+    /// `anyone` or `best-reachable`, a replica that was the leader resumes its epoch instead,
+    /// because the other replicas may not have detected its crash.
     ///
     /// # Core rule 1.2: On start, after a crash
-    /// 1. Start as a follower that knows of no leader. Set `exposed := snapshot`, set `commit_position` to the position of the
-    ///    snapshot, and arm `Suspect`.
+    /// 1. Start as a follower that knows of no leader. Set `exposed := snapshot`, set
+    ///    `commit_position` to the position of the snapshot, and arm `Suspect`.
     ///
     /// # Other settings
-    /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`, `truncation high-watermark`, `election appointed`:
-    ///   with any of these settings, a replica that restarts (rule 1.2) first increments `incarnation` and syncs it, so that the
-    ///   leader can discard acknowledgements from before the restart.
-    /// - `election never`, `election anyone`, `election best-reachable`: after a restart (rule 1.2), a replica that was the leader of
-    ///   its epoch becomes leader of that epoch again (rule 2.7). It treats the end of its log as the start of its epoch:
+    /// - `persistence lazy`, `persistence epoch-only`, `ack-means received`,
+    ///   `truncation high-watermark`, `election appointed`: with any of these settings, a replica
+    ///   that restarts (rule 1.2) first increments `incarnation` and syncs it, so that the leader
+    ///   can discard acknowledgements from before the restart.
+    /// - `election never`, `election anyone`, `election best-reachable`: after a restart (rule
+    ///   1.2), a replica that was the leader of its epoch becomes leader of that epoch again (rule
+    ///   2.7). It treats the end of its log as the start of its epoch:
     ///   `epoch_start := last_position`.
-    /// - `truncation high-watermark`: every save also records the commit index (`checkpoint := commit_position`). A restart (rule 1.2)
-    ///   removes all log entries after that index.
+    /// - `truncation high-watermark`: every save also records the commit index
+    ///   (`checkpoint := commit_position`). A restart (rule 1.2) removes all log entries after that
+    ///   index.
     pub(crate) fn start_again(&mut self) {
         if self.policy.may_forget() || self.policy.controller().is_some() {
             self.replica.durable.incarnation += 1;
@@ -54,7 +60,8 @@ impl Turn<'_> {
             self.truncate_to_checkpoint();
         }
         if self.policy.ack_means == AckMeans::Applied {
-            // This replica has acknowledged its entries as applied, so reads must see them again after the restart.
+            // This replica has acknowledged its entries as applied, so reads must see them again
+            // after the restart.
             self.apply_up_to(self.replica.durable.log.last_position());
         }
         match self.policy.election {
@@ -65,7 +72,8 @@ impl Turn<'_> {
                 self.begin_leading(epoch_start, self.replica.members);
                 self.as_leader(|turn| turn.advance_commit_index());
                 if self.policy.ack_timeout == AckTimeout::Expose {
-                    // As in PostgreSQL, a restart makes the writes visible that were still waiting for acknowledgements.
+                    // As in PostgreSQL, a restart makes the writes visible that were still waiting
+                    // for acknowledgements.
                     self.apply_up_to(epoch_start);
                 }
             }
@@ -79,9 +87,10 @@ impl Turn<'_> {
         }
     }
 
-    /// Whether this replica was the leader of its epoch before the crash. A vote for itself is not enough, because it may have lost
-    /// the election, so its log must also end with an entry of that epoch. The cluster's first leader is the exception, since it
-    /// appends no entry when it starts.
+    /// Whether this replica was the leader of its epoch before the crash. A vote for itself is not
+    /// enough, because it may have lost the election, so its log must also end with an entry of
+    /// that epoch. The cluster's first leader is the exception, since it appends no entry when it
+    /// starts.
     fn has_led(&self) -> bool {
         let Durable { epoch, vote, log, .. } = &self.replica.durable;
         let is_first = (*epoch, self.me) == (FIRST_EPOCH, FIRST_LEADER);

@@ -1,16 +1,17 @@
 //! Merges consecutive messages to the same replica into one message.
 //!
-//! A leader sends each entry as soon as it appends it, and a follower answers each message. When a node handles many inputs in one
-//! batch, a message therefore often continues the previous one, and the two can be merged. That is safe because the protocol could
-//! have sent the merged message itself, and the network could have lost the original ones. The model checker explores the messages
-//! without merging them, and the property `messages-copy-the-log` tries the merge.
+//! A leader sends each entry as soon as it appends it, and a follower answers each message. When a
+//! node handles many inputs in one batch, a message therefore often continues the previous one, and
+//! the two can be merged. That is safe because the protocol could have sent the merged message
+//! itself, and the network could have lost the original ones. The model checker explores the
+//! messages without merging them, and the property `messages-copy-the-log` tries the merge.
 
 use crate::{Message, SingleLeader};
 use holdfast_contract::vocabulary::{Command, Key, LogEntry, LogMark, Operation, Outcome, Value};
 
 impl SingleLeader {
-    /// Merges `later` into `earlier`, which is the previous message to the same replica. Returns `later` unchanged if the two
-    /// cannot be merged, or if the result would exceed `room` bytes.
+    /// Merges `later` into `earlier`, which is the previous message to the same replica. Returns
+    /// `later` unchanged if the two cannot be merged, or if the result would exceed `room` bytes.
     #[must_use]
     pub fn coalesce(&self, earlier: &mut Message, later: Message, room: usize) -> Option<Message> {
         match (earlier, later) {
@@ -53,13 +54,16 @@ fn end(previous: LogMark, entries: &[LogEntry]) -> LogMark {
     LogMark { epoch, position: previous.position.plus(entries.len()) }
 }
 
-/// An upper bound on the encoded size of a message without its entries, in bytes. Each number takes up to ten bytes.
+/// An upper bound on the encoded size of a message without its entries, in bytes. Each number takes
+/// up to ten bytes.
 const MESSAGE: usize = 64;
 
-/// An upper bound on the encoded size of an entry without its keys and values, in bytes. Each number takes up to ten bytes.
+/// An upper bound on the encoded size of an entry without its keys and values, in bytes. Each
+/// number takes up to ten bytes.
 const ENTRY: usize = 80;
 
-/// An upper bound on the extra bytes that the encoding adds to each key and each value of a transaction.
+/// An upper bound on the extra bytes that the encoding adds to each key and each value of a
+/// transaction.
 const NAMED: usize = 16;
 
 /// An upper bound on the encoded size of `entries`, in bytes.
@@ -67,8 +71,8 @@ fn bytes(entries: &[LogEntry]) -> usize {
     entries.iter().map(entry_bytes).sum()
 }
 
-/// An upper bound on the encoded size of one entry. For a plain write, the most common entry, the size is exact, because a loose
-/// bound would leave datagrams half empty.
+/// An upper bound on the encoded size of one entry. For a plain write, the most common entry, the
+/// size is exact, because a loose bound would leave datagrams half empty.
 fn entry_bytes(LogEntry { epoch, command }: &LogEntry) -> usize {
     match command {
         Command::Update { client, request, operation: Operation::Write { key, value } } => {

@@ -1,8 +1,10 @@
-//! Implements log replication at a follower. The follower appends entries that continue its log, rejects entries that do not, and
-//! truncates its own entries where they conflict with the leader's.
+//! Implements log replication at a follower. The follower appends entries that continue its log,
+//! rejects entries that do not, and truncates its own entries where they conflict with the
+//! leader's.
 //!
-//! A follower does not assume that its compacted entries are committed. If a leader acknowledges writes without waiting for followers,
-//! it may compact entries that the next leader never receives. The scenario `lost-update-was-compacted` shows this.
+//! A follower does not assume that its compacted entries are committed. If a leader acknowledges
+//! writes without waiting for followers, it may compact entries that the next leader never
+//! receives. The scenario `lost-update-was-compacted` shows this.
 
 use crate::machine::replay::apply_to;
 use crate::machine::turn::Turn;
@@ -11,15 +13,19 @@ use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId};
 
 impl Turn<'_> {
-    /// Handles an `Append` from the leader, and appends its entries if they continue this replica's log.
+    /// Handles an `Append` from the leader, and appends its entries if they continue this replica's
+    /// log.
     ///
     /// # Core rule 3.4: On message `Append`
-    /// 1. *Follow* the sender. If the log does not contain `m.previous`, *reject* the message, and stop.
-    /// 2. Go through `m.entries`, and skip each entry that the log already has at that position with the same epoch. At the first
-    ///    entry that is missing or has another epoch, remove the log's entries from that position on, and append the rest of
-    ///    `m.entries`. Persist if the log has changed.
+    /// 1. *Follow* the sender. If the log does not contain `m.previous`, *reject* the message, and
+    ///    stop.
+    /// 2. Go through `m.entries`, and skip each entry that the log already has at that position
+    ///    with the same epoch. At the first entry that is missing or has another epoch, remove the
+    ///    log's entries from that position on, and append the rest of `m.entries`. Persist if the
+    ///    log has changed.
     /// 3. Let p be the position of `m.previous` plus the number of entries in the message. Set
-    ///    `commit_position := max(commit_position, min(m.commit, p))`, and apply the log to `exposed` up to `commit_position`.
+    ///    `commit_position := max(commit_position, min(m.commit, p))`, and apply the log to
+    ///    `exposed` up to `commit_position`.
     /// 4. Answer `Appended` with the position p.
     pub(crate) fn on_append(
         &mut self,
@@ -33,13 +39,14 @@ impl Turn<'_> {
         let Some(end) = self.append_entries(previous, entries) else {
             return self.ask_for_snapshot(from);
         };
-        // This message proves that the logs match only up to `end`, so entries after it must not be committed here.
+        // This message proves that the logs match only up to `end`, so entries after it must not be
+        // committed here.
         self.commit_up_to(commit.min(end));
         self.confirm_appended(from, epoch, end);
     }
 
-    /// Returns the position after which the entries of an `Append` belong. If they cannot be appended, it sends any answer that is
-    /// due, and returns `None`.
+    /// Returns the position after which the entries of an `Append` belong. If they cannot be
+    /// appended, it sends any answer that is due, and returns `None`.
     fn admit_append(
         &mut self,
         from: ReplicaId,
@@ -51,7 +58,8 @@ impl Turn<'_> {
             return None;
         }
         if self.keeps_no_data() {
-            // A member that stores no data gets no entries, only the epoch and position at which the leader's log ends.
+            // A member that stores no data gets no entries, only the epoch and position at which
+            // the leader's log ends.
             self.acknowledge_as_witness(from, epoch, previous);
             return None;
         }
@@ -72,7 +80,8 @@ impl Turn<'_> {
         if epoch >= self.replica.durable.epoch {
             return self.follow(from, epoch);
         }
-        // The sender is a deposed leader. It usually gets no answer, and learns the epoch from the new leader.
+        // The sender is a deposed leader. It usually gets no answer, and learns the epoch from the
+        // new leader.
         self.depose(from);
         !self.policy.has(Safeguard::StaleEpochsRejected)
             && matches!(self.replica.role, Role::Follower)
@@ -84,8 +93,8 @@ impl Turn<'_> {
         self.expose();
     }
 
-    /// Tells the leader that this replica's log matches the leader's up to `position`. A recovering replica uses `AppendedInDoubt`,
-    /// which does not count as an acknowledgement.
+    /// Tells the leader that this replica's log matches the leader's up to `position`. A recovering
+    /// replica uses `AppendedInDoubt`, which does not count as an acknowledgement.
     pub(crate) fn confirm_appended(&mut self, to: ReplicaId, epoch: Epoch, position: LogPosition) {
         // The message being answered may have committed the entry that ends the recovery.
         self.end_recovery();
@@ -98,19 +107,21 @@ impl Turn<'_> {
         self.send(to, message);
     }
 
-    /// Whether `entries` match the entries that this replica has compacted. The last compacted entry is the *base* of the log.
-    /// Returns `None` if that cannot be determined. Entries that reach the base always pass this check, because they are compared
-    /// with the base later.
+    /// Whether `entries` match the entries that this replica has compacted. The last compacted
+    /// entry is the *base* of the log. Returns `None` if that cannot be determined. Entries that
+    /// reach the base always pass this check, because they are compared with the base later.
     ///
     /// # Rule 5.6: Compare an `Append` with a compacted log, if `m.previous` is before the base
-    /// 1. The entries before the base are gone, so a log id from that range can only be compared with the base. Such a log id
-    ///    *matches* if it is (0, 0) or has the same epoch as the base. It *conflicts* if its epoch is later than that of the
-    ///    base. Otherwise it is *undecided*.
-    /// 2. If the message ends before the base, and the base is not from the sender's epoch, check the message's last log id. If
-    ///    it conflicts, answer `NotAppended` with an empty `resume`, and stop. If it is undecided, answer `NotAppended` with the
-    ///    base's position as `resume`, and stop.
-    /// 3. If `m.previous` conflicts, or the message has an entry of another epoch at the base's position, answer `NotAppended`
-    ///    with an empty `resume`, and stop. Otherwise accept the `Append` (rule 3.4), and skip its entries up to the base.
+    /// 1. The entries before the base are gone, so a log id from that range can only be compared
+    ///    with the base. Such a log id *matches* if it is (0, 0) or has the same epoch as the base.
+    ///    It *conflicts* if its epoch is later than that of the base. Otherwise it is *undecided*.
+    /// 2. If the message ends before the base, and the base is not from the sender's epoch, check
+    ///    the message's last log id. If it conflicts, answer `NotAppended` with an empty `resume`,
+    ///    and stop. If it is undecided, answer `NotAppended` with the base's position as `resume`,
+    ///    and stop.
+    /// 3. If `m.previous` conflicts, or the message has an entry of another epoch at the base's
+    ///    position, answer `NotAppended` with an empty `resume`, and stop. Otherwise accept the
+    ///    `Append` (rule 3.4), and skip its entries up to the base.
     fn agrees_with_compacted(
         &self,
         epoch: Epoch,
@@ -120,7 +131,8 @@ impl Turn<'_> {
         let log = &self.replica.durable.log;
         let is_compared = self.policy.truncation != Truncation::Never
             && self.policy.has(Safeguard::PrefixChecked);
-        // If the last compacted entry (the base) is from this leader's epoch, then all compacted entries are also in the leader's log.
+        // If the last compacted entry (the base) is from this leader's epoch, then all compacted
+        // entries are also in the leader's log.
         if !is_compared || previous.position >= log.base().position || log.base().epoch == epoch {
             return Some(true);
         }
@@ -130,7 +142,8 @@ impl Turn<'_> {
         if reaches_base { Some(true) } else { log.agrees_with(LogMark { epoch, position }) }
     }
 
-    /// The position in this log after which the message's entries belong, or `None` if this log is known not to contain `previous`.
+    /// The position in this log after which the message's entries belong, or `None` if this log is
+    /// known not to contain `previous`.
     fn position_of(&self, previous: LogMark) -> Option<LogPosition> {
         let log = &self.replica.durable.log;
         if !self.policy.has(Safeguard::PrefixChecked) {
@@ -142,21 +155,23 @@ impl Turn<'_> {
         continues.then_some(previous.position)
     }
 
-    /// Appends those of `entries` that the log does not have yet; the first of `entries` belongs after `previous`. Returns the
-    /// position up to which this log then matches the leader's, or `None` if the follower needs a snapshot.
+    /// Appends those of `entries` that the log does not have yet; the first of `entries` belongs
+    /// after `previous`. Returns the position up to which this log then matches the leader's, or
+    /// `None` if the follower needs a snapshot.
     ///
-    /// The log is truncated only at a conflict. Otherwise a delayed, shorter message of the same epoch could remove entries that
-    /// the follower has acknowledged since (Raft, §5.3).
+    /// The log is truncated only at a conflict. Otherwise a delayed, shorter message of the same
+    /// epoch could remove entries that the follower has acknowledged since (Raft, §5.3).
     ///
     /// # Other settings
-    /// - `ack-means received`: when a follower appends entries (rule 3.4), it acknowledges them without waiting for its disk to
-    ///   sync them.
-    /// - `ack-means applied`: a follower applies its whole log to `exposed` before it acknowledges, and again after a restart
-    ///   (rule 1.2).
-    /// - `truncation never`: when a follower appends entries (rule 3.4), it does not compare epochs. It keeps every entry that it
-    ///   has, even one that conflicts with the leader's.
-    /// - `truncation snapshot`: a follower asks for a snapshot instead of truncating conflicting entries (rule 3.4). It also asks
-    ///   for a snapshot when it rejects an `Append` (rule 3.5), unless its log merely ends before `m.previous`.
+    /// - `ack-means received`: when a follower appends entries (rule 3.4), it acknowledges them
+    ///   without waiting for its disk to sync them.
+    /// - `ack-means applied`: a follower applies its whole log to `exposed` before it acknowledges,
+    ///   and again after a restart (rule 1.2).
+    /// - `truncation never`: when a follower appends entries (rule 3.4), it does not compare
+    ///   epochs. It keeps every entry that it has, even one that conflicts with the leader's.
+    /// - `truncation snapshot`: a follower asks for a snapshot instead of truncating conflicting
+    ///   entries (rule 3.4). It also asks for a snapshot when it rejects an `Append` (rule 3.5),
+    ///   unless its log merely ends before `m.previous`.
     fn append_entries(
         &mut self,
         previous: LogPosition,
@@ -195,8 +210,8 @@ impl Turn<'_> {
         Some(position)
     }
 
-    /// Applies as much of a follower's log as the settings allow, and compacts the log if that is due. It never undoes an applied
-    /// entry.
+    /// Applies as much of a follower's log as the settings allow, and compacts the log if that is
+    /// due. It never undoes an applied entry.
     pub(crate) fn expose(&mut self) {
         let last = self.replica.durable.log.last_position();
         let target = match (self.policy.visibility, self.policy.ack_means) {
@@ -207,20 +222,21 @@ impl Turn<'_> {
         self.compact(SyncPolicy::BeforeRelease);
     }
 
-    /// Rejects an `Append` whose `previous` is not in this log, and gives the leader an earlier position at which the logs may
-    /// match.
+    /// Rejects an `Append` whose `previous` is not in this log, and gives the leader an earlier
+    /// position at which the logs may match.
     ///
     /// # Core rule 3.5: *Reject* an `Append`
-    /// 1. Answer `NotAppended`. Set `resume` to the last position before `m.previous` at which this log has an epoch no later
-    ///    than that of `m.previous`. If there is none, `resume` is the position of the base. Raft goes back one entry at a time;
-    ///    this hint lets the leader skip all entries that cannot match.
-    /// 2. If `m.previous` is at the position of the base, the follower cannot go back further. Leave `resume` empty instead,
-    ///    which asks for a snapshot.
+    /// 1. Answer `NotAppended`. Set `resume` to the last position before `m.previous` at which this
+    ///    log has an epoch no later than that of `m.previous`. If there is none, `resume` is the
+    ///    position of the base. Raft goes back one entry at a time; this hint lets the leader skip
+    ///    all entries that cannot match.
+    /// 2. If `m.previous` is at the position of the base, the follower cannot go back further.
+    ///    Leave `resume` empty instead, which asks for a snapshot.
     ///
     /// # Other settings
-    /// - `truncation high-watermark`: a follower that rejects an `Append` (rule 3.5) removes all entries after its commit index, and
-    ///   asks the leader to resend from there (`resume`). It removes nothing if its log is merely too short, and ends before
-    ///   `m.previous`.
+    /// - `truncation high-watermark`: a follower that rejects an `Append` (rule 3.5) removes all
+    ///   entries after its commit index, and asks the leader to resend from there (`resume`). It
+    ///   removes nothing if its log is merely too short, and ends before `m.previous`.
     pub(crate) fn on_mismatch(&mut self, leader: ReplicaId, previous: LogMark) {
         let last = self.replica.durable.log.last_position();
         let is_gap = previous.position > last;
@@ -243,9 +259,9 @@ impl Turn<'_> {
         self.reject_entries(leader, Some(resume));
     }
 
-    /// The last position before `previous` at which this log may match the leader's. Epochs never decrease along a log, so an entry
-    /// with a later epoch than `previous` cannot be in the leader's log before `previous`. This skips whole epochs at once (Kafka,
-    /// KIP-279).
+    /// The last position before `previous` at which this log may match the leader's. Epochs never
+    /// decrease along a log, so an entry with a later epoch than `previous` cannot be in the
+    /// leader's log before `previous`. This skips whole epochs at once (Kafka, KIP-279).
     fn last_plausible_position(&self, previous: LogMark) -> LogPosition {
         let log = &self.replica.durable.log;
         let mut position = log.last_position().min(previous.position.previous());
@@ -262,7 +278,8 @@ impl Turn<'_> {
         self.send(leader, Message::NotAppended { epoch, resume, incarnation });
     }
 
-    /// Removes the entries after `position`. If some of them were already applied, it rebuilds the applied state without them.
+    /// Removes the entries after `position`. If some of them were already applied, it rebuilds the
+    /// applied state without them.
     pub(crate) fn truncate_after(&mut self, position: LogPosition) {
         let replica = &mut *self.replica;
         let position = position.max(replica.durable.log.base().position);

@@ -1,4 +1,5 @@
-//! Implements log replication, which is everything that happens to a write between the client's request and the reply.
+//! Implements log replication, which is everything that happens to a write between the client's
+//! request and the reply.
 
 mod leader;
 mod follower;

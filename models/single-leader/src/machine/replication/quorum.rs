@@ -1,16 +1,18 @@
-//! Computes how much of the log enough replicas have stored. Read index and leases use the same computation to count confirmations.
+//! Computes how much of the log enough replicas have stored. Read index and leases use the same
+//! computation to count confirmations.
 //!
-//! A leader counts its own disk towards a majority in the same way as it counts a follower. So a slow disk at the leader does not delay
-//! a write that enough followers have stored.
+//! A leader counts its own disk towards a majority in the same way as it counts a follower. So a
+//! slow disk at the leader does not delay a write that enough followers have stored.
 
 use crate::machine::turn::Leading;
 use crate::{AckRule, Replica, Safeguard, SingleLeader, Visibility};
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId, ReplicaSet, majority};
 
 impl SingleLeader {
-    /// The greatest `value` that a majority of the members known to `replica` has reached. For example, for the values 5, 3 and 2
-    /// it is 3. During a joint change, a majority of the old members must have reached it too. The replicas in `besides` are
-    /// counted although they are not members.
+    /// The greatest `value` that a majority of the members known to `replica` has reached. For
+    /// example, for the values 5, 3 and 2 it is 3. During a joint change, a majority of the old
+    /// members must have reached it too. The replicas in `besides` are counted although they are
+    /// not members.
     pub(crate) fn reached_by_majority<T: Copy + Default + Ord>(
         &self,
         replica: &Replica,
@@ -26,8 +28,8 @@ impl SingleLeader {
     }
 }
 
-/// The greatest `value` that at least `count` of `replicas` have reached, or the default value if there are fewer than `count`
-/// replicas.
+/// The greatest `value` that at least `count` of `replicas` have reached, or the default value if
+/// there are fewer than `count` replicas.
 pub(crate) fn reached_by<T: Copy + Default + Ord>(
     count: usize,
     replicas: ReplicaSet,
@@ -39,16 +41,18 @@ pub(crate) fn reached_by<T: Copy + Default + Ord>(
 }
 
 impl Leading<'_> {
-    /// The last position that the leader may acknowledge to clients. After a fallback to asynchronous replication, only its own log
-    /// counts.
+    /// The last position that the leader may acknowledge to clients. After a fallback to
+    /// asynchronous replication, only its own log counts.
     ///
-    /// A leader steps down for good once its own removal is committed. So a majority of the remaining members must have that entry
-    /// first. Otherwise they would still need the old leader's vote, and it would refuse them because their logs are shorter.
+    /// A leader steps down for good once its own removal is committed. So a majority of the
+    /// remaining members must have that entry first. Otherwise they would still need the old
+    /// leader's vote, and it would refuse them because their logs are shorter.
     ///
     /// # Other settings
-    /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`: if leaders are elected by a majority, a leader whose own removal is in its
-    ///   log commits an entry (rule 3.7) only once a majority of the remaining members has also stored it. Otherwise those members
-    ///   might be unable to elect its successor.
+    /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`: if leaders are elected by a majority,
+    ///   a leader whose own removal is in its log commits an entry (rule 3.7) only once a majority
+    ///   of the remaining members has also stored it. Otherwise those members might be unable to
+    ///   elect its successor.
     pub(crate) fn acknowledged_position(&self) -> LogPosition {
         let held = if self.leader.degraded { self.held_here() } else { self.held_by_rule() };
         let is_leaving =
@@ -59,14 +63,16 @@ impl Leading<'_> {
     /// The last position that has the acknowledgements that the `ack` setting requires.
     ///
     /// # Other settings
-    /// - `ack async`: the leader commits (rule 3.7) each entry as soon as it is in its own log, without waiting for followers or for
-    ///   its disk.
-    /// - `ack k=N`: the leader commits (rule 3.7) up to the highest position that it and at least N followers have stored.
-    /// - `ack all`: the leader commits (rule 3.7) up to the highest position that every replica in the in-sync set has stored.
-    ///   Initially, that set holds all members.
-    /// - `ack in-sync=N`: every replica in the in-sync set must store an entry, as with `ack all`, and the set must have at least N
-    ///   replicas. While the controller lists fewer than N replicas as in sync, nothing is committed, and the leader refuses updates
-    ///   with `Unavailable` (rule 3.1).
+    /// - `ack async`: the leader commits (rule 3.7) each entry as soon as it is in its own log,
+    ///   without waiting for followers or for its disk.
+    /// - `ack k=N`: the leader commits (rule 3.7) up to the highest position that it and at least N
+    ///   followers have stored.
+    /// - `ack all`: the leader commits (rule 3.7) up to the highest position that every replica in
+    ///   the in-sync set has stored. Initially, that set holds all members.
+    /// - `ack in-sync=N`: every replica in the in-sync set must store an entry, as with `ack all`,
+    ///   and the set must have at least N replicas. While the controller lists fewer than N
+    ///   replicas as in sync, nothing is committed, and the leader refuses updates with
+    ///   `Unavailable` (rule 3.1).
     pub(crate) fn held_by_rule(&self) -> LogPosition {
         match self.policy.ack {
             AckRule::Asynchronous => self.replica.durable.log.last_position(),
@@ -104,7 +110,8 @@ impl Leading<'_> {
         if replica == self.me { self.held_here() } else { self.leader.matched(replica).min(last) }
     }
 
-    /// The position up to which followers may apply the log. The leader sends it as the `commit` of its messages.
+    /// The position up to which followers may apply the log. The leader sends it as the `commit` of
+    /// its messages.
     pub(crate) fn shared_position(&self) -> LogPosition {
         match self.policy.visibility {
             Visibility::Appended | Visibility::Acknowledged => self.replica.commit_position,
@@ -112,7 +119,8 @@ impl Leading<'_> {
         }
     }
 
-    /// The last position that a majority has stored, or 0 until a majority has stored an entry of this leader's epoch.
+    /// The last position that a majority has stored, or 0 until a majority has stored an entry of
+    /// this leader's epoch.
     fn majority_position(&self) -> LogPosition {
         let held = self.held_by_majority();
         if held >= self.leader.epoch_start { held } else { LogPosition::ZERO }

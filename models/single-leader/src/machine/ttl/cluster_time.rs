@@ -7,7 +7,8 @@ use holdfast_contract::protocol::Readings;
 use holdfast_contract::vocabulary::{Clocks, Timestamp};
 
 impl SingleLeader {
-    /// The wall-clock time and the cluster time (the shared clock for TTLs) at `replica`, when its own clock shows `now`.
+    /// The wall-clock time and the cluster time (the shared clock for TTLs) at `replica`, when its
+    /// own clock shows `now`.
     #[must_use]
     pub fn clocks(&self, replica: &Replica, now: Timestamp) -> Clocks {
         self.clocks_at(replica, Readings::new(now, 0))
@@ -33,19 +34,23 @@ impl<L> Turn<'_, L> {
 }
 
 impl Turn<'_> {
-    /// Updates the offset between this replica's clock and the cluster time, the shared clock for TTLs. Leaders write timestamps to the
-    /// log, and a replica sees each one with some delay. So the replica's cluster time is never ahead of the leader's, and no key
-    /// expires early.
+    /// Updates the offset between this replica's clock and the cluster time, the shared clock for
+    /// TTLs. Leaders write timestamps to the log, and a replica sees each one with some delay. So
+    /// the replica's cluster time is never ahead of the leader's, and no key expires early.
     ///
     /// # Rule 5.7: Track the cluster time, after every input and every start
-    /// 1. A leader reads the timestamp from `tip`, and any other replica from `exposed`. The replica remembers which log entry
-    ///    wrote the timestamp. Whenever that entry changes, set `offset := arrival − timestamp`. Here `arrival` is the reading of
-    ///    the monotonic clock when the replica last started, or appended an entry with a timestamp. After installing a snapshot,
-    ///    it is the present reading until the next such entry. A leader keeps `offset` while only `exposed` has a timestamp. So time also counts while the cluster has no leader.
-    /// 2. The replica's cluster time is its monotonic clock minus `offset`. But it is the wall clock while no TTL depends on the
-    ///    offset: if there is no timestamp, or if `exposed` includes the timestamp's entry and has no TTL register.
-    /// 3. Also recompute `offset` in three cases: after a restart, after installing a snapshot from the leader, and after
-    ///    truncating the entry that wrote the timestamp.
+    /// 1. A leader reads the timestamp from `tip`, and any other replica from `exposed`. The
+    ///    replica remembers which log entry wrote the timestamp. Whenever that entry changes, set
+    ///    `offset := arrival − timestamp`. Here `arrival` is the reading of the monotonic clock
+    ///    when the replica last started, or appended an entry with a timestamp. After installing a
+    ///    snapshot, it is the present reading until the next such entry. A leader keeps `offset`
+    ///    while only `exposed` has a timestamp. So time also counts while the cluster has no
+    ///    leader.
+    /// 2. The replica's cluster time is its monotonic clock minus `offset`. But it is the wall
+    ///    clock while no TTL depends on the offset: if there is no timestamp, or if `exposed`
+    ///    includes the timestamp's entry and has no TTL register.
+    /// 3. Also recompute `offset` in three cases: after a restart, after installing a snapshot from
+    ///    the leader, and after truncating the entry that wrote the timestamp.
     pub(crate) fn follow_cluster_time(&mut self) {
         let store = match &self.replica.role {
             Role::Leader(leader) => &leader.tip,

@@ -1,5 +1,6 @@
-//! Finds the last membership change by joint consensus in a log. The theorem `joint-consensus` covers only a single change. So each
-//! change is checked on its own, with the members just before it as the theorem's initial members.
+//! Finds the last membership change by joint consensus in a log. The theorem `joint-consensus`
+//! covers only a single change. So each change is checked on its own, with the members just before
+//! it as the theorem's initial members.
 
 use holdfast_contract::vocabulary::{Command, LogMark, ReplicaSet, is_majority};
 

@@ -1,5 +1,6 @@
-//! Translates the steps of a recovery from lost data (`doubt` in the code) into actions of the theorem `raft-recovery`. It covers
-//! the start and the end of a recovery, and records for each vote which log the candidate had when it asked for that vote.
+//! Translates the steps of a recovery from lost data (`doubt` in the code) into actions of the
+//! theorem `raft-recovery`. It covers the start and the end of a recovery, and records for each
+//! vote which log the candidate had when it asked for that vote.
 
 use holdfast_cluster::Handled;
 use holdfast_contract::protocol::Input;
@@ -89,8 +90,9 @@ impl Things<'_> {
         }
     }
 
-    /// A vote that is sent is for the log in the request. One that a candidate gets is for its present log: here the mapping
-    /// relies on the contract, by which an answer reaches only the start that has asked.
+    /// A vote that is sent is for the log in the request. One that a candidate gets is for its
+    /// present log: here the mapping relies on the contract, by which an answer reaches only the
+    /// start that has asked.
     pub(super) fn show_votes(
         &mut self,
         step: &Handled<'_, SingleLeader>,
@@ -130,7 +132,8 @@ impl Things<'_> {
 }
 
 impl Step<'_, '_> {
-    /// A replica that votes again for the same candidate compares logs again: it may be another candidacy.
+    /// A replica that votes again for the same candidate compares logs again: it may be another
+    /// candidacy.
     pub(super) fn vote_again(&mut self) {
         let (was, is, things) = (self.was.durable, self.is.durable, &mut *self.things);
         let grants = |(_, sent): &(_, Message)| matches!(sent, Message::Vote { granted: true, .. });

@@ -1,8 +1,10 @@
-//! Implements the refinement mapping, which translates each step of the real state machine into actions of a theorem. The theorem's
-//! preconditions (guards) then decide whether these actions are allowed.
+//! Implements the refinement mapping, which translates each step of the real state machine into
+//! actions of a theorem. The theorem's preconditions (guards) then decide whether these actions are
+//! allowed.
 //!
-//! `things` names the entries and replicas of a step. `relations` translates states and messages into the theorem's relations. `registry`
-//! maps the steps and states of in-sync sets, and `lost_disk` maps the steps in which a recovery begins or ends. `required` lists the required
+//! `things` names the entries and replicas of a step. `relations` translates states and messages
+//! into the theorem's relations. `registry` maps the steps and states of in-sync sets, and
+//! `lost_disk` maps the steps in which a recovery begins or ends. `required` lists the required
 //! actions that a step must not omit, and `results` checks the values in replies to clients.
 
 mod change;
@@ -45,8 +47,8 @@ enum Theorem {
 }
 
 impl Theorem {
-    /// The theorems that have to allow a step. A step does not tell whether members change or disks forget elsewhere in its run,
-    /// so one that does neither is a step of both.
+    /// The theorems that have to allow a step. A step does not tell whether members change or disks
+    /// forget elsewhere in its run, so one that does neither is a step of both.
     fn of(step: &Handled<'_, SingleLeader>) -> &'static [Self] {
         let policy = step.protocol;
         if policy.controller().is_some() {
@@ -174,7 +176,8 @@ impl<'a> Machine<'a> {
         }
     }
 
-    /// Such a position names no entry, so no fact could claim it. It would pass for known once the log has grown.
+    /// Such a position names no entry, so no fact could claim it. It would pass for known once the
+    /// log has grown.
     fn counts_beyond_its_log(self) -> bool {
         let followers =
             self.leader().into_iter().flat_map(|it| it.followers.values().map(|it| it.matched));
@@ -314,7 +317,8 @@ impl Step<'_, '_> {
         index
     }
 
-    /// Commits the latest entry beyond `index` that old and new members hold, while the log ends with `last`.
+    /// Commits the latest entry beyond `index` that old and new members hold, while the log ends
+    /// with `last`.
     fn commit_before_the_end(&mut self, last: LogMark, index: Option<LogMark>) -> Option<LogMark> {
         let is = self.is.durable;
         let reached =
@@ -449,7 +453,8 @@ impl Step<'_, '_> {
         known.map(|it| it.round).or(Some(self.was.leader()?.round + 1))
     }
 
-    /// Every reply with a result is that of an entry, or of a read. So is every answer that a leader keeps for duplicates.
+    /// Every reply with a result is that of an entry, or of a read. So is every answer that a
+    /// leader keeps for duplicates.
     fn reply(&mut self) -> Result<(), String> {
         let was = self.was.leader();
         let is_kept = |client, reply| was.is_some_and(|it| it.served.get(client) == Some(reply));

@@ -1,8 +1,9 @@
-//! Translates steps and messages into actions of the theorem `in-sync-set`. It covers the controller, which keeps the registry of
-//! the leader and the in-sync replicas, and the leaders that the controller appoints.
+//! Translates steps and messages into actions of the theorem `in-sync-set`. It covers the
+//! controller, which keeps the registry of the leader and the in-sync replicas, and the leaders
+//! that the controller appoints.
 //!
-//! In the theorem, the controller's registry has a single list of the replicas that may lead. That list corresponds to the in-sync
-//! set together with the eligible leader replicas.
+//! In the theorem, the controller's registry has a single list of the replicas that may lead. That
+//! list corresponds to the in-sync set together with the eligible leader replicas.
 
 use holdfast_cluster::{Handled, Place};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
@@ -53,7 +54,8 @@ fn listed(registry: &Registry) -> ReplicaSet {
     registry.in_sync.union(registry.eligible)
 }
 
-/// The replicas without which `leader` commits nothing. While too few are in sync it commits nothing at all.
+/// The replicas without which `leader` commits nothing. While too few are in sync it commits
+/// nothing at all.
 pub(super) fn awaited(policy: &SingleLeader, leader: &Leader) -> ReplicaSet {
     if is_stopped(policy, leader) { policy.replica_ids().collect() } else { leader.in_sync }
 }
@@ -86,7 +88,8 @@ impl Step<'_, '_> {
         true
     }
 
-    /// A follower gives no vote here. With its first entry of an epoch it has recognised the sender.
+    /// A follower gives no vote here. With its first entry of an epoch it has recognised the
+    /// sender.
     fn recognise(&mut self) {
         let epoch = self.is.durable.epoch;
         let [had, has] = [self.was, self.is].map(|it| it.durable.log.last_mark().epoch == epoch);

@@ -1,5 +1,6 @@
-//! Translates states and messages into the logical relations of the safety theorems. The sender and the receiver of a message use
-//! the same translation, so the receiver may assume only those facts that were checked when the message was sent.
+//! Translates states and messages into the logical relations of the safety theorems. The sender and
+//! the receiver of a message use the same translation, so the receiver may assume only those facts
+//! that were checked when the message was sent.
 
 use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition, ReplicaId};
 use holdfast_prove::refinement::{Side, Thing};
@@ -9,7 +10,8 @@ use super::{Machine, Theorem};
 use crate::{Durable, Leader, Message};
 
 impl Things<'_> {
-    /// Names the things of a machine. Relations over all things of a sort are shown once all are named.
+    /// Names the things of a machine. Relations over all things of a sort are shown once all are
+    /// named.
     pub(super) fn name(&mut self, machine: Machine<'_>) {
         self.epoch(machine.durable.epoch);
         self.epoch(machine.synced.epoch);

@@ -1,5 +1,6 @@
-//! Finds the actions that a replica is required to take on an input (`obliged` in the code), but has not taken in its step. A
-//! replica may omit such an action only if the action's precondition (its guard) is false.
+//! Finds the actions that a replica is required to take on an input (`obliged` in the code), but
+//! has not taken in its step. A replica may omit such an action only if the action's precondition
+//! (its guard) is false.
 
 use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition, Outcome, Refusal, ReplicaId};
@@ -104,7 +105,8 @@ impl Step<'_, '_> {
         self.omit(action, &[epoch, quorum, last]);
     }
 
-    /// A follower takes entries that continue its log, or that come with a snapshot. It acknowledges those that it has.
+    /// A follower takes entries that continue its log, or that come with a snapshot. It
+    /// acknowledges those that it has.
     fn omit_reception(&mut self, epoch: Epoch, is_whole: bool) {
         let Some(heard) = &self.heard else { return };
         let (first, last, is) = (heard.0[0], heard.0[heard.0.len() - 1], self.is.durable);
@@ -193,7 +195,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// A client is answered once its entry is decided. A joint change is answered when it has ended.
+    /// A client is answered once its entry is decided. A joint change is answered when it has
+    /// ended.
     fn omit_answers(&mut self, was: &Leader, is: &Leader) {
         let durable = self.is.durable;
         for update in was.pending.iter().chain(&is.pending) {

@@ -1,5 +1,5 @@
-//! Checks the values in replies to clients. In the theorems, a reply only names an entry. The value that the client must receive is
-//! determined by the log up to that entry.
+//! Checks the values in replies to clients. In the theorems, a reply only names an entry. The value
+//! that the client must receive is determined by the log up to that entry.
 
 use holdfast_cluster::Handled;
 use holdfast_contract::protocol::Input;
@@ -28,8 +28,9 @@ pub(super) fn of_read(is: Machine<'_>, operation: &Operation, reply: &Reply) -> 
     let Durable { log, .. } = is.durable;
     let store = replay(is.durable, reply.token.0.clamp(log.base().position, log.last_position()));
     let (_, outcome) = store.after(operation);
-    // A condition on an absent key also holds if no entry since has written that key. Entries may have been compacted
-    // since the request arrived, so this check cannot see a handler that ignores compacted ones.
+    // A condition on an absent key also holds if no entry since has written that key. Entries may
+    // have been compacted since the request arrived, so this check cannot see a handler that
+    // ignores compacted ones.
     let mut relaxed = operation.clone();
     if let Operation::Transact { unchanged, .. } = &mut relaxed {
         let absent = unchanged.iter_mut().filter(|(key, _)| store.read(key).is_none());
@@ -40,7 +41,8 @@ pub(super) fn of_read(is: Machine<'_>, operation: &Operation, reply: &Reply) -> 
     if is_right { Ok(()) } else { Err(differs(reply, &outcome)) }
 }
 
-/// Whether the entry of the request that has arrived, if there is one, writes what the client has asked for.
+/// Whether the entry of the request that has arrived, if there is one, writes what the client has
+/// asked for.
 pub(super) fn holds_the_request(
     step: &Handled<'_, SingleLeader>,
     is: Machine<'_>,

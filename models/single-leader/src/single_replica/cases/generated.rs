@@ -1,5 +1,5 @@
-//! Builds two kinds of scenarios for checking one replica in isolation. The first kind has generated client requests, and the
-//! second combines a read with every membership change.
+//! Builds two kinds of scenarios for checking one replica in isolation. The first kind has
+//! generated client requests, and the second combines a read with every membership change.
 
 use holdfast_cluster::Tier;
 use holdfast_cluster::requests::{on_data, operations};
@@ -54,7 +54,8 @@ fn reads_during_changes() -> Vec<Case> {
 
 fn with_any_requests() -> Vec<Case> {
     let (three, data) = (nodes(3, 3), || on_data(|it| nodes(3, 3).supports(it)));
-    // How two requests interact does not depend on the size of the cluster, and an only member has the fewest states for each pair.
+    // How two requests interact does not depend on the size of the cluster, and an only member has
+    // the fewest states for each pair.
     let only_member = SingleLeader { persistence: Persistence::BeforeAck, ..nodes(1, 1) };
     let follower =
         Cast::new((three, ME), AssumedHistory::first(&[Write], 0).then(SECOND, 0, &[]), &[]);

@@ -112,7 +112,8 @@ impl Postconditions<'_> {
         demand(is_shown, "apply what the leader has committed")
     }
 
-    /// A rejection has to bring the leader nearer to where the logs agree, and asks for no more than that.
+    /// A rejection has to bring the leader nearer to where the logs agree, and asks for no more
+    /// than that.
     fn rejects(&self, previous: LogMark, resume: Option<LogPosition>) -> Verdict {
         let log = &self.is.durable.log;
         let is_useful = match resume {

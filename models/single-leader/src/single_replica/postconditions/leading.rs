@@ -236,8 +236,8 @@ impl Postconditions<'_> {
             && policy.lag_limit.is_none()
     }
 
-    /// A leader that has committed its whole log begins a change if all new members answer and hold that log. It begins none
-    /// that lacks a majority of such.
+    /// A leader that has committed its whole log begins a change if all new members answer and hold
+    /// that log. It begins none that lacks a majority of such.
     fn changes_members(&self, was: &Leader, members: ReplicaSet) -> Verdict {
         let (last, others) = (self.was.durable.log.last_position(), members.without(self.step.me));
         let is_ready = |id| was.heard.contains(id) && was.matched(id) == last;

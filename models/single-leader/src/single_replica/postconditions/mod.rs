@@ -1,7 +1,7 @@
-//! Defines the postconditions that each step of a replica must satisfy. They add requirements that the
-//! safety theorems do not make. They say which replicas the step must send messages to, what those messages must carry, and which
-//! timers it must arm. Any correct variant of the protocol satisfies them, whereas the test vectors record the exact outputs of
-//! this implementation.
+//! Defines the postconditions that each step of a replica must satisfy. They add requirements that
+//! the safety theorems do not make. They say which replicas the step must send messages to, what
+//! those messages must carry, and which timers it must arm. Any correct variant of the protocol
+//! satisfies them, whereas the test vectors record the exact outputs of this implementation.
 
 mod election;
 mod following;

@@ -1,13 +1,14 @@
-//! Proves that replication with an in-sync set is safe for any number of replicas. Here a controller appoints the leader, as in
-//! Kafka. The theorem calls the controller the *registry*.
+//! Proves that replication with an in-sync set is safe for any number of replicas. Here a
+//! controller appoints the leader, as in Kafka. The theorem calls the controller the *registry*.
 //!
-//! This is Kafka's replication. A leader waits for every replica in the in-sync set, however small that set is. The controller
-//! (registry) appoints a replica from the set as the leader, and accepts changes to the set only from the leader that it appointed
-//! last. The theorem counts eligible leader replicas (KIP-966) as in sync. That is safe because no entry is committed while there
-//! are any eligible replicas.
+//! This is Kafka's replication. A leader waits for every replica in the in-sync set, however small
+//! that set is. The controller (registry) appoints a replica from the set as the leader, and
+//! accepts changes to the set only from the leader that it appointed last. The theorem counts
+//! eligible leader replicas (KIP-966) as in sync. That is safe because no entry is committed while
+//! there are any eligible replicas.
 //!
-//! The controller (registry) is modelled as a separate participant. Each version of its metadata lists the replicas that may become
-//! leader.
+//! The controller (registry) is modelled as a separate participant. Each version of its metadata
+//! lists the replicas that may become leader.
 
 mod statements;
 
@@ -79,7 +80,8 @@ fn start() -> Action {
     })
 }
 
-/// The registry `g` holds the version `new` of the epoch `t`, which lists `q`. Proposals against older versions are void.
+/// The registry `g` holds the version `new` of the epoch `t`, which lists `q`. Proposals against
+/// older versions are void.
 fn published(s: &Logs, g: Replica, new: Version, t: Epoch, q: Quorum) -> Logs {
     Logs {
         holds: s.holds.and(|(other, _)| !other.is(g)).with((g, new)),
@@ -112,7 +114,8 @@ fn registering(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
                 then: published(s, g, new, t, q),
             },
         ),
-        // The leader has restarted, and may have lost entries. The next epoch is given away, to no replica.
+        // The leader has restarted, and may have lost entries. The next epoch is given away, to no
+        // replica.
         action(
             "depose: {0}, the registry, begins {4} without a leader, and lists {3}",
             |(g, old, new, q, u)| Step {

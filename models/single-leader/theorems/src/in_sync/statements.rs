@@ -1,4 +1,5 @@
-//! Defines the invariants that the theorem `in-sync-set` needs in addition to those that all theorems about logs share.
+//! Defines the invariants that the theorem `in-sync-set` needs in addition to those that all
+//! theorems about logs share.
 
 use holdfast_prove::prelude::*;
 

@@ -1,8 +1,9 @@
 //! Proves that changing members by joint consensus is safe for any number of replicas.
 //!
-//! Until the change has ended, elections and commits need a majority of the old members and a majority of the new members. After that,
-//! only the new members count (Ongaro, *Consensus*, 2014, §4.3). Before a leader ends the change, it may replace the set of new members
-//! any number of times. The proof covers one change, starting from the old members.
+//! Until the change has ended, elections and commits need a majority of the old members and a
+//! majority of the new members. After that, only the new members count (Ongaro, *Consensus*, 2014,
+//! §4.3). Before a leader ends the change, it may replace the set of new members any number of
+//! times. The proof covers one change, starting from the old members.
 
 mod statements;
 
@@ -92,7 +93,8 @@ fn start() -> Action {
     })
 }
 
-/// Elections and commits: by the members as of the last entry and, until the change is over, by the old ones.
+/// Elections and commits: by the members as of the last entry and, until the change is over, by the
+/// old ones.
 fn decisions(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     let decides = |q, last| {
         safeguards.demand("incoming-members-count", majority(q, members_at(last)))
@@ -101,7 +103,8 @@ fn decisions(s: &Logs, safeguards: &Safeguards) -> Vec<Action> {
     let count = |m: Members, last| m.is(members_at(last)) | (m.is(old()) & !is_over(last));
     vec![
         action("win: {0} wins the election of {1} with the votes of {2}", |(n, t, q, last)| {
-            // Its voters have left older epochs. What they have not acknowledged there, they never will.
+            // Its voters have left older epochs. What they have not acknowledged there, they never
+            // will.
             let dies = |e| before(epoch(e), t) & !precedes(e, last) & !s.dead(e);
             Step {
                 when: s.is_voted_for((n, t, q, last)) & decides(q, last),

@@ -1,5 +1,5 @@
-//! Defines the statements that the theorem `joint-consensus` adds. They say which set of members has elected a leader, has
-//! committed an entry, or will never acknowledge an entry.
+//! Defines the statements that the theorem `joint-consensus` adds. They say which set of members
+//! has elected a leader, has committed an entry, or will never acknowledge an entry.
 
 use holdfast_prove::prelude::*;
 

@@ -1,5 +1,6 @@
-//! Defines the actions (steps of the abstract protocol) that all theorems share. It also has building blocks for the actions in
-//! which the theorems differ, such as winning an election and committing.
+//! Defines the actions (steps of the abstract protocol) that all theorems share. It also has
+//! building blocks for the actions in which the theorems differ, such as winning an election and
+//! committing.
 
 use holdfast_prove::prelude::*;
 
@@ -118,7 +119,8 @@ impl Logs {
         self.stands(n, t) & self.asked(n, t, last) & all_of(q, |m| self.voted(m, t, n))
     }
 
-    /// The leader of `t` begins with a log that ends with `last`. Older entries that it lacks will never be committed.
+    /// The leader of `t` begins with a log that ends with `last`. Older entries that it lacks will
+    /// never be committed.
     pub(crate) fn beginning(&self, t: Epoch, last: Entry) -> Self {
         Self {
             began: self.began.with((t, last)),
@@ -162,7 +164,8 @@ impl Logs {
         }
     }
 
-    /// The entry is beyond the commit index and of the leader's own epoch, and all of `q` acknowledged it.
+    /// The entry is beyond the commit index and of the leader's own epoch, and all of `q`
+    /// acknowledged it.
     pub(crate) fn may_commit(
         &self,
         (n, t, e, q, last): Commit,

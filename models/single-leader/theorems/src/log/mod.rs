@@ -1,14 +1,17 @@
-//! Defines the abstract protocol that all theorems share. It has a log with snapshots, a leader that writes to its disk in parallel
-//! with its followers, and crashes that lose unsynced entries (Ongaro, *Consensus*, 2014, §3.6, §6.4 and §10.2.1).
+//! Defines the abstract protocol that all theorems share. It has a log with snapshots, a leader
+//! that writes to its disk in parallel with its followers, and crashes that lose unsynced entries
+//! (Ongaro, *Consensus*, 2014, §3.6, §6.4 and §10.2.1).
 //!
-//! A snapshot is modelled as the entries that it replaces. Pre-vote, check-quorum and learners need no actions of their own. They only
-//! prevent a replica from taking steps, or make it move to a later epoch or step down, and the abstract protocol allows both at any time.
+//! A snapshot is modelled as the entries that it replaces. Pre-vote, check-quorum and learners need
+//! no actions of their own. They only prevent a replica from taking steps, or make it move to a
+//! later epoch or step down, and the abstract protocol allows both at any time.
 //!
-//! The first argument of an action is the replica that takes the action. An action's precondition reads only that replica's own
-//! state, and stable facts, which never become false again. A step of the real state machine can therefore be checked by looking
-//! only at the replica that takes it.
+//! The first argument of an action is the replica that takes the action. An action's precondition
+//! reads only that replica's own state, and stable facts, which never become false again. A step of
+//! the real state machine can therefore be checked by looking only at the replica that takes it.
 //!
-//! The theorems about logs share one definition of the state, so that a single mapping from the code's state serves all of them.
+//! The theorems about logs share one definition of the state, so that a single mapping from the
+//! code's state serves all of them.
 
 pub(super) mod actions;
 pub(super) mod statements;
@@ -28,7 +31,8 @@ pub const OWN: &[&str] = &[
 ];
 
 state! {
-    /// What the theorems speak of. A replica's own relations come first; the facts after them stay true.
+    /// What the theorems speak of. A replica's own relations come first; the facts after them stay
+    /// true.
     pub struct Logs {
         /// {replica} has left {epoch}
         left(replica: Replica, epoch: Epoch),

@@ -1,5 +1,5 @@
-//! Defines the statements that all theorems about replicated logs share. They do not mention quorums, because each theorem has its
-//! own kind of quorum.
+//! Defines the statements that all theorems about replicated logs share. They do not mention
+//! quorums, because each theorem has its own kind of quorum.
 
 use holdfast_prove::prelude::*;
 

@@ -1,16 +1,19 @@
-//! Proves that Raft with fixed members stays safe even if any number of disks lose synced data. A replica with such a disk must
-//! neither vote nor acknowledge while it recovers (`doubt` in the code). Its recovery ends once the other replicas have committed a
-//! new entry, without counting the recovering replica. Compare Michael and others, *Recovering Shared Objects Without Stable
+//! Proves that Raft with fixed members stays safe even if any number of disks lose synced data. A
+//! replica with such a disk must neither vote nor acknowledge while it recovers (`doubt` in the
+//! code). Its recovery ends once the other replicas have committed a new entry, without counting
+//! the recovering replica. Compare Michael and others, *Recovering Shared Objects Without Stable
 //! Storage*, 2017.
 //!
-//! The difficulty is that a voter can lose the record of its vote, and then vote for a second candidate in the same epoch. But the
-//! voter can vote again only after its recovery, for which a majority has stored a new entry. The first candidate asked for votes
-//! before that entry existed, so its log lacks the entry. That majority therefore never votes for the first candidate, whose
+//! The difficulty is that a voter can lose the record of its vote, and then vote for a second
+//! candidate in the same epoch. But the voter can vote again only after its recovery, for which a
+//! majority has stored a new entry. The first candidate asked for votes before that entry existed,
+//! so its log lacks the entry. That majority therefore never votes for the first candidate, whose
 //! candidacy is called *doomed*.
 //!
-//! A second vote in one epoch, after a recovery, is therefore harmless, provided that each vote counts only for the candidacy that
-//! asked for it. The contract between a protocol and its node ensures this: between two restarts, a replica starts at most one
-//! election in an epoch, and it never receives the answer to a message that it sent before a restart.
+//! A second vote in one epoch, after a recovery, is therefore harmless, provided that each vote
+//! counts only for the candidacy that asked for it. The contract between a protocol and its node
+//! ensures this: between two restarts, a replica starts at most one election in an epoch, and it
+//! never receives the answer to a message that it sent before a restart.
 
 mod statements;
 
@@ -31,7 +34,8 @@ fixed! {
     is_majority(quorum: Quorum),
     /// The log up to the entry tells of the return with this nonce.
     records(entry: Entry, nonce: Nonce),
-    /// True of every entry and epoch, as in `raft`: the solver unfolds "there is" only where an action assumes this.
+    /// True of every entry and epoch, as in `raft`: the solver unfolds "there is" only where an
+    /// action assumes this.
     examined(entry: Entry),
     contested(epoch: Epoch),
 }

@@ -1,6 +1,6 @@
-//! Defines the statements of the theorem `raft-recovery`. Where a statement of the theorem `raft` says that a replica still has its
-//! votes or entries, the statement here allows two exceptions: the replica is recovering, or the lost vote or entry can no longer
-//! affect the outcome.
+//! Defines the statements of the theorem `raft-recovery`. Where a statement of the theorem `raft`
+//! says that a replica still has its votes or entries, the statement here allows two exceptions:
+//! the replica is recovering, or the lost vote or entry can no longer affect the outcome.
 
 use holdfast_prove::prelude::*;
 

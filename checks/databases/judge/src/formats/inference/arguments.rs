@@ -1,4 +1,5 @@
-//! Finds the key, the value and the reply of an operation, in whichever fields the client logged them.
+//! Finds the key, the value and the reply of an operation, in whichever fields the client logged
+//! them.
 
 use std::rc::Rc;
 
@@ -132,7 +133,8 @@ impl Record {
         Ok(())
     }
 
-    /// Converts a message with an offset into a transaction step, because a log may be read more than once.
+    /// Converts a message with an offset into a transaction step, because a log may be read more
+    /// than once.
     pub(crate) fn take_offset(&mut self) {
         let is_send = match self.function.as_deref() {
             Some("enqueue" | "send") => true,
@@ -244,7 +246,8 @@ impl Record {
         let pair = (self.from.take(), self.to.take());
         let swaps = matches!(function, "cas" | "compare-and-set");
         if asks(function) {
-            // A table has columns for the values before and after a write, and a read fills one of them.
+            // A table has columns for the values before and after a write, and a read fills one of
+            // them.
             let shown = [self.answer.take(), self.value.take(), pair.1, pair.0];
             let mut shown = shown.into_iter().flatten().peekable();
             let first = shown.peek().cloned();

@@ -1,4 +1,5 @@
-//! Reads the name, the arguments and the reply of an operation from forms such as `SET x 1`, `write(x, 1)` and `{"Ok": 1}`.
+//! Reads the name, the arguments and the reply of an operation from forms such as `SET x 1`,
+//! `write(x, 1)` and `{"Ok": 1}`.
 
 use super::records::Record;
 use super::schema::Schema;
@@ -56,7 +57,8 @@ impl Record {
         Err(Unusable::at(self.line, reason))
     }
 
-    /// Reads an operation with its arguments: `SET x 1`, `write(x, 1)`, `write:x:1`, or a statement of SQL.
+    /// Reads an operation with its arguments: `SET x 1`, `write(x, 1)`, `write:x:1`, or a statement
+    /// of SQL.
     fn command(&mut self, name: &str) -> Result<(), Unusable> {
         let call = printed::call(name).filter(|(name, _)| known(name).is_some());
         if let Some((name, arguments)) = call {
@@ -104,7 +106,8 @@ impl Record {
         Ok(())
     }
 
-    /// Reads a reply. A map with an outcome or a value field is unpacked. Any other map is itself the value that was read.
+    /// Reads a reply. A map with an outcome or a value field is unpacked. Any other map is itself
+    /// the value that was read.
     pub(crate) fn answer(&mut self, value: Value, schema: &mut Schema) -> Result<(), Unusable> {
         let names = ["value", "val", "error", "err", "ok", "success", "status"];
         match value {

@@ -1,5 +1,6 @@
-//! Determines the meaning of columns whose names are missing or unknown. The user gives the meaning with `--columns`, or else this
-//! module infers the meaning, provided that only one interpretation is possible.
+//! Determines the meaning of columns whose names are missing or unknown. The user gives the meaning
+//! with `--columns`, or else this module infers the meaning, provided that only one interpretation
+//! is possible.
 
 use crate::formats::syntax::cells::{cell, cells};
 use crate::formats::syntax::times::{clock, is_time, moment};
@@ -12,7 +13,8 @@ use crate::value::Value;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Columns(pub(crate) Vec<Column>);
 
-/// A field with the meaning that the user gave it. A time may also have a unit, as decimal places of a second.
+/// A field with the meaning that the user gave it. A time may also have a unit, as decimal places
+/// of a second.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Column {
     pub(crate) role: Role,

@@ -1,5 +1,5 @@
-//! Detects fields with unknown names that could affect the verdict, for example a field that may hold the key. The user then has to
-//! say what the field means.
+//! Detects fields with unknown names that could affect the verdict, for example a field that may
+//! hold the key. The user then has to say what the field means.
 
 use super::schema::Schema;
 use crate::formats::syntax::times::{clock, moment};
@@ -55,7 +55,8 @@ impl Schema {
         Err(Unusable::whole(reason))
     }
 
-    /// Rejects an unknown field that may name clients, because locks and sessions depend on the client.
+    /// Rejects an unknown field that may name clients, because locks and sessions depend on the
+    /// client.
     pub(crate) fn check_clients(&self, sample: &[(u32, Value)]) -> Result<(), Unusable> {
         if self.has(Role::Client) || self.has(Role::Id) {
             return Ok(());
@@ -78,7 +79,8 @@ impl Schema {
         Ok(())
     }
 
-    /// Rejects a field that may name keys: operations on several keys would seem to contradict each other.
+    /// Rejects a field that may name keys: operations on several keys would seem to contradict each
+    /// other.
     pub(crate) fn check_keys(&self, sample: &[(u32, Value)]) -> Result<(), Unusable> {
         let has = |role| self.has(role);
         if has(Role::Key) || has(Role::Scope) || has(Role::Input) || !has(Role::Function) {
@@ -102,7 +104,8 @@ impl Schema {
         Ok(())
     }
 
-    /// Whether a field without a known name may say that a write depends on what is there, as `nx` of Redis does.
+    /// Whether a field without a known name may say that a write depends on what is there, as `nx`
+    /// of Redis does.
     pub(crate) fn looks_like_condition(&self, name: &Value, value: &Value) -> bool {
         let Some(name) = name.word().filter(|_| matches!(value, Value::Bool(true) | Value::Int(1)))
         else {

@@ -1,4 +1,5 @@
-//! Checks whether the values of a field are plausible for a given meaning. For example, `ok` can be an outcome, but 5 cannot.
+//! Checks whether the values of a field are plausible for a given meaning. For example, `ok` can be
+//! an outcome, but 5 cannot.
 
 use crate::formats::syntax::printed::steps;
 use crate::formats::syntax::times::is_time;
@@ -16,7 +17,8 @@ pub(crate) fn fits(role: Role, candidates: &[Role], values: &[&Value]) -> bool {
             candidates.len() == 1 || some().count() > 0 && some().all(is_known)
         }
         Role::Kind => {
-            // `send` can mark a call or name an operation. In the second case, no entry marks a return.
+            // `send` can mark a call or name an operation. In the second case, no entry marks a
+            // return.
             let ends = |value: &&Value| !value.word().is_some_and(begins) && end(value).is_some();
             let count = |is: &dyn Fn(&&Value) -> bool| some().filter(|value| is(value)).count();
             let begun = count(&|value| value.word().is_some_and(begins));
@@ -43,7 +45,8 @@ pub(crate) fn fits(role: Role, candidates: &[Role], values: &[&Value]) -> bool {
         Role::Status => {
             let is_known =
                 |value: &&Value| matches!(value, Value::Int(0 | 1)) || named_end(value).is_some();
-            // An unknown status is reported as an error in its line, and does not change the field's meaning.
+            // An unknown status is reported as an error in its line, and does not change the
+            // field's meaning.
             !candidates.contains(&Role::Return) || some().all(is_known)
         }
         Role::Failure => some().all(|value| matches!(value, Value::Bool(_) | Value::Int(0 | 1))),

@@ -55,7 +55,8 @@ fn name_client(entry: &mut Value, file: &str) {
 pub enum Relation {
     /// Each file is a separate history.
     Apart,
-    /// The files are client logs of one run: they use the same time format, and their times of day overlap.
+    /// The files are client logs of one run: they use the same time format, and their times of day
+    /// overlap.
     OneRun,
     /// The files share values but have no times of day, so they may or may not belong to one run.
     Unclear,
@@ -66,7 +67,8 @@ pub enum Relation {
 pub fn relation(paths: &[PathBuf], options: &Options) -> Relation {
     let mut histories = Vec::new();
     for path in paths {
-        // Tools such as Jepsen write all clients to one file, so one such file decides the question.
+        // Tools such as Jepsen write all clients to one file, so one such file decides the
+        // question.
         match crate::formats::read_as(path, options) {
             Ok(history) if history.clock != Clock::None && !history.format.contains("EDN") => {
                 histories.push(history);

@@ -1,4 +1,5 @@
-//! Converts single-key operations into transactions, if the same history also has operations on several keys.
+//! Converts single-key operations into transactions, if the same history also has operations on
+//! several keys.
 
 use crate::history::{History, Operation, Outcome};
 use crate::value::Value;

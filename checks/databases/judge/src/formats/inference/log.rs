@@ -1,4 +1,5 @@
-//! Builds a history from the entries of a test client's log, once the meaning of each field is known.
+//! Builds a history from the entries of a test client's log, once the meaning of each field is
+//! known.
 
 use std::rc::Rc;
 
@@ -164,7 +165,8 @@ fn call_of(record: &Record, schema: &Schema) -> Result<Option<i64>, Unusable> {
     Ok(record.call)
 }
 
-/// Guesses whether a write without a value wrote nil or a value that was not logged. An empty table cell counts as no value.
+/// Guesses whether a write without a value wrote nil or a value that was not logged. An empty table
+/// cell counts as no value.
 fn guess_value(record: &mut Record, schema: &mut Schema, format: &str) {
     let is_missing = record.value.as_ref().is_none_or(|it| it.is_nil() && format == "table");
     if is_missing
@@ -270,7 +272,8 @@ fn end(operation: &mut Operation, record: Record, silence: End) {
     };
 }
 
-/// Rejects a transaction's statement in a log without call and return times, where the transaction's bounds are unknown.
+/// Rejects a transaction's statement in a log without call and return times, where the
+/// transaction's bounds are unknown.
 fn refuse_statement(record: &Record, schema: &Schema) -> Result<(), Unusable> {
     if record.transaction.is_nil() {
         return Ok(());

@@ -1,4 +1,5 @@
-//! Turns the entries of a log into a history. It infers what each field means, and which entries belong to the same operation.
+//! Turns the entries of a log into a history. It infers what each field means, and which entries
+//! belong to the same operation.
 
 pub(crate) mod arguments;
 pub(crate) mod calls;

@@ -45,7 +45,8 @@ impl Numbered<'_> {
     }
 }
 
-/// Entries as maps. Vectors have the fields of Jepsen's `history.txt`, or those that the first one or all values name.
+/// Entries as maps. Vectors have the fields of Jepsen's `history.txt`, or those that the first one
+/// or all values name.
 pub(crate) struct Maps<'a> {
     pub(crate) entries: &'a mut dyn Entries,
     /// Vectors that have been read to find their names.
@@ -73,7 +74,8 @@ impl<'a> Maps<'a> {
         Ok(Some((line, if is_nested { shapes::flat(entry) } else { entry })))
     }
 
-    /// The next entry, before flattening. If the first vector is not a header, the columns are inferred from their values.
+    /// The next entry, before flattening. If the first vector is not a header, the columns are
+    /// inferred from their values.
     fn raw(&mut self) -> Result<Option<(u32, Value)>, Unusable> {
         if let Some(entry) = self.ahead.pop_front() {
             return Ok(Some(entry));

@@ -1,5 +1,5 @@
-//! Puts the entries of a client log in order. Normally this is the order of the lines. If the logs of several clients were
-//! concatenated, it is the order of the entries' times.
+//! Puts the entries of a client log in order. Normally this is the order of the lines. If the logs
+//! of several clients were concatenated, it is the order of the entries' times.
 
 use rustc_hash::FxHashMap;
 
@@ -47,8 +47,8 @@ pub(crate) fn by_time(
         );
         return Err(Unusable::at(entry.line, reason));
     }
-    // Jepsen takes the time shortly before it writes the line, so a few entries may have changed places. In joined logs,
-    // each client has its own part.
+    // Jepsen takes the time shortly before it writes the line, so a few entries may have changed
+    // places. In joined logs, each client has its own part.
     let changes = entries.windows(2).filter(|pair| pair[0].process != pair[1].process).count();
     if options.trusts_lines && changes >= last.len() {
         return Ok(false);
@@ -69,8 +69,8 @@ pub(crate) fn check(history: &History, schema: &Schema) -> Result<(), Unusable> 
     schema.unitless_duration().map_or(Ok(()), |name| check_lengths(history, name))
 }
 
-/// Rejects a client whose clock was set back: an operation began and ended before the one in the line before it. If that is so again and
-/// again, the lines are in another order.
+/// Rejects a client whose clock was set back: an operation began and ended before the one in the
+/// line before it. If that is so again and again, the lines are in another order.
 fn check_clocks(history: &History, clock: Clock) -> Result<(), Unusable> {
     let mut last: FxHashMap<&str, &Operation> = FxHashMap::default();
     let mut back: Vec<(&Operation, &Operation)> = Vec::new();
@@ -95,7 +95,8 @@ fn check_clocks(history: &History, clock: Clock) -> Result<(), Unusable> {
     Err(Unusable::at(first.lines.0, reason))
 }
 
-/// Rejects durations that seem to have another unit than the times: a client would have had two operations at once.
+/// Rejects durations that seem to have another unit than the times: a client would have had two
+/// operations at once.
 fn check_lengths(history: &History, name: &str) -> Result<(), Unusable> {
     let mut last: FxHashMap<&str, u64> = FxHashMap::default();
     let wrong = history.operations.iter().find(|operation| {

@@ -5,7 +5,8 @@ use crate::formats::words::operations::asks;
 use crate::history::{Operation, Outcome};
 use crate::value::Value;
 
-/// The outcome of an acknowledged operation. A read or a transaction without a logged reply counts as unknown.
+/// The outcome of an acknowledged operation. A read or a transaction without a logged reply counts
+/// as unknown.
 pub(crate) fn outcome(function: &str, input: &Value, answer: Option<Value>) -> Outcome {
     if asks(function) || function == "txn" {
         return answer.map_or(Outcome::Unknown, |answer| match &answer {
@@ -67,7 +68,8 @@ fn is_loss(answer: &Value) -> bool {
     is_refusal(word) || is_error && end(answer) == Some(End::Unknown)
 }
 
-/// Rewrites operations in terms of those that the checkers know. For example, `create` becomes a compare-and-set from nil.
+/// Rewrites operations in terms of those that the checkers know. For example, `create` becomes a
+/// compare-and-set from nil.
 pub(crate) fn settle(operation: &mut Operation) {
     match &*operation.function {
         "create" => {

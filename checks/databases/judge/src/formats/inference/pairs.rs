@@ -1,4 +1,5 @@
-//! Builds operations from logs that have one entry for the call of an operation and another for its return.
+//! Builds operations from logs that have one entry for the call of an operation and another for its
+//! return.
 
 use std::rc::Rc;
 
@@ -98,8 +99,8 @@ pub(crate) fn pair(entries: Vec<Entry>, format: &'static str) -> Result<History,
     Ok(history)
 }
 
-/// Whether an entry describes a fault: it comes from Jepsen's nemesis or, if clients are `numbered`, from a named process that calls no
-/// known operation.
+/// Whether an entry describes a fault: it comes from Jepsen's nemesis or, if clients are
+/// `numbered`, from a named process that calls no known operation.
 pub(crate) fn is_fault(process: &Value, called: &str, numbered: bool) -> bool {
     let is_name = !process.is_nil() && process.number().is_none();
     let is_unknown = || !called.is_empty() && function(called).is_none();

@@ -1,4 +1,5 @@
-//! Represents one entry of a log, with its fields identified by their meaning instead of their names.
+//! Represents one entry of a log, with its fields identified by their meaning instead of their
+//! names.
 
 use std::rc::Rc;
 
@@ -64,7 +65,8 @@ pub(crate) struct Record {
 }
 
 impl Record {
-    /// The entry's outcome. If it names none, a read with a reply has succeeded, and anything else gets `silence`.
+    /// The entry's outcome. If it names none, a read with a reply has succeeded, and anything else
+    /// gets `silence`.
     pub(crate) fn end_or(&self, silence: End) -> End {
         let mut answers = self.answer.iter().chain(&self.value);
         let is_question = self.function.as_deref().is_some_and(operations::asks);

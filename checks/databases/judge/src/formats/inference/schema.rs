@@ -47,7 +47,8 @@ pub(crate) struct Schema {
     pub(crate) pairs_ids: bool,
     /// Whether outcomes are HTTP status codes, so that 0 means that no response arrived.
     pub(crate) has_codes: bool,
-    /// Whether the log marks successes explicitly, so that an entry without an outcome does not count as one.
+    /// Whether the log marks successes explicitly, so that an entry without an outcome does not
+    /// count as one.
     pub(crate) names_success: bool,
     /// The meanings of words that are not understood.
     pub(crate) meanings: Meanings,
@@ -120,7 +121,8 @@ impl Schema {
         Ok(schema)
     }
 
-    /// Gives a field the meaning of another one, if no entry has both: `key` of one operation, and `keys` of the next.
+    /// Gives a field the meaning of another one, if no entry has both: `key` of one operation, and
+    /// `keys` of the next.
     fn join_names(&mut self, sample: &[(u32, Value)]) {
         let has = |map: &Value, name: &str| map.field(name).is_some_and(|value| !value.is_nil());
         for place in 0..self.fields.len() {
@@ -181,7 +183,8 @@ impl Schema {
         self.fields.iter().any(|field| known.contains(&&*unit(word(&field.name)).0))
     }
 
-    /// Whether a field such as `response` holds the return time. This needs a call time, and no other field that marks the return.
+    /// Whether a field such as `response` holds the return time. This needs a call time, and no
+    /// other field that marks the return.
     fn ends_at(&self, name: &str, values: &[&Value]) -> bool {
         let is_response =
             matches!(&*unit(word(name)).0, "response" | "resp" | "res" | "reply" | "ret");
@@ -243,7 +246,8 @@ impl Schema {
         }
     }
 
-    /// The cached canonical name of an operation. A file's strings are interned, so comparing pointers is enough.
+    /// The cached canonical name of an operation. A file's strings are interned, so comparing
+    /// pointers is enough.
     pub(crate) fn known_function(&self, written: &Value) -> Option<Rc<str>> {
         let Value::Text(written) = written else { return None };
         let known = self.functions.iter().find(|(known, _)| Rc::ptr_eq(known, written));
@@ -275,7 +279,8 @@ impl Schema {
         (known != column).then(|| column.clone())
     }
 
-    /// The outcome of an entry that names none. It is unknown if the log marks successes explicitly.
+    /// The outcome of an entry that names none. It is unknown if the log marks successes
+    /// explicitly.
     pub(crate) const fn silence(&self) -> End {
         if self.names_success { End::Unknown } else { End::Ok }
     }

@@ -1,5 +1,5 @@
-//! Determines how a file records when operations ran, for example with a start time and an end time, or with separate entries for
-//! calls and returns.
+//! Determines how a file records when operations ran, for example with a start time and an end
+//! time, or with separate entries for calls and returns.
 
 use super::schema::{Schema, Shape, word};
 use crate::formats::syntax::times::clock;
@@ -92,7 +92,8 @@ impl Schema {
         ended > 0
     }
 
-    /// The name of the duration field, if it has no unit and the file uses a wall clock. The two often have different units.
+    /// The name of the duration field, if it has no unit and the file uses a wall clock. The two
+    /// often have different units.
     pub(crate) fn unitless_duration(&self) -> Option<&str> {
         let is_wall =
             matches!(self.clock, Clock::Dates { .. } | Clock::Numbers { is_wall: true, .. });

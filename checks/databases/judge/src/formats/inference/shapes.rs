@@ -1,5 +1,5 @@
-//! Extracts log entries that are nested in other values. The entries may be inside a field, grouped by client, keyed by row number, or
-//! stored column by column.
+//! Extracts log entries that are nested in other values. The entries may be inside a field, grouped
+//! by client, keyed by row number, or stored column by column.
 
 use crate::formats::syntax::cells::shown_value;
 use crate::formats::words::fields::{Role, is_field, roles, unit};
@@ -50,7 +50,8 @@ fn split(fields: &[(Value, Value)]) -> Option<Vec<Value>> {
     rows.iter().map(row).collect()
 }
 
-/// `{"client": [1, 2], "op": ["write", "read"]}`, or with an object of numbered cells for each column.
+/// `{"client": [1, 2], "op": ["write", "read"]}`, or with an object of numbered cells for each
+/// column.
 fn columns(fields: &[(Value, Value)]) -> Option<Vec<Value>> {
     let cells = |column: &Value| match column {
         Value::List(cells) => Some(cells.clone()),

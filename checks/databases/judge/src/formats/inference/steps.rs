@@ -1,4 +1,5 @@
-//! Assembles transactions from logs that have one entry for each statement, which is common in tests of SQL stores.
+//! Assembles transactions from logs that have one entry for each statement, which is common in
+//! tests of SQL stores.
 
 use std::rc::Rc;
 
@@ -24,7 +25,8 @@ fn is_frame(function: &str) -> bool {
     matches!(function, "begin" | "commit" | "rollback")
 }
 
-/// Groups statements into transactions, if the history consists of statements. `numbers` has any logged transaction ids.
+/// Groups statements into transactions, if the history consists of statements. `numbers` has any
+/// logged transaction ids.
 pub(crate) fn join_statements(history: &mut History, numbers: Vec<Value>) -> Result<(), Unusable> {
     if !are_statements(&history.operations, &numbers) {
         return Ok(());
@@ -55,7 +57,8 @@ fn first_reads(statements: &[Operation]) -> Vec<(Value, Value)> {
     found.map(|(key, value)| (key.clone().unwrap_or_default(), value.clone())).collect()
 }
 
-/// Whether some operations are statements of transactions: they have numbers, or stand between `begin` and `commit`.
+/// Whether some operations are statements of transactions: they have numbers, or stand between
+/// `begin` and `commit`.
 fn are_statements(operations: &[Operation], numbers: &[Value]) -> bool {
     numbers.iter().any(|number| !number.is_nil())
         || operations.iter().any(|operation| is_frame(&operation.function))

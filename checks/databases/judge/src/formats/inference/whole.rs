@@ -1,5 +1,6 @@
-//! Makes the inferences that need the whole history instead of a single entry. For example, it detects that no read has a reply, and
-//! decides whether an insertion adds an element to a set or writes a row.
+//! Makes the inferences that need the whole history instead of a single entry. For example, it
+//! detects that no read has a reply, and decides whether an insertion adds an element to a set or
+//! writes a row.
 
 use std::rc::Rc;
 
@@ -57,7 +58,8 @@ impl Called {
     }
 }
 
-/// Resolves operation names that depend on the data type. For example, an insertion either adds to a set or writes a row.
+/// Resolves operation names that depend on the data type. For example, an insertion either adds to
+/// a set or writes a row.
 pub(crate) fn name_operations(history: &mut History, schema: &Schema) {
     let called = Called::new(history);
     let has_lists = called.has("lrange");
@@ -121,7 +123,8 @@ fn number_accounts(operation: &mut Operation) {
     }
 }
 
-/// Converts placeholders for a missing key into nil: words such as NOT_FOUND and, if clients delete keys, Go's empty string or 0.
+/// Converts placeholders for a missing key into nil: words such as NOT_FOUND and, if clients delete
+/// keys, Go's empty string or 0.
 pub(crate) fn name_absence(history: &mut History) {
     let deletes = Called::new(history).has("delete");
     let is_empty = |value: &Value| match value {
@@ -157,7 +160,8 @@ fn reverse(operation: &mut Operation) {
     }
 }
 
-/// Takes answers out of rows and lists of one element, if clients write single values. Other lists are refused.
+/// Takes answers out of rows and lists of one element, if clients write single values. Other lists
+/// are refused.
 pub(crate) fn unpack_answers(history: &mut History) -> Result<(), Unusable> {
     let is_single =
         |value: &Value| !matches!(value, Value::List(_) | Value::Set(_) | Value::Map(_));

@@ -1,4 +1,5 @@
-//! Reads lines with fields such as `client=1 op=write key=x value=1`, which may follow any other text.
+//! Reads lines with fields such as `client=1 op=write key=x value=1`, which may follow any other
+//! text.
 
 use crate::formats::Entries;
 use crate::formats::syntax::cells::cell;
@@ -15,7 +16,8 @@ pub(crate) struct Assignments<'t> {
     lines: std::iter::Enumerate<std::str::Lines<'t>>,
     /// The number of other lines, and the first of them.
     others: Option<(usize, u32)>,
-    /// Whether the word before the fields tells if an operation begins or ends: `invoke client=1 op=write`.
+    /// Whether the word before the fields tells if an operation begins or ends:
+    /// `invoke client=1 op=write`.
     has_phases: bool,
 }
 
@@ -79,7 +81,8 @@ fn assignments(line: &str) -> Vec<(Value, Value)> {
     fields
 }
 
-/// Whether a line of a logger is not an operation: its message has no word for one, and no field is about one.
+/// Whether a line of a logger is not an operation: its message has no word for one, and no field is
+/// about one.
 fn is_remark(fields: &[(Value, Value)]) -> bool {
     let is_remark = |(name, value): &(Value, Value)| {
         let is_plain = |word: &String| function(word).is_none() && phase(word).is_none();

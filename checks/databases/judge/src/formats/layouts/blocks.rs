@@ -1,4 +1,5 @@
-//! Reads entries that have one line for each field, as in YAML: `- client: 1`, followed by `op: write` on the next line.
+//! Reads entries that have one line for each field, as in YAML: `- client: 1`, followed by
+//! `op: write` on the next line.
 
 use crate::formats::Entries;
 use crate::formats::syntax::printed;

@@ -1,5 +1,5 @@
-//! Readers that find the entries of a client log in text. The entries may be table rows, YAML-like blocks, `name=value` pairs, printed
-//! structs or sentences.
+//! Readers that find the entries of a client log in text. The entries may be table rows, YAML-like
+//! blocks, `name=value` pairs, printed structs or sentences.
 
 pub(crate) mod assignments;
 pub(crate) mod blocks;

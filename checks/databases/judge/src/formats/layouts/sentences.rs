@@ -1,5 +1,5 @@
-//! Reads operations from the free text of a log, such as `[client-1] INFO invoke put(x, 1)`, `client 1 <- ok` or
-//! `worker-2 END read x=5`.
+//! Reads operations from the free text of a log, such as `[client-1] INFO invoke put(x, 1)`,
+//! `client 1 <- ok` or `worker-2 END read x=5`.
 
 use crate::formats::Entries;
 use crate::formats::syntax::cells::cell;
@@ -21,12 +21,14 @@ pub(crate) struct Sentences<'t> {
 }
 
 impl<'t> Sentences<'t> {
-    /// Creates a reader if at least two, and at least half, of the first lines of `text` are entries.
+    /// Creates a reader if at least two, and at least half, of the first lines of `text` are
+    /// entries.
     pub(crate) fn new(text: &'t str) -> Option<Self> {
         /// The number of lines that are looked at.
         const FIRST: usize = 20;
         let lines = || text.lines().filter(|line| !line.trim().is_empty()).take(FIRST);
-        // An operation followed by unknown text counts too, so that the user gets the more specific error.
+        // An operation followed by unknown text counts too, so that the user gets the more specific
+        // error.
         let found: Vec<Value> =
             lines().filter_map(|line| entry(line).unwrap_or(Some(Value::Nil))).collect();
         let begins = |entry: &Value| {
@@ -92,7 +94,8 @@ impl Entries for Sentences<'_> {
     }
 }
 
-/// Parses the operation in a line, if there is one. The error is unrecognised text after the operation.
+/// Parses the operation in a line, if there is one. The error is unrecognised text after the
+/// operation.
 fn entry(line: &str) -> Result<Option<Value>, String> {
     let words = split(line);
     let mut words = words.as_slice();

@@ -1,5 +1,5 @@
-//! Reads entries that a program printed as objects or structs. The entries may directly follow each other, or each may come after other
-//! text in its line.
+//! Reads entries that a program printed as objects or structs. The entries may directly follow each
+//! other, or each may come after other text in its line.
 
 use crate::formats::Entries;
 use crate::formats::syntax::printed::{Printed, fields};

@@ -26,7 +26,8 @@ pub(crate) struct Table<'t> {
 /// The number of lines among which the header is looked for.
 const TITLES: usize = 20;
 
-/// Creates a CSV reader. If blanks separate the cells, it returns each line as one cell, which is split later.
+/// Creates a CSV reader. If blanks separate the cells, it returns each line as one cell, which is
+/// split later.
 fn reader(text: &[u8], separator: u8) -> csv::Reader<&[u8]> {
     let (separator, quoting) = if separator == b' ' { (0, false) } else { (separator, true) };
     let mut builder = csv::ReaderBuilder::new();
@@ -38,7 +39,8 @@ fn reader(text: &[u8], separator: u8) -> csv::Reader<&[u8]> {
         .from_reader(text)
 }
 
-/// The number of known field names, if `cells` is a header: at least two and at least half must be known, and none may be a number.
+/// The number of known field names, if `cells` is a header: at least two and at least half must be
+/// known, and none may be a number.
 fn names(cells: &[String], columns: &Columns) -> Option<usize> {
     if cells.iter().any(|cell| cell.contains('=')) {
         return None;
@@ -88,7 +90,8 @@ impl<'t> Table<'t> {
         Some(Self { text, rows, separator, header, row, after: lines as u64, mixed })
     }
 
-    /// The line number of the last row. The CSV reader's position is before any preceding empty lines, so these are added.
+    /// The line number of the last row. The CSV reader's position is before any preceding empty
+    /// lines, so these are added.
     fn line(&self) -> u32 {
         let (start, line) = self.row.position().map_or((0, 1), |at| (at.byte(), at.line()));
         let before = self.text[start as usize..].iter().take_while(|byte| b"\r\n".contains(byte));

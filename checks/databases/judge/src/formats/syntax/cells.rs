@@ -1,5 +1,5 @@
-//! Converts the text in a table cell, or a value that a program printed, into the value that it represents. For example, `Some(1)`
-//! becomes 1.
+//! Converts the text in a table cell, or a value that a program printed, into the value that it
+//! represents. For example, `Some(1)` becomes 1.
 
 use super::notation::Reader;
 use crate::value::Value;
@@ -42,14 +42,16 @@ pub(crate) fn cell(text: &str) -> Value {
             return value;
         }
     }
-    // Only pandas and spreadsheets write a whole number in another way. Else `007` and `1.10` are text.
+    // Only pandas and spreadsheets write a whole number in another way. Else `007` and `1.10` are
+    // text.
     match Value::atom(text.strip_suffix(".0").unwrap_or(text)) {
         number @ Value::Int(_) => number,
         _ => Value::text(text),
     }
 }
 
-/// The value that a program printed: `None`, `Some(1)`, `b'1'`, `{b'1', b'2'}`. Other text stays as it is.
+/// The value that a program printed: `None`, `Some(1)`, `b'1'`, `{b'1', b'2'}`. Other text stays as
+/// it is.
 pub(crate) fn printed(text: &str) -> Option<Value> {
     if !text.starts_with(['N', '(', '<', 's', '[', 'b', 'S', '{']) {
         return None;

@@ -48,8 +48,8 @@ fn offset(zone: &str) -> Option<i64> {
     Some(sign * (hours * 60 + minutes))
 }
 
-/// The days since 1970 of `2026-01-05`, `2026/01/05` or `05.01.2026`. With the month or the day first, slashes would
-/// have two meanings.
+/// The days since 1970 of `2026-01-05`, `2026/01/05` or `05.01.2026`. With the month or the day
+/// first, slashes would have two meanings.
 fn days(text: &str) -> Option<i64> {
     let mut parts = text.split(['-', '/', '.']).map(|part| part.parse::<i64>().ok());
     let (first, month, last) = (parts.next()??, parts.next()??, parts.next()??);

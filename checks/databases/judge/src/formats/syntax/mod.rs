@@ -1,4 +1,5 @@
-//! Parsers for values in text: JSON and EDN, the debug output of programming languages, times, and SQL.
+//! Parsers for values in text: JSON and EDN, the debug output of programming languages, times, and
+//! SQL.
 
 pub(crate) mod atoms;
 pub(crate) mod cells;

@@ -1,4 +1,5 @@
-//! One parser for both EDN and JSON. A single parser is enough because histories use only a few forms, which both notations have.
+//! One parser for both EDN and JSON. A single parser is enough because histories use only a few
+//! forms, which both notations have.
 
 use std::rc::Rc;
 
@@ -22,7 +23,8 @@ pub(crate) struct Reader<'t> {
     /// The size of the last map: the next one is likely to have as many fields.
     fields: usize,
     known: FxHashMap<&'t str, Rc<str>>,
-    /// The last texts by their length and letters at both ends: names of fields are found here, without a hash.
+    /// The last texts by their length and letters at both ends: names of fields are found here,
+    /// without a hash.
     recent: Vec<Option<(&'t str, Rc<str>)>>,
 }
 
@@ -198,7 +200,8 @@ impl<'t> Reader<'t> {
         Ok(elements)
     }
 
-    /// Whether the bracket `close` comes next, which is then consumed. Nothing at the end of the text.
+    /// Whether the bracket `close` comes next, which is then consumed. Nothing at the end of the
+    /// text.
     #[inline]
     fn closes(&mut self, close: u8) -> Option<bool> {
         self.skip_blanks();

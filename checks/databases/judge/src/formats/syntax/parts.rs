@@ -1,11 +1,13 @@
-//! Splits a line of free text into its words, and finds the time, the client, and whether the line begins or ends an operation.
+//! Splits a line of free text into its words, and finds the time, the client, and whether the line
+//! begins or ends an operation.
 
 use super::cells::cell;
 use super::times::is_time;
 use crate::formats::words::operations::phase;
 use crate::value::Value;
 
-/// The words of a line. Brackets and quotes keep words together, and what follows a bracket is a word of its own.
+/// The words of a line. Brackets and quotes keep words together, and what follows a bracket is a
+/// word of its own.
 pub(crate) fn split(line: &str) -> Vec<&str> {
     let mut words = Vec::new();
     let (mut start, mut depth, mut quote) = (0, 0_u32, None);

@@ -1,5 +1,6 @@
-//! Values as languages print them: `Op { client: 1, key: "x" }` in Rust, `Op(client=1, key='x')` in Python, `{Client:1 Key:x}`
-//! in Go, `{ client: 1, key: 'x' }` in JavaScript and `Op[client=1, key=x]` in Java.
+//! Values as languages print them: `Op { client: 1, key: "x" }` in Rust, `Op(client=1, key='x')` in
+//! Python, `{Client:1 Key:x}` in Go, `{ client: 1, key: 'x' }` in JavaScript and
+//! `Op[client=1, key=x]` in Java.
 
 use super::cells::cell;
 use crate::formats::words::names::plain;
@@ -186,7 +187,8 @@ impl<'t> Printed<'t> {
         (length > 0).then(|| rest[..length].to_owned())
     }
 
-    /// Whether the fields of a structure are those of Go: without blanks after colons, and without commas.
+    /// Whether the fields of a structure are those of Go: without blanks after colons, and without
+    /// commas.
     fn is_go(&self, start: usize, close: char) -> bool {
         let line = self.text[start..].lines().next().unwrap_or_default();
         let (inner, _) = line.split_once(close).unwrap_or((line, ""));

@@ -27,11 +27,12 @@ pub(crate) fn clock<'v>(values: impl Iterator<Item = &'v Value>) -> Clock {
             None => {}
         }
     }
-    // Nanoseconds since the start of a run also pass through the range of seconds since 1970, but they span decades there.
+    // Nanoseconds since the start of a run also pass through the range of seconds since 1970, but
+    // they span decades there.
     let is_brief = |(unit, _): &(u32, bool)| greatest - least < LONGEST_RUN * 10_i128.pow(*unit);
     let (unit, is_wall) = Some(unit(greatest / BILLION)).filter(is_brief).unwrap_or_default();
-    // Times since 1970 are exact to the nanosecond. Of others, as many digits as fit are kept, so that times up to ten
-    // times as great do, too.
+    // Times since 1970 are exact to the nanosecond. Of others, as many digits as fit are kept, so
+    // that times up to ten times as great do, too.
     let mut digits = if has_fraction { 9 - if is_wall { unit } else { 0 } } else { 0 };
     let fits = |digits| greatest / BILLION * 10_i128.pow(digits) <= i128::from(i64::MAX) / 10;
     while digits > 0 && !is_wall && !fits(digits) {
@@ -83,7 +84,8 @@ pub(crate) fn moment(clock: Clock, value: &Value) -> Result<i64, &'static str> {
     }
 }
 
-/// Converts a duration into units of `clock`. `digits` is its own unit as decimal places of a second, if known.
+/// Converts a duration into units of `clock`. `digits` is its own unit as decimal places of a
+/// second, if known.
 pub(crate) fn length(clock: Clock, value: &Value, digits: Option<u32>) -> Option<i64> {
     let exact = exact(value);
     let digits = if exact.is_some() { Some(0) } else { digits };
@@ -107,7 +109,8 @@ pub(crate) fn length(clock: Clock, value: &Value, digits: Option<u32>) -> Option
     i64::try_from((number + kept - 1).div_euclid(kept)).ok()
 }
 
-/// Whether a duration without a unit seems to be in seconds: it is below 1, while the clock counts milliseconds or a finer unit.
+/// Whether a duration without a unit seems to be in seconds: it is below 1, while the clock counts
+/// milliseconds or a finer unit.
 pub(crate) fn seems_in_seconds(clock: Clock, value: &Value) -> bool {
     let is_fine = matches!(clock, Clock::Numbers { unit: 1.., is_wall: true, .. });
     is_fine && exact(value).is_none() && matches!(written(value), Some(Written::Number(1..BILLION)))
@@ -161,7 +164,8 @@ fn is_second(name: &Value) -> bool {
     })
 }
 
-/// The nanoseconds of a duration with its units: `1.2ms` and `1m3.5s` of Go and Rust, `PT0.005S` of Java.
+/// The nanoseconds of a duration with its units: `1.2ms` and `1m3.5s` of Go and Rust, `PT0.005S` of
+/// Java.
 fn span(text: &str) -> Option<i128> {
     let mut rest = text.strip_prefix("PT").unwrap_or(text).trim();
     let mut total = 0;

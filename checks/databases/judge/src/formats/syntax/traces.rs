@@ -1,6 +1,7 @@
 //! Recognizes Java stack traces, which a client may print between the entries of its log.
 
-/// `text` with empty lines in place of its stack traces, and the numbers of those lines. `None` if it has no trace.
+/// `text` with empty lines in place of its stack traces, and the numbers of those lines. `None` if
+/// it has no trace.
 pub(crate) fn without(text: &str) -> Option<(String, Vec<u32>)> {
     text.lines().find(|line| is_frame(line.trim()))?;
     let (mut rest, mut lines) = (String::new(), Vec::new());
@@ -16,7 +17,8 @@ pub(crate) fn without(text: &str) -> Option<(String, Vec<u32>)> {
     Some((rest, lines))
 }
 
-/// `at java.lang.Thread.run(Thread.java:829)`, or Clojure's `at clojure.core$apply.invoke (core.clj:667)`.
+/// `at java.lang.Thread.run(Thread.java:829)`, or Clojure's
+/// `at clojure.core$apply.invoke (core.clj:667)`.
 fn is_frame(line: &str) -> bool {
     let method = line.strip_prefix("at ").and_then(|rest| rest.split_once('('));
     method.is_some_and(|(method, _)| method.contains('.') && !method.trim().contains(' '))

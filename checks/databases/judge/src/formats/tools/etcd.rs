@@ -1,4 +1,5 @@
-//! Reads the reports of etcd's robustness tests. A report is a folder with the operations and watches of each client.
+//! Reads the reports of etcd's robustness tests. A report is a folder with the operations and
+//! watches of each client.
 
 use std::path::Path;
 

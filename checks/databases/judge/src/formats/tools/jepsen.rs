@@ -1,5 +1,5 @@
-//! Reads Jepsen's text formats: `history.txt`, and its logs, in which entries are mixed with other lines. Jepsen's keywords, such as
-//! `:invoke`, are also accepted without their colons.
+//! Reads Jepsen's text formats: `history.txt`, and its logs, in which entries are mixed with other
+//! lines. Jepsen's keywords, such as `:invoke`, are also accepted without their colons.
 
 use crate::formats::Words;
 use crate::formats::inference::pairs::{Entry, Kind, is_fault, pair};
@@ -24,7 +24,8 @@ pub(crate) fn read(text: &str) -> Result<History, Unusable> {
     let has_keys = is_plain && text.lines().filter_map(split).any(|parts| parts.has_key());
     for (line, text) in (1..).zip(text.lines()) {
         let Some(parts) = split(text) else {
-            // Logs have lines of all kinds. In `history.txt`, only an error or a fault goes on in the next line.
+            // Logs have lines of all kinds. In `history.txt`, only an error or a fault goes on in
+            // the next line.
             let is_told = |last: &Entry| last.error.is_some() || last.process.number().is_none();
             let has_client =
                 text.split_once('\t').is_some_and(|(first, _)| first.parse::<i64>().is_ok());

@@ -1,4 +1,5 @@
-//! Reads formats that list transactions without times: those of PolySI, Plume and `IsoVista`, and the sessions of dbcop.
+//! Reads formats that list transactions without times: those of PolySI, Plume and `IsoVista`, and
+//! the sessions of dbcop.
 
 use std::rc::Rc;
 

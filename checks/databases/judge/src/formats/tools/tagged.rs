@@ -1,5 +1,5 @@
-//! Reads the histories of the test tools chaos and TiPocket. Each request and each response is one object, whose data depends on the
-//! test.
+//! Reads the histories of the test tools chaos and TiPocket. Each request and each response is one
+//! object, whose data depends on the test.
 
 use rustc_hash::FxHashMap;
 

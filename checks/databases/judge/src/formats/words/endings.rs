@@ -48,7 +48,8 @@ fn bare(word: &str) -> &str {
     rest.map_or(word, |(_, rest)| rest)
 }
 
-/// The outcome that a value names, also behind the name of its type: `STATUS_OK`, `Status.FAILED`, `PutOk`.
+/// The outcome that a value names, also behind the name of its type: `STATUS_OK`, `Status.FAILED`,
+/// `PutOk`.
 pub(crate) fn named_end(value: &Value) -> Option<End> {
     match value.word() {
         Some("Y" | "y" | "T" | "t") => return Some(End::Ok),

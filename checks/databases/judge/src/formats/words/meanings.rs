@@ -1,5 +1,6 @@
-//! Handles words in a log that the parser does not know, such as an unfamiliar error. It tracks the guessed meaning of each word, the
-//! plausible alternatives, and the meanings that the user gives with `--means`.
+//! Handles words in a log that the parser does not know, such as an unfamiliar error. It tracks the
+//! guessed meaning of each word, the plausible alternatives, and the meanings that the user gives
+//! with `--means`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -85,7 +86,8 @@ pub(crate) struct Meanings {
 }
 
 impl Meanings {
-    /// The limit on distinct guessed words. Errors that contain a number or a time can all be different.
+    /// The limit on distinct guessed words. Errors that contain a number or a time can all be
+    /// different.
     const MOST: usize = 16;
 
     /// The meaning that the user gave to `text` with `--means`.

@@ -50,7 +50,8 @@ pub(crate) fn function(name: &str) -> Option<&'static str> {
     })
 }
 
-/// The canonical name of an operation on a counter, queue, lock or another object, or around a transaction.
+/// The canonical name of an operation on a counter, queue, lock or another object, or around a
+/// transaction.
 fn object(plain: &str) -> Option<&'static str> {
     Some(match plain {
         "incr" | "incrby" | "deposit" | "addandget" | "incrementandget" | "counteradd" => {
@@ -91,7 +92,8 @@ fn object(plain: &str) -> Option<&'static str> {
     })
 }
 
-/// Classifies a word: `Some(None)` marks a call, `Some(Some(end))` marks a return, and `None` is any other word.
+/// Classifies a word: `Some(None)` marks a call, `Some(Some(end))` marks a return, and `None` is
+/// any other word.
 pub(crate) fn phase(word: &str) -> Option<Option<End>> {
     // `lock_released` does not mark the return of `lock`.
     let ends = [
@@ -121,7 +123,8 @@ pub(crate) fn phase(word: &str) -> Option<Option<End>> {
     (ended.is_some() || begins(word)).then_some(ended)
 }
 
-/// The canonical name of an operation with its beginning, or with its end: `write_start`, `read finished`.
+/// The canonical name of an operation with its beginning, or with its end: `write_start`,
+/// `read finished`.
 pub(crate) fn phrase(text: &str) -> Option<(&'static str, Option<End>)> {
     let words = split(text);
     (1..words.len()).rev().find_map(|cut| {
@@ -148,7 +151,8 @@ pub(crate) fn asks(function: &str) -> bool {
     )
 }
 
-/// The canonical name of an operation: `redis.set`, `KV/Get` and `OP_TYPE_READ` are known by their last word.
+/// The canonical name of an operation: `redis.set`, `KV/Get` and `OP_TYPE_READ` are known by their
+/// last word.
 pub(crate) fn known(name: &str) -> Option<&'static str> {
     let known = function(name);
     if known.is_some() || name.contains([' ', '(']) {

@@ -1,14 +1,15 @@
-//! Lists of the settings that are known not to affect any guarantee. A setting that is neither listed here nor modelled is reported as
-//! not understood.
+//! Lists of the settings that are known not to affect any guarantee. A setting that is neither
+//! listed here nor modelled is reported as not understood.
 //!
 //! The lists have this format:
 //!
 //! - A line like `[product product]` begins the section for those database products.
 //! - A comment names the source of the settings below it.
-//! - Names are in lower case, with dashes in place of dots and underscores. The name of an environment variable begins with `$`.
+//! - Names are in lower case, with dashes in place of dots and underscores. The name of an
+//!   environment variable begins with `$`.
 //! - A `*` at the start or the end of a name matches any text.
-//! - `name=value` means that the setting is harmless only with that value, and `!name=value` that it is harmless with every other
-//!   value.
+//! - `name=value` means that the setting is harmless only with that value, and `!name=value` that
+//!   it is harmless with every other value.
 
 use crate::Product;
 
@@ -43,7 +44,8 @@ impl Product {
     #[must_use]
     pub fn is_harmless(&self, name: &str, value: &str) -> bool {
         if let Some((server, parameter)) = self.passed_to_postgresql(name) {
-            // In synchronous mode, Patroni overwrites these names. Otherwise it ignores them when it promotes a standby.
+            // In synchronous mode, Patroni overwrites these names. Otherwise it ignores them when
+            // it promotes a standby.
             return parameter == "synchronous_standby_names"
                 || server.is_harmless(parameter, value);
         }

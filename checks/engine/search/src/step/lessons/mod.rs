@@ -1,14 +1,17 @@
-//! The search gives a number to each distinct part of a state, such as one replica's state. This module translates those numbers from
-//! one process to another, for checkpoints and for distributed searches.
+//! The search gives a number to each distinct part of a state, such as one replica's state. This
+//! module translates those numbers from one process to another, for checkpoints and for distributed
+//! searches.
 //!
-//! The number of a part depends on which thread met it first, so it differs between runs, and the parts themselves are never
-//! serialized. But in every run of the same model, a state has the same successors in the same order. A *lesson* uses this fact. It
-//! consists of a state and all its successors, each written as the sender's numbers for its parts.
+//! The number of a part depends on which thread met it first, so it differs between runs, and the
+//! parts themselves are never serialized. But in every run of the same model, a state has the same
+//! successors in the same order. A *lesson* uses this fact. It consists of a state and all its
+//! successors, each written as the sender's numbers for its parts.
 //!
-//! If the receiver of a lesson can already translate the state, it computes the successors itself. It learns the remaining numbers by
-//! comparing its list of successors with the sender's. Both sides know the initial state, and every other number first appears in a
-//! successor of a state whose numbers are known. So lessons can explain all numbers. If the two lists do not match, the sender and the
-//! receiver have different models.
+//! If the receiver of a lesson can already translate the state, it computes the successors itself.
+//! It learns the remaining numbers by comparing its list of successors with the sender's. Both
+//! sides know the initial state, and every other number first appears in a successor of a state
+//! whose numbers are known. So lessons can explain all numbers. If the two lists do not match, the
+//! sender and the receiver have different models.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -118,7 +121,8 @@ impl Learner {
         Ok(learner)
     }
 
-    /// Learns the numbers in `lesson`, and passes its state to `note` with each successor, in this run's numbers.
+    /// Learns the numbers in `lesson`, and passes its state to `note` with each successor, in this
+    /// run's numbers.
     ///
     /// # Errors
     /// If the sender explores another model. Some numbers may have been learned then.

@@ -1,4 +1,5 @@
-//! Tests that the numbers which one run gives to the parts of states can be translated into those of another run.
+//! Tests that the numbers which one run gives to the parts of states can be translated into those
+//! of another run.
 
 use std::collections::{HashSet, VecDeque};
 

@@ -1,7 +1,8 @@
 //! Tries all sequences of episodes, those with the fewest faults first.
 //!
-//! A state is put off unless one of its replicas is new for its history (Lipovetzky and Geffner, *Best-First Width Search*, 2017).
-//! Without that, the search would spend its time on combinations of things that it has already seen.
+//! A state is put off unless one of its replicas is new for its history (Lipovetzky and Geffner,
+//! *Best-First Width Search*, 2017). Without that, the search would spend its time on combinations
+//! of things that it has already seen.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -22,7 +23,8 @@ const MOST_GROUPS: usize = 6;
 
 pub(super) struct Cheapest {
     focus: Focus,
-    /// Whether an episode may end after any round. Otherwise it runs to its end, and each further fault of one kind costs more.
+    /// Whether an episode may end after any round. Otherwise it runs to its end, and each further
+    /// fault of one kind costs more.
     interrupts: bool,
     /// Each state with its cost, until it is expanded.
     saved: Vec<Option<(Saved, usize)>>,

@@ -1,7 +1,9 @@
-//! Takes one *episode*: a request, a timeout, a fault or a late message, followed by the messages that it causes.
+//! Takes one *episode*: a request, a timeout, a fault or a late message, followed by the messages
+//! that it causes.
 //!
-//! These messages are delivered in rounds, within a group of replicas. Most bugs of consensus protocols show in such lock-step runs
-//! (Drăgoi, Enea, Kulahcioglu Ozkan, Majumdar and Niksic, *Testing Consensus Implementations Using Communication Closure*, 2020).
+//! These messages are delivered in rounds, within a group of replicas. Most bugs of consensus
+//! protocols show in such lock-step runs (Drăgoi, Enea, Kulahcioglu Ozkan, Majumdar and Niksic,
+//! *Testing Consensus Implementations Using Communication Closure*, 2020).
 
 use std::mem::take;
 
@@ -105,7 +107,8 @@ impl<'w, 'a> Cursor<'w, 'a> {
         Err(Walk { steps: self.steps.clone(), last: walker.row.clone(), violated, has_panicked })
     }
 
-    /// Takes the first step of an episode. Returns the replica that it concerns, unless it has no effect.
+    /// Takes the first step of an episode. Returns the replica that it concerns, unless it has no
+    /// effect.
     pub(super) fn begin(&mut self, first: Choice) -> UnlessStopped<Option<u8>> {
         self.round.clear();
         if self.is_ignored(first) || !self.step(first)? {
@@ -117,7 +120,8 @@ impl<'w, 'a> Cursor<'w, 'a> {
         Ok(Some(origin))
     }
 
-    /// Whether the choice delivers a message that changes nothing, and that no other message waits behind.
+    /// Whether the choice delivers a message that changes nothing, and that no other message waits
+    /// behind.
     fn is_ignored(&mut self, Choice { offer, by }: Choice) -> bool {
         let By::Replica(me, Some(_)) = by else { return false };
         let (known, node) = (&mut self.walker.known, self.walker.row[usize::from(me)]);
@@ -159,7 +163,8 @@ impl<'w, 'a> Cursor<'w, 'a> {
         }
     }
 
-    /// Leaves the messages out of round `number` that are beyond `reach`. Returns whether any is left.
+    /// Leaves the messages out of round `number` that are beyond `reach`. Returns whether any is
+    /// left.
     pub(super) fn confine(&mut self, reach: Reach, number: usize) -> bool {
         if number > 0 || !reach.is_overheard {
             self.round.retain(|it| {
@@ -204,7 +209,8 @@ impl<'w, 'a> Cursor<'w, 'a> {
         Ok(())
     }
 
-    /// A hash of the replicas and of the clients' history. It ignores the messages in flight and the fault budget.
+    /// A hash of the replicas and of the clients' history. It ignores the messages in flight and
+    /// the fault budget.
     pub(super) fn cell(&mut self) -> u64 {
         let history = self.walker.front().history.into();
         self.nodes().iter().fold(history, |hash, node| mix(hash, (*node).into()))

@@ -1,4 +1,5 @@
-//! Narrows the faults of a scenario for one search. A bug needs only a few of them, and the others multiply the states.
+//! Narrows the faults of a scenario for one search. A bug needs only a few of them, and the others
+//! multiply the states.
 
 use super::super::{By, Choice, Nature, Random};
 use super::episode::{Cursor, Group, mix};

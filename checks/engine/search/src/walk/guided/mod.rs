@@ -21,16 +21,18 @@ const LONGEST_WALK: usize = 100;
 
 /// A way to look for a violation.
 ///
-/// Most strategies work in *episodes*. An episode is a request, a timeout, a fault or a late message, followed by the messages that it
-/// causes. These messages are delivered in rounds.
+/// Most strategies work in *episodes*. An episode is a request, a timeout, a fault or a late
+/// message, followed by the messages that it causes. These messages are delivered in rounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Strategy {
     /// Random walks from the first state.
     Walks,
-    /// Enumerates sequences of whole episodes without crashes, up to a step limit. This finds stale leaders.
+    /// Enumerates sequences of whole episodes without crashes, up to a step limit. This finds stale
+    /// leaders.
     Episodes,
-    /// Enumerates sequences in which two replicas compete, and interrupt each other after any round.
+    /// Enumerates sequences in which two replicas compete, and interrupt each other after any
+    /// round.
     Duels,
     /// Enumerates sequences of episodes with a random subset of the faults.
     Narrowed,
@@ -127,8 +129,8 @@ impl Guide {
         self.strategies.iter_mut().for_each(|(_, search)| *search = None);
     }
 
-    /// Gives the next strategy its turn. Returns the number of its steps, and the walk to a panic or to a violation of a `sought`
-    /// property if it has found one.
+    /// Gives the next strategy its turn. Returns the number of its steps, and the walk to a panic
+    /// or to a violation of a `sought` property if it has found one.
     pub fn turn(&mut self, walker: &mut Walker<'_>, sought: Properties) -> (usize, Option<Walk>) {
         let mut cursor = Cursor::new(walker, sought);
         let found = self.advance(&mut cursor, sought).err();

@@ -1,7 +1,8 @@
 //! Walks by priorities (PCT: Burckhardt, Kothari, Musuvathi and Nagarakatte, 2010).
 //!
-//! Each link and each other step gets a random priority, and the walk always takes the highest one that has an effect. So a link can stay
-//! silent for long, which is unlikely in a uniform walk. At random points, the one that has just been taken becomes the lowest.
+//! Each link and each other step gets a random priority, and the walk always takes the highest one
+//! that has an effect. So a link can stay silent for long, which is unlikely in a uniform walk. At
+//! random points, the one that has just been taken becomes the lowest.
 
 use super::super::{By, Choice, Random};
 use super::episode::{Cursor, UnlessStopped, mix};

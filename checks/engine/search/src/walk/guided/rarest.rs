@@ -1,7 +1,8 @@
 //! Takes random episodes from saved states, like a coverage-guided fuzzer.
 //!
-//! It first draws one of the clients' histories, and then a state with that history. So the few states in which clients have got far
-//! are tried as often as the many in which replicas have only timed out.
+//! It first draws one of the clients' histories, and then a state with that history. So the few
+//! states in which clients have got far are tried as often as the many in which replicas have only
+//! timed out.
 
 use rustc_hash::FxHashMap;
 
@@ -83,7 +84,8 @@ impl Rarest {
         Ok(())
     }
 
-    /// Takes the first step of an episode. Each kind of step is equally likely, and all late messages count as one kind.
+    /// Takes the first step of an episode. Each kind of step is equally likely, and all late
+    /// messages count as one kind.
     fn begin(
         &self,
         cursor: &mut Cursor<'_, '_>,

@@ -1,17 +1,19 @@
-//! Searches for a valid order of the operations in a history of any length, such as the recording of a real run.
+//! Searches for a valid order of the operations in a history of any length, such as the recording
+//! of a real run.
 //!
-//! The search builds the order by placing one operation after another. Each session's operations form a chain that has to be
-//! placed in order, so the search's progress is one position in each chain. It first tries the operation that returned earliest,
-//! which is nearly always the right choice if the store is correct. Three more rules limit the time that is spent on wrong
-//! choices:
+//! The search builds the order by placing one operation after another. Each session's operations
+//! form a chain that has to be placed in order, so the search's progress is one position in each
+//! chain. It first tries the operation that returned earliest, which is nearly always the right
+//! choice if the store is correct. Three more rules limit the time that is spent on wrong choices:
 //!
-//! - The search does not overwrite a value that a remaining operation still has to read, unless a remaining update can write that
-//!   value again.
-//! - If none of the operations that remain to be ordered reads a write's value, that write is placed directly before another write
-//!   that overwrites it. The search need not try any other place for it.
-//! - An operation that got no reply is placed only where it makes a difference. If several such operations have the same effect,
-//!   only one is tried. If two search states have advanced equally far in every session, the search keeps the one that has placed
-//!   fewer unanswered operations.
+//! - The search does not overwrite a value that a remaining operation still has to read, unless a
+//!   remaining update can write that value again.
+//! - If none of the operations that remain to be ordered reads a write's value, that write is
+//!   placed directly before another write that overwrites it. The search need not try any other
+//!   place for it.
+//! - An operation that got no reply is placed only where it makes a difference. If several such
+//!   operations have the same effect, only one is tried. If two search states have advanced equally
+//!   far in every session, the search keeps the one that has placed fewer unanswered operations.
 
 mod plan;
 
@@ -153,8 +155,8 @@ impl<'h> Plan<'_, 'h> {
         fact.on(situation.progress.contents[fact.register]).is_some()
     }
 
-    /// The updates worth placing next: the one that returned first comes last, and unanswered ones come
-    /// before all others.
+    /// The updates worth placing next: the one that returned first comes last, and unanswered ones
+    /// come before all others.
     fn candidates(&self, situation: &Situation<'h>, horizons: &[Phase]) -> Vec<usize> {
         let facts = self.facts;
         let is_open = |index: &usize| {

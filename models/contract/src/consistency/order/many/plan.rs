@@ -1,5 +1,5 @@
-//! Precomputes what the search for an order of operations needs in long histories: each session's sequence of operations, and which
-//! operations have to read which values.
+//! Precomputes what the search for an order of operations needs in long histories: each session's
+//! sequence of operations, and which operations have to read which values.
 
 use std::collections::BTreeMap;
 

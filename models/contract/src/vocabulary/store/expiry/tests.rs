@@ -1,7 +1,8 @@
 use super::*;
 use crate::vocabulary::{ClientId, Command, Epoch, LogEntry, RequestId};
 
-/// A leader that decides at the end of its log, and a replica of a release without deadlines that applies this log.
+/// A leader that decides at the end of its log, and a replica of a release without deadlines that
+/// applies this log.
 #[derive(Default)]
 struct Log {
     store: StateMachine,

@@ -1,7 +1,8 @@
 //! Preserves the updates that a replica has acknowledged while it ran on an old copy of its disk.
 //!
-//! Such a replica has given some ids (dots) to two updates, so it cannot merge its state with those of its peers. It recovers from an
-//! empty state instead. `save` extracts its own updates before that, and `repeat` decides afterwards which of them to make again.
+//! Such a replica has given some ids (dots) to two updates, so it cannot merge its state with those
+//! of its peers. It recovers from an empty state instead. `save` extracts its own updates before
+//! that, and `repeat` decides afterwards which of them to make again.
 
 mod baseline;
 mod reconciled;
@@ -34,12 +35,14 @@ pub struct SavedWrite {
 enum Kind {
     EarlierWrite,
     RecentWrite,
-    /// If the update is from the copy's last boot, `last_request` is its client's last request there.
+    /// If the update is from the copy's last boot, `last_request` is its client's last request
+    /// there.
     Other {
         update: Update,
         last_request: Option<RequestId>,
     },
-    /// A write to a register. Of the replica's own versions, it can replace those up to the number `shared`, and the `later` ones.
+    /// A write to a register. Of the replica's own versions, it can replace those up to the number
+    /// `shared`, and the `later` ones.
     Write {
         origin: Origin,
         shared: u64,

@@ -1,12 +1,13 @@
-//! Decides whether a recovery has made the replicas equal, although some hold different updates under one id.
+//! Decides whether a recovery has made the replicas equal, although some hold different updates
+//! under one id.
 
 use crate::machine::set::Memory;
 use crate::{Convergent, Replica, Told};
 use holdfast_contract::vocabulary::ReplicaId;
 
 impl Convergent {
-    /// Whether `peer`, which has sent this `state`, at most lags behind the `recovered` replica: merging that replica's data would
-    /// leave the peer with exactly that data.
+    /// Whether `peer`, which has sent this `state`, at most lags behind the `recovered` replica:
+    /// merging that replica's data would leave the peer with exactly that data.
     ///
     /// With reused ids, two versions can supersede each other, and each replica then keeps its own.
     #[must_use]

@@ -29,11 +29,13 @@ impl Convergent {
     /// Plans the repetition of the `saved` updates at a replica that has just `recovered`.
     ///
     /// # Rule 6.2: *Repeat* the saved updates, when the recovery ends
-    /// 1. *Look for* each saved update in the recovered state. Skip it if it is present, and set it aside if that is uncertain.
-    /// 2. Execute each missing update as a new request of its client. If the request is refused, for example because the key now has
-    ///    another type, set the update aside.
-    /// 3. A write replaces exactly the versions that it had superseded on the copy. A removal is skipped if the set has an addition
-    ///    that it had not seen. An insertion goes behind the nearest element to its left that was not saved.
+    /// 1. *Look for* each saved update in the recovered state. Skip it if it is present, and set it
+    ///    aside if that is uncertain.
+    /// 2. Execute each missing update as a new request of its client. If the request is refused,
+    ///    for example because the key now has another type, set the update aside.
+    /// 3. A write replaces exactly the versions that it had superseded on the copy. A removal is
+    ///    skipped if the set has an addition that it had not seen. An insertion goes behind the
+    ///    nearest element to its left that was not saved.
     #[must_use]
     pub fn repeat(
         &self,
@@ -77,13 +79,15 @@ impl SavedWrite {
     }
 
     /// # Rule 6.3: *Look for* a saved update
-    /// 1. An update from before the fork is present if its dot is in `delivered`. A write also counts as present if the register
-    ///    keeps only one version, and that version wins over it.
-    /// 2. Otherwise the update is missing if it is unsent, if its dot is not in `delivered`, or if its request is later than its
-    ///    client's entry in `answered`. But an `Add` of unknown amount is uncertain, unless it is from before the fork.
-    /// 3. Any other update may have reached a peer, or share its dot with a lost update. It is present if the key holds its
-    ///    version or element. A removal or an erasure counts as missing, because repeating it does no harm. So does a write that
-    ///    nothing supersedes, or that only versions of the lost disk supersede. All other updates are uncertain.
+    /// 1. An update from before the fork is present if its dot is in `delivered`. A write also
+    ///    counts as present if the register keeps only one version, and that version wins over it.
+    /// 2. Otherwise the update is missing if it is unsent, if its dot is not in `delivered`, or if
+    ///    its request is later than its client's entry in `answered`. But an `Add` of unknown
+    ///    amount is uncertain, unless it is from before the fork.
+    /// 3. Any other update may have reached a peer, or share its dot with a lost update. It is
+    ///    present if the key holds its version or element. A removal or an erasure counts as
+    ///    missing, because repeating it does no harm. So does a write that nothing supersedes, or
+    ///    that only versions of the lost disk supersede. All other updates are uncertain.
     fn presence(&self, rule: RegisterRule, recovered: &Durable) -> Presence {
         let Version { dot, stamp, author, .. } = self.version;
         let last = recovered.answered.get(&author.client).map_or(RequestId(0), |last| last.request);
@@ -132,8 +136,8 @@ impl SavedWrite {
         durable.cells.get(&self.key).cloned().unwrap_or_default()
     }
 
-    /// The request that repeats this update, unless that would change nothing. `current` is the `recovered` state after the earlier
-    /// repetitions. Part of rule 6.2.
+    /// The request that repeats this update, unless that would change nothing. `current` is the
+    /// `recovered` state after the earlier repetitions. Part of rule 6.2.
     #[must_use]
     pub fn repetition(
         &self,

@@ -8,7 +8,8 @@ use super::{Baseline, Kind, Origin, SavedWrite, Update};
 use crate::{Cell, Change, Convergent, Durable, Event, Propagation, Stamp, Sum, Version};
 use holdfast_contract::vocabulary::{Author, Context, Dot, Key, Outcome, ReplicaId, RequestId};
 
-/// Where the history of an old copy has left that of the lost disk, in numbers of the replica's own updates.
+/// Where the history of an old copy has left that of the lost disk, in numbers of the replica's own
+/// updates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Fork {
     earliest: u64,
@@ -17,8 +18,8 @@ pub struct Fork {
 }
 
 impl Fork {
-    /// A fork after at least `earliest` and at most `latest` updates. The copy `is_isolated` if it has exchanged no message with a
-    /// peer since `latest`.
+    /// A fork after at least `earliest` and at most `latest` updates. The copy `is_isolated` if it
+    /// has exchanged no message with a peer since `latest`.
     #[must_use]
     pub const fn new(earliest: u64, latest: u64, is_isolated: bool) -> Self {
         Self { earliest, latest, is_isolated }
@@ -50,13 +51,17 @@ impl Convergent {
     /// The updates of replica `me` on the old copy `durable`, in the order in which to repeat them.
     ///
     /// # Rule 6.1: *Save* the updates of an old copy
-    /// 1. Take the replica's own updates in `events`, and its versions of registers from after the fork. Leave out versions that were
-    ///    overwritten, and elements that were removed again. With `propagation states` there are no events, so take all its versions,
-    ///    elements, erasures and sums from `cells`.
-    /// 2. Record for each update whether it is from before the fork, from after it, or of unknown age. An update from after the fork
-    ///    is *unsent* if the copy has exchanged no message with a peer.
-    /// 3. The amount of an `Add` is the difference from the replica's previous sum, in an earlier event or in the baseline.
-    /// 4. Drop the references of a removal or an erasure to unsent updates, because the lost disk may have used their dots.
+    /// 1. Take the replica's own updates in `events`, and its versions of registers from after the
+    ///    fork. Leave out versions that were overwritten, and elements that were removed again.
+    ///    With `propagation states` there are no events, so take all its versions, elements,
+    ///    erasures and sums from `cells`.
+    /// 2. Record for each update whether it is from before the fork, from after it, or of unknown
+    ///    age. An update from after the fork is *unsent* if the copy has exchanged no message with
+    ///    a peer.
+    /// 3. The amount of an `Add` is the difference from the replica's previous sum, in an earlier
+    ///    event or in the baseline.
+    /// 4. Drop the references of a removal or an erasure to unsent updates, because the lost disk
+    ///    may have used their dots.
     #[must_use]
     pub fn save(
         &self,
@@ -104,7 +109,8 @@ impl Convergent {
     }
 }
 
-/// Events that would have led to the counters, sets and texts in `durable`. A removal from a set leaves nothing to derive it from.
+/// Events that would have led to the counters, sets and texts in `durable`. A removal from a set
+/// leaves nothing to derive it from.
 fn implied_events(
     me: ReplicaId,
     durable: &Durable,

@@ -1,5 +1,6 @@
-//! Repeats the updates of counters, sets and texts that a replica saved before it recovered from an outdated disk. A saved update
-//! refers to the outdated state, so it is translated into an operation on the recovered state.
+//! Repeats the updates of counters, sets and texts that a replica saved before it recovered from an
+//! outdated disk. A saved update refers to the outdated state, so it is translated into an
+//! operation on the recovered state.
 
 use std::collections::BTreeMap;
 
@@ -13,12 +14,14 @@ use super::baseline::Baseline;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(super) enum Update {
     Add(i64),
-    /// An addition of which only the replica's sum afterwards is known, because the event before it was already dropped.
+    /// An addition of which only the replica's sum afterwards is known, because the event before it
+    /// was already dropped.
     Reach(Sum),
     Include(Value),
     /// The removal of these additions of an element.
     Exclude(Value, Vec<Dot>),
-    /// An insertion `offset` elements behind the `anchor`, which is the nearest element to its left that is not saved.
+    /// An insertion `offset` elements behind the `anchor`, which is the nearest element to its left
+    /// that is not saved.
     Insert {
         anchor: Option<Name>,
         offset: u32,
@@ -27,8 +30,8 @@ pub(super) enum Update {
     Erase(Name),
 }
 
-/// The timestamp and the dot of an element of a text. Both are needed to identify it, because the lost disk may have used either one
-/// for another element.
+/// The timestamp and the dot of an element of a text. Both are needed to identify it, because the
+/// lost disk may have used either one for another element.
 type Name = (Stamp, Dot);
 
 const fn name(element: &Element) -> Name {
@@ -74,7 +77,8 @@ impl Update {
         updates
     }
 
-    /// The same update without its references to updates that `is_gone` selects, whose ids may now mean other updates.
+    /// The same update without its references to updates that `is_gone` selects, whose ids may now
+    /// mean other updates.
     pub(super) fn without(mut self, is_gone: impl Fn(Dot) -> bool) -> Option<Self> {
         match &mut self {
             Self::Exclude(_, seen) => seen.retain(|dot| !is_gone(*dot)),

@@ -1,5 +1,5 @@
-//! Maps updates and stored data to the *items* of the convergence theorem. An item is what an update stores at its key, for
-//! example a version of a register.
+//! Maps updates and stored data to the *items* of the convergence theorem. An item is what an
+//! update stores at its key, for example a version of a register.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -118,7 +118,8 @@ impl<'a> Item<'a> {
         }
     }
 
-    /// Whether `request` asks to take it away. The place of a character is not compared: `event` says which one it is.
+    /// Whether `request` asks to take it away. The place of a character is not compared: `event`
+    /// says which one it is.
     pub(super) fn is_meant_by(&self, request: &Request, event: &Event) -> bool {
         let is_meant = match (&self.content, &request.operation) {
             (Content::Version(old), Operation::Write { .. } | Operation::Delete { .. }) => {

@@ -1,5 +1,6 @@
-//! Checks steps that merge a complete state. A merge must give the same result as receiving the state's updates one by one. By
-//! the convergence theorem, that result depends only on the set of updates, and not on their order.
+//! Checks steps that merge a complete state. A merge must give the same result as receiving the
+//! state's updates one by one. By the convergence theorem, that result depends only on the set of
+//! updates, and not on their order.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +11,8 @@ use crate::{Cell, Convergent, Told};
 
 /// Whether `merged` has the right items of two states. `policy` has to merge once.
 ///
-/// Of a slot, the winner stays. Another item stays unless a side has applied its update, or keeps its tombstone, and does not have it.
+/// Of a slot, the winner stays. Another item stays unless a side has applied its update, or keeps
+/// its tombstone, and does not have it.
 pub(crate) fn is_right(
     policy: &Convergent,
     sides: [&Told; 2],

@@ -1,9 +1,11 @@
-//! The refinement mapping: it connects the implementation to the abstract protocol of the convergence theorem. Each step of the
-//! state machine is translated into the theorem's actions, and states and messages into its relations. The theorem then
-//! determines whether those actions are allowed.
+//! The refinement mapping: it connects the implementation to the abstract protocol of the
+//! convergence theorem. Each step of the state machine is translated into the theorem's actions,
+//! and states and messages into its relations. The theorem then determines whether those actions
+//! are allowed.
 //!
-//! `item` translates the data stored at each key, and `things` represents updates, stored data and replies as objects of the theorem.
-//! `merge` checks the merging of complete states separately, because the theorem has no action for it.
+//! `item` translates the data stored at each key, and `things` represents updates, stored data and
+//! replies as objects of the theorem. `merge` checks the merging of complete states separately,
+//! because the theorem has no action for it.
 
 mod item;
 pub(crate) mod merge;
@@ -36,7 +38,8 @@ impl Convergent {
         let was = step.before.disk.synced.as_deref().unwrap_or(&empty);
         let is = step.after.disk.synced.as_deref().ok_or("its disk has lost synced data")?;
         if let Some((_, Message::Recover { nonce: RELAY, told: Some(told) })) = step.message() {
-            // In a ring or a star, a replica that has restarted may relay its state. The theorem has no action for that.
+            // In a ring or a star, a replica that has restarted may relay its state. The theorem
+            // has no action for that.
             return merge::is_right(step.protocol, [&was.told(), told], &is.cells);
         }
         let things =
@@ -146,7 +149,8 @@ impl<'a> Step<'a> {
         self.things.slot(slot.unwrap_or(Slot::register(&event.key)))
     }
 
-    /// The updates that it hears of and does not apply, and those that wait if it `applies` any. The theorem knows no FIFO order.
+    /// The updates that it hears of and does not apply, and those that wait if it `applies` any.
+    /// The theorem knows no FIFO order.
     fn left(&self, applies: bool) -> Vec<&'a Event> {
         let is_judged = self.step.is_obliged && self.step.protocol.delivery != Delivery::Fifo;
         let heard =

@@ -1,6 +1,6 @@
-//! Represents each update, stored item and reply of a step as an abstract object (a `Thing`) of the convergence theorem. This
-//! module also states the fixed relations between these objects, which no action changes. The proof relies on these relations
-//! without checking them.
+//! Represents each update, stored item and reply of a step as an abstract object (a `Thing`) of the
+//! convergence theorem. This module also states the fixed relations between these objects, which no
+//! action changes. The proof relies on these relations without checking them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -132,7 +132,8 @@ impl<'a> Things<'a> {
         }
     }
 
-    /// Adds the fixed relations of all items and names and of the `applied` events, and judges the step.
+    /// Adds the fixed relations of all items and names and of the `applied` events, and judges the
+    /// step.
     pub(super) fn judge(mut self, applied: &[&'a Event]) -> Result<(), String> {
         applied.iter().for_each(|event| self.fix_update(event));
         let Self { mut account, policy, id, me, names, items, reads, .. } = self;

@@ -52,7 +52,8 @@ impl Postconditions<'_> {
         demand(is_told, "report which updates it has")
     }
 
-    /// It sends a receiver updates that bring it forward, and keeps exactly those that one may lack.
+    /// It sends a receiver updates that bring it forward, and keeps exactly those that one may
+    /// lack.
     pub(super) fn repeats(&self, from: ReplicaId, theirs: &Context) -> Verdict {
         let Self { step, policy, was, is } = *self;
         let receivers = policy.neighbours(step.me);

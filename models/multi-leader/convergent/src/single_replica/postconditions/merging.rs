@@ -1,4 +1,5 @@
-//! Postconditions of the steps in which a replica exchanges complete states with its peers, or takes part in a recovery.
+//! Postconditions of the steps in which a replica exchanges complete states with its peers, or
+//! takes part in a recovery.
 
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;

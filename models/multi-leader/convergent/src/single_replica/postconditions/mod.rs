@@ -1,6 +1,7 @@
 //! Postconditions for the single-replica check. That check runs one replica in isolation. The
-//! postconditions cover what the specification requires of each step but the convergence proof leaves out: the outcomes of
-//! requests, the recipients of messages, the exchange of complete states, and recovery.
+//! postconditions cover what the specification requires of each step but the convergence proof
+//! leaves out: the outcomes of requests, the recipients of messages, the exchange of complete
+//! states, and recovery.
 
 mod gossiping;
 mod merging;

@@ -1,5 +1,5 @@
-//! Postconditions of the steps in which a replica handles a client's request, or a request for escrow quota (permission to
-//! decrement a counter).
+//! Postconditions of the steps in which a replica handles a client's request, or a request for
+//! escrow quota (permission to decrement a counter).
 
 use holdfast_cluster::demand;
 use holdfast_contract::vocabulary::{

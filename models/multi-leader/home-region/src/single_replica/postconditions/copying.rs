@@ -1,4 +1,5 @@
-//! Postconditions of the steps in which a region deals with other regions: log replication, relays and recovery.
+//! Postconditions of the steps in which a region deals with other regions: log replication, relays
+//! and recovery.
 
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;

@@ -1,5 +1,6 @@
-//! Postconditions for the single-replica check, which runs one replica in isolation. They check the parts of
-//! each step that the proof leaves out: values, replies, the recipients of messages, and recovery.
+//! Postconditions for the single-replica check, which runs one replica in isolation. They check the
+//! parts of each step that the proof leaves out: values, replies, the recipients of messages, and
+//! recovery.
 
 mod copying;
 mod serving;

@@ -105,7 +105,8 @@ impl Postconditions<'_> {
         self.only_answers(asked, Some(right), "read the version that its session may see")
     }
 
-    /// It takes the key over if it is not the home, decides, and hands the key over if homes follow writers.
+    /// It takes the key over if it is not the home, decides, and hands the key over if homes follow
+    /// writers.
     fn decides(&self, asked: Asked<'_>, key: &Key, record: &Record) -> Verdict {
         let (Self { step, policy, was, is }, Asked { client, request, by, .. }) = (*self, asked);
         let made: Vec<Entry> = is

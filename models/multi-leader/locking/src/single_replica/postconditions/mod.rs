@@ -1,6 +1,7 @@
-//! Defines what must be true after each step in the single-replica check (its postconditions). That check runs
-//! one replica in isolation. The postconditions cover the requirements of the specification that the safety theorem leaves out:
-//! which values are written, which transactions wait, which messages are resent, and the whole of recovery.
+//! Defines what must be true after each step in the single-replica check (its postconditions). That
+//! check runs one replica in isolation. The postconditions cover the requirements of the
+//! specification that the safety theorem leaves out: which values are written, which transactions
+//! wait, which messages are resent, and the whole of recovery.
 
 mod coordinating;
 mod participating;

@@ -95,7 +95,8 @@ impl Postconditions<'_> {
         }
     }
 
-    /// Another's transaction keeps its lock or its place exactly until it is over, or prepared, or refused.
+    /// Another's transaction keeps its lock or its place exactly until it is over, or prepared, or
+    /// refused.
     fn keeps(&self, transaction: Transaction, key: &Key) -> Verdict {
         let is_over = match self.step.input {
             Some(Input::Message { message: Message::Decided { transaction: of, .. }, .. }) => {

@@ -1,4 +1,5 @@
-//! The postconditions for a replica that recovers from a disk that has lost data, and for the replicas that answer it.
+//! The postconditions for a replica that recovers from a disk that has lost data, and for the
+//! replicas that answer it.
 
 use std::collections::BTreeMap;
 
