@@ -161,9 +161,9 @@ pub fn run_in(
 pub fn run(words: impl IntoIterator<Item = OsString>) -> ExitCode {
     let command_line = command::CommandLine::read(words).unwrap_or_else(|error| error.exit());
     // Removes colours if the output is not a terminal.
-    let mut out = anstream::AutoStream::auto(std::io::stdout().lock());
+    let mut out = holdfast_text::UntilClosed(anstream::AutoStream::auto(std::io::stdout().lock()));
     let executed = command_line.execute(&mut out);
-    let flushed = command::unless_hung_up(out.flush().map_err(Into::into));
+    let flushed = out.flush().map_err(Into::into);
     match executed.and_then(|status| flushed.map(|()| status)) {
         Ok(status) => ExitCode::from(status.exit_code()),
         Err(failure) => {

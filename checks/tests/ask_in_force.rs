@@ -373,3 +373,69 @@ fn a_known_bug_in_reads_prevents_only_a_yes_about_reads() {
         assert_eq!((word, text.contains("20418")), (expected, expected == "open"), "{text}");
     }
 }
+
+const KEPT: &str = "--property no-acknowledged-update-is-lost";
+
+#[test]
+fn a_line_that_names_a_primary_rules_out_a_single_server() {
+    let primary = ("primary.conf", "appendonly yes\n");
+    let replica = ("replica.conf", "appendonly yes\nreplicaof cache1.example 6379\n");
+    for files in [[primary, replica], [replica, primary]] {
+        let Answer { word, text, .. } = with_files("redis", &files);
+        assert!(word == "no" && text.contains("; 3 servers; "), "{text}");
+    }
+    let words = ["ask", "redis", "--config=primary.conf", "--config=replica.conf", "--time=3600s"];
+    let answer = ran(command(&words).current_dir(&folder(&[primary, replica])));
+    assert!(answer.out.contains("WAITAOF 1 2 0"), "{}", answer.out);
+    let Answer { text, .. } = with_files("redis", &[("a.conf", "replicaof NO ONE\n")]);
+    assert!(text.contains("a single server"), "{text}");
+    let Answer { text, .. } = with_files("redis --replicas 0", &[replica]);
+    assert!(text.contains("--replicas 0 contradicts replicaof"), "{text}");
+}
+
+#[test]
+fn galera_that_is_turned_off_gets_no_yes() {
+    let question = format!("galera --release 4 --members 3 {SOUND} {KEPT}");
+    for line in
+        ["wsrep_provider=none", "wsrep-provider = NONE", "wsrep_provider=", "wsrep_on=OFF", ""]
+    {
+        let file = format!("[mysqld]\nwsrep_cluster_address=gcomm://a,b,c\n{line}\n");
+        let Answer { text, .. } = with_files(&question, &[("my.cnf", &file)]);
+        assert!(text.contains("--replication on contradicts "), "{line}: {text}");
+    }
+    let main = "[mysqld]\nwsrep_cluster_address=gcomm://a,b,c\n!include provider.cnf\n";
+    let files = [("my.cnf", main), ("provider.cnf", "[mysqld]\nwsrep_provider=/lib/galera.so\n")];
+    assert_eq!(in_folder(&format!("{question} --config my.cnf"), &files).word, "yes");
+    assert_ne!(with_files(&format!("galera wsrep_provider=none {KEPT}"), &[]).word, "yes");
+}
+
+#[test]
+fn a_mounted_file_is_skipped_unless_it_is_passed() {
+    let compose = "services:\n  db:\n    image: redis:7\n    volumes:\n      - ./db.conf:/etc/a\n";
+    let files = [("a/compose.yml", compose), ("a/db.conf", "port 1\n"), ("db.conf", "port 1\n")];
+    for (passed, is_skipped) in [("a/db.conf", false), ("db.conf", true)] {
+        let question = format!("redis --config a/compose.yml --config {passed} --format json");
+        let Answer { text, .. } = in_folder(&question, &files);
+        assert_eq!(text.contains("./db.conf ("), is_skipped, "{text}");
+    }
+}
+
+#[test]
+fn an_unknown_line_withholds_a_no_only_if_it_may_prevent_the_loss() {
+    let question =
+        format!("patroni --release 4 --manual-failover false --members 3 {SOUND} {KEPT}");
+    for (line, is_no) in [
+        ("postgresql:\n    use_pg_rewind: true", true),
+        ("colour: blue  # see the backup page", true),
+        ("sinchronous_mode: true", false),
+        ("hook: /bin/hook", false),
+        ("synchronous_mode: true", false),
+        ("synchronus_mode: true", false),
+        ("colour: ${COLOUR}", false),
+    ] {
+        let file = format!("scope: shop\nbootstrap:\n  {line}\n");
+        let Answer { word, text, .. } = with_files(&question, &[("patroni.yml", &file)]);
+        assert!(word != "yes" && text.contains("ot understood"), "{line}: {text}");
+        assert_eq!(word == "no", is_no, "{line}: {text}");
+    }
+}

@@ -299,3 +299,35 @@ fn a_whole_name_that_selects_other_scenarios_too_says_so() {
     assert!(ran.err.contains("leader-hands-over selects leader-hands-over-"), "{}", ran.err);
     assert!(!check(&["run", "design-asynchronous-write"]).err.contains("selects"));
 }
+
+#[test]
+fn a_closed_pipe_does_not_change_the_exit_code() {
+    let history = tempfile::NamedTempFile::new().expect("a temporary file");
+    let stale = "client,op,value,start,end\na,put,1,1,2\na,put,2,3,4\nb,get,1,5,6\n";
+    std::fs::write(&history, stale).expect("there is room");
+    let history = history.path().to_str().expect("a path in UTF-8");
+    for (words, code) in [
+        (&["ask", "postgresql"][..], 1),
+        (&["judge", history], 1),
+        (&["explain", "majority-elects", "--time", "0s"], 3),
+        (&["list"], 0),
+    ] {
+        let (reader, writer) = std::io::pipe().expect("a pipe");
+        drop(reader);
+        let ran = ran(command(words).stdout(writer));
+        assert_eq!((ran.code, ran.err.as_str()), (code, ""), "{words:?}");
+    }
+}
+
+#[test]
+fn a_filter_needs_no_command_and_a_protocol_has_either_spelling() {
+    let report = check(&["design-asynchronous"]);
+    assert!(report.code == 0 && report.out.contains("3 scenarios"), "{}{}", report.out, report.err);
+    assert!(check(&["lst"]).err.contains("'list'"));
+    for name in ["convergent", "certification", "home-region", "locking"] {
+        let spellings = ['-', '/'].map(|sign| format!("multi-leader{sign}{name}"));
+        let [dash, slash] = spellings.map(|it| check(&["ask", &it, "--help"]));
+        assert!(dash.code == 0 && dash.out == slash.out, "{name}: {}{}", dash.err, slash.err);
+        assert_eq!(check(&["list", &format!("multi-leader/{name}")]).code, 0, "{name}");
+    }
+}

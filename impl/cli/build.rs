@@ -1,6 +1,11 @@
-//! Finds the commit that `--version` prints, either in a git checkout or in a published package.
+//! Records what the program is built from: the commit that `--version` prints, and a fingerprint of
+//! the protocols.
+
+#[path = "src/fingerprint.rs"]
+mod fingerprint;
 
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 /// Cargo writes the commit of a package into this file.
@@ -10,6 +15,13 @@ fn main() {
     let commit = packaged().or_else(checked_out).map(|commit| format!(" ({:.8})", commit.trim()));
     println!("cargo::rustc-env=HOLDFAST_COMMIT={}", commit.unwrap_or_default());
     println!("cargo::rerun-if-changed=build.rs");
+
+    // A published package has no such folders, so every checkout differs from it.
+    let root = Path::new("../..");
+    println!("cargo::rustc-env=HOLDFAST_SOURCES={}", fingerprint::fingerprint(root));
+    for folder in fingerprint::FOLDERS.map(|it| root.join(it)).iter().filter(|it| it.is_dir()) {
+        println!("cargo::rerun-if-changed={}", folder.display());
+    }
 }
 
 fn packaged() -> Option<String> {

@@ -35,10 +35,12 @@ use std::sync::OnceLock;
 
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use holdfast_family::alone::ALONE;
 use holdfast_family::generated::GENERATED;
 
-use crate::catalog::{entries, families, family, is_own, program};
+use crate::catalog::{entries, families, is_own, program};
 use crate::error::Failure;
+use crate::filter::search;
 pub use crate::resources::{Limits, Tiers};
 use crate::verdict::Status;
 
@@ -252,7 +254,7 @@ impl CommandLine {
 }
 
 /// `words` with the command `run`, if they have no command, and begin with one of its flags or with
-/// the name of a family or scenario. Any other word may be a misspelt command.
+/// a filter that selects something. Any other word may be a misspelt command.
 fn with_run(mut words: Vec<OsString>, command: &clap::Command) -> Vec<OsString> {
     let Some(first) = words.get(1).and_then(|word| word.to_str()) else { return words };
     let is_command = |word: &OsString| command.find_subcommand(word).is_some();
@@ -264,12 +266,17 @@ fn with_run(mut words: Vec<OsString>, command: &clap::Command) -> Vec<OsString> 
         }
         None => {
             let families = families();
+            let mut commands = command.get_subcommands().map(clap::Command::get_name);
+            let is_misspelt = commands.any(|name| strsim::damerau_levenshtein(name, first) == 1);
             first == GENERATED
-                || family(&families, first).is_ok()
+                || first.ends_with(ALONE)
                 || entries(&families).any(|it| it.name == first)
+                || !is_misspelt && !first.starts_with('-') && search(&families, Some(first)).is_ok()
         }
     };
-    if !command.is_subcommand_required_set() && !is_command(&words[1]) && is_of_run() {
+    // Clap adds the command `help` only when it parses.
+    let is_command = is_command(&words[1]) || first == "help";
+    if !command.is_subcommand_required_set() && !is_command && is_of_run() {
         words.insert(1, "run".into());
     }
     words
@@ -282,10 +289,4 @@ fn commands_with(command: &mut clap::Command, name: &str) -> Vec<String> {
     let own = has_it.then(|| command.get_bin_name().unwrap_or_default().to_owned());
     let below = command.get_subcommands_mut().flat_map(|below| commands_with(below, name));
     own.into_iter().chain(below).collect()
-}
-
-/// Ignores a closed pipe, as in `check | head`, so that it does not hide the status of the results.
-pub(crate) fn unless_hung_up(written: Result<(), Failure>) -> Result<(), Failure> {
-    written
-        .or_else(|failure| if matches!(failure, Failure::Hangup) { Ok(()) } else { Err(failure) })
 }

@@ -1,14 +1,20 @@
 //! The program `holdfast`, which combines the commands of the model checker `check`, the server
 //! `node` and the client `kv`.
 
+mod fingerprint;
+mod surroundings;
+
 use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::{Command, CommandFactory, FromArgMatches};
+use holdfast_check::catalog::{families, family};
+use holdfast_check::error::WRONG_USAGE;
 use holdfast_check::{command, run_in};
 use holdfast_node::cli::{kv, node};
 
 use holdfast_allocator as _;
+use surroundings::OtherSources;
 
 const PROGRAM: &str = "holdfast";
 
@@ -25,7 +31,7 @@ const EXAMPLES: &str = "Examples:
 
 /// The commands in the order in which newcomers need them. Others join the last group.
 const GROUPS: [(&str, &[&str]); 5] = [
-    ("Check a change", &["check", "run", "simulate", "prove"]),
+    ("Check a change", &["check", "simulate", "prove"]),
     ("Browse a counterexample", &["explore", "explain", "list"]),
     ("Run nodes", &["demo", "node", "kv"]),
     ("Your database, your implementation, your log", &["ask", "reenact", "new", "judge"]),
@@ -34,6 +40,9 @@ const GROUPS: [(&str, &[&str]); 5] = [
 
 fn main() -> ExitCode {
     let words = asked_for_help(std::env::args_os().collect());
+    if is_refused_here(&words) {
+        return ExitCode::from(WRONG_USAGE);
+    }
     match words.get(1).and_then(|word| word.to_str()) {
         Some("node") => node(&words[1..], "holdfast node"),
         Some("demo") => node(&words, PROGRAM),
@@ -45,6 +54,33 @@ fn main() -> ExitCode {
         }
         Some(_) | None => run_in(PROGRAM, whole, words),
     }
+}
+
+/// Warns if a command about the protocols runs among other sources. In a checkout, a command that
+/// gives verdicts is refused: its success would be taken for that of the edited code, and
+/// `--accept` would record the wrong behaviour.
+fn is_refused_here(words: &[OsString]) -> bool {
+    let words = Vec::from_iter(words.iter().skip(1).map(|word| word.to_string_lossy()));
+    let arguments = &words[usize::from(words.first().is_some_and(|it| it == "check"))..];
+    let asks_for_help = ["help", "--help", "-h", "--version", "-V"];
+    if words.is_empty() || arguments.iter().any(|word| asks_for_help.contains(&&**word)) {
+        return false;
+    }
+    let gives_verdicts = match arguments.first().map(|word| &**word) {
+        Some("run" | "prove" | "simulate") => true,
+        Some("explain" | "explore") => false,
+        Some("ask") if arguments.get(1).is_some_and(|it| family(&families(), it).is_ok()) => false,
+        Some(name) if command::CommandLine::command().find_subcommand(name).is_some() => {
+            return false;
+        }
+        Some(_) | None if words[0] == "check" => true,
+        Some(_) | None => return false,
+    };
+    let Some(sources) = OtherSources::nearest() else { return false };
+    let quoted = |it: &str| if it.contains(' ') { format!("'{it}'") } else { it.to_owned() };
+    let arguments = Vec::from_iter(arguments.iter().map(|it| quoted(it))).join(" ");
+    eprintln!("{PROGRAM}: {}", sources.advice(&arguments));
+    gives_verdicts && matches!(sources, OtherSources::Checkout(_))
 }
 
 /// Rewrites `help COMMAND` to `COMMAND --help`.
@@ -89,6 +125,8 @@ fn whole(check: Command) -> Command {
         .after_help(EXAMPLES)
         // They are options of `holdfast check`.
         .mut_args(|option| option.hide(true))
+        // `holdfast check` does the same.
+        .mut_subcommand("run", |run| run.hide(true))
         .args_conflicts_with_subcommands(false)
         .subcommand_required(true)
         .arg_required_else_help(true)

@@ -39,6 +39,7 @@ fn all_commands_are_listed_and_each_has_help_under_its_name() {
             assert!(text.contains(&usage), "{words:?}: {text}");
         }
     }
+    assert!(!names.contains(&"run"), "`check` does the same: {names:?}");
     assert_eq!(said(&[]), help, "without a command");
 }
 
@@ -53,6 +54,37 @@ fn what_it_prints_can_be_typed() {
     let unknown = holdfast(&["nod"]);
     assert_eq!(unknown.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&unknown.stderr).contains("'node'"), "{unknown:?}");
+}
+
+#[test]
+fn it_gives_no_verdict_on_sources_that_it_was_not_built_from() {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("other-sources");
+    for (file, text) in [
+        ("checkout/models/cluster/Cargo.toml", ""),
+        ("checkout/models/cluster/src/lib.rs", "// Edited."),
+        ("package/Cargo.toml", "[dependencies]\nholdfast = \"1\"\n"),
+    ] {
+        let file = folder.join(file);
+        fs::create_dir_all(file.parent().expect("it is in a folder")).expect("the folder is ours");
+        fs::write(file, text).expect("the folder is ours");
+    }
+    let scenario = "asynchronous-failover";
+    for (place, words, code, advice) in [
+        ("checkout", &["check"][..], 2, "run: cargo run --bin check\n"),
+        ("checkout/models", &["check", "--accept"], 2, "run: cargo run --bin check -- --accept\n"),
+        ("checkout", &["prove", "raft"], 2, "run: cargo run --bin check -- prove raft\n"),
+        ("checkout", &["explain", scenario], 0, "run: cargo run --bin check -- explain "),
+        ("package", &["check", scenario], 0, "run: cargo run -- "),
+        ("checkout", &["check", "list", scenario], 0, ""),
+        (env!("CARGO_MANIFEST_DIR"), &["check", scenario], 0, ""),
+    ] {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_holdfast"));
+        let output = command.args(words).current_dir(folder.join(place)).output().expect("built");
+        let said = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.code(), Some(code), "{words:?}: {said}");
+        assert!(said.contains(advice), "{words:?}: {said}");
+        assert_eq!(said.contains("built into it"), !advice.is_empty(), "{words:?}: {said}");
+    }
 }
 
 /// The program starts nodes through its own subcommand `node`.

@@ -8,6 +8,8 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use toml::Spanned;
 
+use crate::names::protocol_name;
+
 /// An error in a configuration file. The node does not start.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ConfigError {
@@ -78,7 +80,8 @@ impl<'a> Source<'a> {
             protocol: Spanned<String>,
         }
 
-        self.parse().map(|Head { protocol }| protocol)
+        let Head { protocol } = self.parse()?;
+        Ok(Spanned::new(protocol.span(), protocol_name(protocol.get_ref()).to_owned()))
     }
 
     /// The content as a `T`.
@@ -86,12 +89,34 @@ impl<'a> Source<'a> {
     /// # Errors
     /// If the text is not valid TOML, or does not have the structure of `T`.
     pub fn parse<T: DeserializeOwned>(&self) -> Result<T, ConfigError> {
-        toml::from_str(self.text).map_err(|error| ConfigError {
-            file: self.path.to_owned(),
-            line: error.span().map(|span| self.line(&span)),
-            field: String::new(),
-            problem: error.message().to_owned(),
+        toml::from_str(self.text).map_err(|error| {
+            let timer = error.span().and_then(|span| self.unquoted_timer(span));
+            timer.unwrap_or_else(|| ConfigError {
+                file: self.path.to_owned(),
+                line: error.span().map(|span| self.line(&span)),
+                field: String::new(),
+                problem: error.message().to_owned(),
+            })
         })
+    }
+
+    /// The error for a timer such as `heartbeat = 50`, if `span` is in the value of one.
+    fn unquoted_timer(&self, span: Range<usize>) -> Option<ConfigError> {
+        let (before, after) = self.text.split_at_checked(span.start)?;
+        let (above, start) = before.rsplit_once('\n')?;
+        let table = above.lines().map(str::trim).rfind(|line| line.starts_with('['))?;
+        let (name, start) = start.split_once('=')?;
+        let value = format!("{start}{}", after.split(['\n', '#']).next()?);
+        let value = value.trim();
+        let unit = value.trim_start_matches(|it: char| it.is_ascii_digit());
+        let example = match unit {
+            _ if unit == value || !table.starts_with("[timers]") => return None,
+            "" => format!("{value}ms"),
+            "us" | "ms" | "s" | "m" | "h" => value.to_owned(),
+            _ => "50ms".to_owned(),
+        };
+        let problem = format!("write a number and a unit in quotes, such as \"{example}\"");
+        Some(self.wrong(span, &format!("timers.{}", name.trim()), problem))
     }
 
     /// An error in `field`, which is at `span`.

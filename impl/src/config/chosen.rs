@@ -120,7 +120,7 @@ impl<F> Configuration<F> {
         let text = Source::load(path)?;
         let source = Source::new(path, &text);
         let protocol = source.protocol()?;
-        if protocol.get_ref() != name {
+        if protocol.get_ref() != holdfast_cluster_file::protocol_name(name) {
             let problem = format!("\"{}\" is not the protocol \"{name}\"", protocol.get_ref());
             return Err(source.wrong(protocol.span(), "protocol", problem));
         }

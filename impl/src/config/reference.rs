@@ -25,7 +25,7 @@ macro_rules! fields {
 
 const TIMERS: &[Field<Timers>] = fields! { Timers, duration;
     heartbeat "heartbeat" "Interval between heartbeats, and so the time until a lost datagram is sent again. Convergent replicas announce which updates they have at this interval",
-    suspect "suspect" "Minimum election timeout: how long a replica may be silent before it is suspected to have failed. It applies to a leader, to a key's home region (with take-over), and to the holder of a lock that is not prepared. A leader that is waiting for its disk keeps sending heartbeats for four times as long",
+    suspect "suspect" "Minimum election timeout: how long a replica may be silent before it is suspected to have failed",
     suspect_at_most "suspect-at-most" "Maximum election timeout, by default twice `suspect`. Each timeout is drawn at random between the two",
     decide "decide" "How long a candidate waits for votes",
     ack_timeout "ack-timeout" "How long a leader waits for acknowledgements before it applies the policy of the same name",
@@ -44,7 +44,7 @@ const TIMERS: &[Field<Timers>] = fields! { Timers, duration;
 
 const LIMITS: &[Field<Limits>] = fields! { Limits, number;
     datagram "datagram" "Maximum size of a datagram, in bytes. Longer messages are split. On a network with a larger MTU you can raise it, one node at a time",
-    message "message" "Maximum size of a message between replicas, in bytes, up to 4 GiB. A longer message is dropped, logged, and counted by the metric `oversized`. A whole store (about 130 MB for a million values of 100 bytes) is sent as one message only to a replica that runs an earlier release",
+    message "message" "Maximum size of a message between replicas, in bytes, up to 4 GiB. A longer message is dropped, logged, and counted by the metric `oversized`",
     queue "queue" "Maximum number of requests in the replica's input queue. Further requests wait at their node, and get the error `busy` if their deadline passes",
     waiting "waiting" "Maximum number of requests that are waiting for their answer. Further requests get the error `busy`",
     batch "batch" "Maximum number of inputs that share one write to the disk (group commit). Further inputs wait for the next write",

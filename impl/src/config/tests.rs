@@ -147,6 +147,16 @@ fn errors_are_reported_with_file_line_and_field() {
             "line 8, policies.persistence: \"while-sending\" does not fit: a leader may send entries",
         ),
         ("\"20ms\"", "\"20\"", "line 11, timers.heartbeat: \"20\" is not a duration"),
+        (
+            "\"20ms\"",
+            "20",
+            "timers.heartbeat: write a number and a unit in quotes, such as \"20ms\"",
+        ),
+        (
+            "\"20ms\"",
+            "2s",
+            "line 11, timers.heartbeat: write a number and a unit in quotes, such as \"2s\"",
+        ),
         ("\"20ms\"", "\"0s\"", "line 11, timers.heartbeat: \"0s\": a duration must be greater"),
         ("\"20ms\"", "\"400ms\"", "timers.suspect: less than two heartbeats"),
         ("1400", "99", "line 14, limits.datagram: 99 is not within 256 and 65000"),

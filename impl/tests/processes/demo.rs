@@ -111,6 +111,31 @@ fn the_commands_of_the_readme_have_the_documented_output() {
 }
 
 #[test]
+fn a_second_demo_leaves_the_folder_of_a_running_one_alone() {
+    let folder = std::env::temp_dir().join(format!("holdfast-twice-{}", std::process::id()));
+    std::fs::create_dir_all(&folder).expect("the folder can be made");
+    let demo = || {
+        let mut command = node();
+        command.args(["demo", "--replicas", "1", "--port", "0"]).current_dir(&folder);
+        command.args(["--protocol", "multi-leader-locking"]);
+        command
+    };
+    let refusal = |flags: &[&str]| {
+        let output = demo().args(flags).output().expect("the binary was built");
+        assert!(!output.status.success());
+        String::from_utf8_lossy(&output.stderr).into_owned()
+    };
+    let (first, _, _output) = Demo::start(&mut demo());
+    for said in [refusal(&[]), refusal(&["--dir", "holdfast-demo"])] {
+        assert!(said.contains("a demo is running") && !said.contains("remove"), "{said}");
+    }
+    drop(first);
+    assert!(refusal(&[]).contains("remove the folder of an earlier demo"));
+    // The replica may still be stopping.
+    let _ = std::fs::remove_dir_all(&folder);
+}
+
+#[test]
 fn a_demo_reports_a_port_in_use() {
     let folder = std::env::temp_dir().join(format!("holdfast-taken-{}", std::process::id()));
     let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("there are free ports");

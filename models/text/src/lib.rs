@@ -3,12 +3,14 @@
 
 mod abbreviate;
 mod html;
+mod pipe;
 mod style;
 mod units;
 mod wrap;
 
 pub use abbreviate::abbreviated;
 pub use html::escaped;
+pub use pipe::UntilClosed;
 pub use style::{BAD, GOOD, LOUD, OPEN, QUIET, styled};
 pub use units::{duration, size};
 pub use wrap::{wrap, wrap_whole};

@@ -13,7 +13,7 @@ use crate::formats::{Columns, Meaning, Meanings, Means, Options, Relation, Sourc
 use crate::guarantee::Guarantee;
 use crate::guesses::weigh;
 use crate::history::History;
-use crate::input::{Limit, Unusable};
+use crate::input::{Limit, OPERATION, Unusable};
 use crate::judgement::{Judgement, Question, Verdict};
 use crate::value::Value;
 use crate::{formats, judge, report};
@@ -69,8 +69,7 @@ pub struct Judge {
     #[arg(long, value_name = "TIME", value_parser = duration, default_value = "60s")]
     time: Duration,
 
-    /// The memory limit of a search. A history may have an eighth of it in bytes, and an entry for
-    /// each KiB
+    /// The memory limit for a history and its searches. A history that would not fit is refused
     #[arg(long, value_name = "SIZE", value_parser = size, default_value = "4G")]
     memory: usize,
 }
@@ -186,7 +185,7 @@ impl Judge {
             keys: self.keys.map(|keys| keys == YesNo::Yes),
             initial: self.initial.as_deref().map(value),
             time: Some(self.time),
-            memory: Some(self.memory),
+            memory: Some(self.memory.saturating_sub(history.operations.len() * OPERATION)),
         };
         let judgement = judge(&mut history, &question)?;
         Ok((history, judgement))

@@ -63,6 +63,7 @@ pub fn read(path: &Path) -> Result<String, Unusable> {
 pub(crate) struct Limit {
     bytes: usize,
     entries: usize,
+    memory: usize,
 }
 
 impl Default for Limit {
@@ -75,11 +76,9 @@ impl Limit {
     /// A single value of twice this size in bytes is rejected.
     const VALUE: usize = 32 << 20;
 
-    /// The input limit for `memory` bytes. A value below 1 GiB counts as 1 GiB here, and restricts
-    /// only the search.
-    pub(crate) fn of(memory: usize) -> Self {
-        let memory = memory.max(1 << 30);
-        Self { bytes: memory / 8, entries: memory / 1024 }
+    /// The input limit for `memory` bytes.
+    pub(crate) const fn of(memory: usize) -> Self {
+        Self { bytes: memory / 8, entries: memory / 1024, memory }
     }
 
     pub(crate) fn read(self, path: &Path) -> Result<String, Unusable> {
@@ -100,6 +99,9 @@ impl Limit {
         if entries(&text) > self.entries {
             return Err(too_large(format_args!("{} entries", self.entries)));
         }
+        if footprint(&text) > self.memory {
+            return Err(too_large(format_args!("{} MiB once it is parsed", self.memory >> 20)));
+        }
         Ok(text)
     }
 
@@ -107,6 +109,7 @@ impl Limit {
     pub(crate) fn spend(&mut self, text: &str) {
         self.bytes = self.bytes.saturating_sub(text.len());
         self.entries = self.entries.saturating_sub(entries(text));
+        self.memory = self.memory.saturating_sub(footprint(text));
     }
 
     /// All bytes of `source`, which is expected to have `size`.
@@ -122,7 +125,8 @@ impl Limit {
             source.take(self.bytes as u64 + 1).read_to_end(&mut bytes).map_err(failed)?;
         }
         if size.max(bytes.len()) > self.bytes {
-            return Err(too_large(format_args!("{} MiB", self.bytes >> 20)));
+            let (shift, unit) = if self.bytes < 1 << 20 { (10, "KiB") } else { (20, "MiB") };
+            return Err(too_large(format_args!("{} {unit}", self.bytes >> shift)));
         }
         Ok(bytes)
     }
@@ -140,6 +144,40 @@ fn entries(text: &str) -> usize {
         0..3 => count(text.as_bytes(), b'{'),
         lines => lines,
     }
+}
+
+/// The bytes that an operation takes, without the elements of its lists. Both this and [`ELEMENT`]
+/// were measured on histories of registers and of appends to lists.
+pub(crate) const OPERATION: usize = 512;
+
+/// The bytes that an element of a list or a set takes at most.
+const ELEMENT: usize = 128;
+
+/// Estimates the memory that the history in `text` takes before any search begins.
+fn footprint(text: &str) -> usize {
+    if !text.contains('[') && !text.contains('#') {
+        return entries(text) * OPERATION;
+    }
+    // For each open bracket, whether it begins a list or a set.
+    let (mut open, mut elements) = (Vec::new(), 0);
+    let (mut is_quoted, mut previous) = (false, b' ');
+    for &byte in text.as_bytes() {
+        let mut begins_a_value = false;
+        match byte {
+            b'\n' => is_quoted = false,
+            b'"' if previous != b'\\' => (begins_a_value, is_quoted) = (!is_quoted, !is_quoted),
+            _ if is_quoted => {}
+            // A bracket after the escape character begins a colour.
+            b'[' if previous != 0x1b => open.push(true),
+            b'{' => open.push(previous == b'#'),
+            b']' | b'}' => _ = open.pop(),
+            b' ' | b',' => {}
+            _ => begins_a_value = b" ,[{\n".contains(&previous),
+        }
+        elements += usize::from(begins_a_value && open.last() == Some(&true));
+        previous = byte;
+    }
+    entries(text) * OPERATION + elements * ELEMENT
 }
 
 fn count(bytes: &[u8], wanted: u8) -> usize {

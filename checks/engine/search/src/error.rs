@@ -39,8 +39,7 @@ impl Failure {
     #[must_use]
     pub const fn exit_code(&self) -> u8 {
         match self {
-            Self::Usage(_) | Self::System { .. } => WRONG_USAGE,
-            Self::Hangup => 0,
+            Self::Usage(_) | Self::System { .. } | Self::Hangup => WRONG_USAGE,
         }
     }
 }

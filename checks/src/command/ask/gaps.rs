@@ -49,10 +49,11 @@ impl Gaps {
         let has_unread = !said.unread.is_empty() && !said.stated.contains("overrides");
         let has_unknown = !said.not_understood.is_empty() && !asked.is_accepted;
         let needs_acceptance = has_unknown || !said.skipped.is_empty();
-        let hides_settings = has_unread || needs_acceptance;
-        if !said.has_files || missing.is_empty() && !hides_settings {
+        if !said.has_files || missing.is_empty() && !has_unread && !needs_acceptance {
             return None;
         }
+        let may_matter = said.not_understood.iter().any(|it| !said.unrelated.contains(it));
+        let hides_settings = has_unread || !said.skipped.is_empty() || has_unknown && may_matter;
         let is_missing = |name: &str| missing.iter().any(|it| it.name == name);
         let is_open = |name: &str| (hides_settings || is_missing(name)) && !scope.gives(name);
         // A report that is not understood, such as a replica's, shows nothing about the primary.
@@ -65,16 +66,18 @@ impl Gaps {
                 certain = model.violated(&chosen.strongest(&is_open), &certain);
             }
         }
-        let shown = possible.first().filter(|_| certain.first() == properties.first());
+        // After a line such as `replicaof`, advice for a single server would still lose writes.
+        let evidence = evidence(product, asked, scope);
+        let replicates =
+            evidence.iter().any(|it| it.fact == "replication" && it.claim.excludes("off"));
+        let shown = if replicates { possible.last() } else { possible.first() };
+        let shown = shown.filter(|_| certain.first() == properties.first());
         let is_unusual =
             |it: &Evidence| it.fact != "release" && it.claim.excludes(chosen.get(&it.fact));
         Some(Self {
             unconfirmed: why_unconfirmed(scope, &unconfirmed),
             may_be_usual: !shows_nothing
-                && !evidence(product, asked, scope)
-                    .iter()
-                    .filter(|it| is_missing(&it.fact))
-                    .any(is_unusual),
+                && !evidence.iter().filter(|it| is_missing(&it.fact)).any(is_unusual),
             depends_on: depends_on(asked, &missing, &unconfirmed, has_unknown),
             command: command((product, asked, scope), &missing, needs_acceptance),
             shown: shown.unwrap_or(chosen).clone(),

@@ -20,6 +20,7 @@ pub mod product;
 mod promise;
 mod said;
 mod turns;
+mod unrelated;
 mod ways;
 mod weakest;
 mod words;

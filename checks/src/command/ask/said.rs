@@ -14,6 +14,7 @@ use holdfast_products::file::{
 use super::inputs::{Input, real};
 use super::lines::is_alike;
 use super::names::{name_in, printed};
+use super::unrelated::is_unrelated;
 use crate::error::Failure;
 use crate::files::failed;
 
@@ -71,6 +72,8 @@ pub(super) struct Said {
     pub(super) read: Vec<String>,
     /// The settings that are not understood, each with its place.
     pub(super) not_understood: Vec<String>,
+    /// Those of them that [cannot prevent a loss](is_unrelated).
+    pub(super) unrelated: BTreeSet<String>,
     /// Included files and parts of manifests that were not read, each with its place. Only their
     /// names accept them.
     pub(super) skipped: Vec<String>,
@@ -286,6 +289,7 @@ impl Said {
                 _ => {}
             }
         }
+        self.note_unrelated(product, &all, (file, &text));
         self.open.push(real(file));
         self.take(product, all, Some(file))?;
         self.open.pop();
@@ -310,6 +314,30 @@ impl Said {
         };
         self.read.push(format!("{}: {modelled}.{more}", file.display()));
         Ok(())
+    }
+
+    fn note_unrelated(
+        &mut self,
+        product: &Product,
+        all: &[Statement],
+        (file, text): (&Path, &str),
+    ) {
+        let lines = Vec::from_iter(text.lines());
+        for statement in all {
+            if let Statement::NotUnderstood(line, name) = statement
+                && let Some(written) = lines.get(line.wrapping_sub(1))
+                && is_unrelated(product, name, written)
+            {
+                let place = format!("{}:{line}", file.display());
+                self.unrelated.insert(placed(name.clone(), Some(place)));
+            }
+        }
+    }
+
+    /// Whether the user has passed the file that the `manifest` mounts from `path`.
+    fn is_passed(&self, path: &str, manifest: Option<&Path>) -> bool {
+        let mounted = manifest.map(|it| real(&real(it).with_file_name(path)));
+        self.files.iter().any(|it| Some(real(Path::new(it))) == mounted)
     }
 
     /// Takes the statements of a file, or else of the command line.
@@ -352,6 +380,7 @@ impl Said {
                     self.has_pasted_manifest |= file.is_none();
                     self.has_files = true;
                 }
+                Statement::Skipped(_, name) if self.is_passed(&name, file) => {}
                 Statement::Skipped(line, name) => self.skipped.push(placed(name, place(line))),
                 Statement::Implied(it) => {
                     let place = place(it.line).unwrap_or_else(|| COMMAND_LINE.to_owned());

@@ -1,6 +1,7 @@
 //! `node demo` starts a cluster on the local machine, with one process for each replica.
 
 use std::fmt::Write as _;
+use std::fs::{File, TryLockError};
 use std::io::{Read, Write as _};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::path::{Path, PathBuf};
@@ -82,24 +83,42 @@ pub(super) fn demo(
 
 pub(super) fn run(plan: &Plan<'_>, port: u16, dir: Option<PathBuf>) -> Result<(), Failure> {
     if let Some(dir) = dir {
+        std::fs::create_dir_all(&dir).map_err(|it| Failure(format!("{}: {it}", dir.display())))?;
+        let _lock = lock(&dir)?;
         return in_folder(plan, port, &dir);
     }
     let dir = Path::new(USUAL_FOLDER);
     // An existing folder may hold the user's data.
-    std::fs::create_dir(dir).map_err(|error| {
-        Failure(format!(
+    if let Err(error) = std::fs::create_dir(dir) {
+        let _lock = dir.exists().then(|| lock(dir)).transpose()?;
+        return Err(Failure(format!(
             "{USUAL_FOLDER}: {error}; remove the folder of an earlier demo, or name another with --dir"
-        ))
-    })?;
+        )));
+    }
+    let _lock = lock(dir)?;
     let result = in_folder(plan, port, dir);
     // If that fails, the next demo reports the folder.
     let _ = std::fs::remove_dir_all(dir);
     result
 }
 
+/// Locks the folder until the result is dropped or the process ends, so that another demo can tell
+/// that it is in use.
+fn lock(dir: &Path) -> Result<File, Failure> {
+    let failed = |error| Failure(format!("{}: {error}", dir.display()));
+    let folder = File::open(dir).map_err(failed)?;
+    match folder.try_lock() {
+        Ok(()) => Ok(folder),
+        Err(TryLockError::WouldBlock) => Err(Failure(format!(
+            "a demo is running in {}; stop it with Ctrl-C, or start a second one with --dir OTHER --port 0",
+            dir.display()
+        ))),
+        Err(TryLockError::Error(error)) => Err(failed(error)),
+    }
+}
+
 fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
     let failed = |error: std::io::Error| Failure(format!("{}: {error}", dir.display()));
-    std::fs::create_dir_all(dir).map_err(failed)?;
     let file = dir.join("cluster.toml");
     if !file.exists() {
         let text = cluster_file(plan, port)?;

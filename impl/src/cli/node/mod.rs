@@ -13,7 +13,9 @@ mod serve;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand};
+use holdfast_cluster_file::{OTHER_SPELLINGS, protocol_name};
 
 use crate::config::{Cluster, Family};
 
@@ -139,7 +141,7 @@ enum Command {
         #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..=7))]
         replicas: u8,
         /// The replication protocol.
-        #[arg(long, value_name = "NAME", default_value = "single-leader", value_parser = clap::builder::PossibleValuesParser::new(Family::NAMES))]
+        #[arg(long, value_name = "NAME", default_value = "single-leader", value_parser = protocols())]
         protocol: String,
         /// The Redis port of replica 0. The other replicas use the ports that follow it. With 0,
         /// any free ports are used.
@@ -151,6 +153,16 @@ enum Command {
         #[arg(long, value_name = "DIR")]
         dir: Option<PathBuf>,
     },
+}
+
+/// Parses the name of a protocol, in the spelling of cluster files or of the model checker.
+fn protocols() -> impl TypedValueParser<Value = String> {
+    let value = |name: &&'static str| {
+        let others = OTHER_SPELLINGS.iter().filter(|(_, own)| own == name);
+        PossibleValue::new(*name).aliases(others.map(|(other, _)| *other))
+    };
+    PossibleValuesParser::new(Family::NAMES.iter().map(value))
+        .map(|name| protocol_name(&name).to_owned())
 }
 
 /// An error message for the user.

@@ -47,6 +47,36 @@ fn input_beyond_the_limits_is_refused() {
         let (code, told) = judged(history.as_bytes(), &["--memory", "1G"]);
         assert!(code == 2 && told.contains(said), "{told}");
     }
+    let (code, told) = judged("{}\n".repeat(2_000).as_bytes(), &["--memory", "1M"]);
+    assert!(code == 2 && told.contains("more than 1024 entries"), "{told}");
+    let numbers = "1, ".repeat(10_000);
+    for (value, is_refused) in
+        [(format!("[{numbers}1]"), true), (format!("\"[{numbers}1]\""), false)]
+    {
+        let history = format!(r#"{{"client":0,"op":"write","start":1,"end":2,"value":{value}}}"#);
+        let (_, told) = judged(history.as_bytes(), &["--memory", "1M"]);
+        assert_eq!(told.contains("more than 1 MiB once it is parsed"), is_refused, "{told}");
+    }
+}
+
+#[test]
+fn one_bad_time_is_refused_with_its_line() {
+    for names in [["call", "return"], ["start", "end"], ["invoke", "complete"]] {
+        for (bad_line, bad_field) in (1..=3).flat_map(|line| [(line, 0), (line, 1)]) {
+            let entry = |line: usize| {
+                let mut times = [10 * line, 10 * line + 1].map(|it| it.to_string());
+                if line == bad_line {
+                    "\"n/a\"".clone_into(&mut times[bad_field]);
+                }
+                let ([first, second], [begins, ends]) = (names, times);
+                let write = format!(r#""client":{line},"op":"write","value":{line}"#);
+                format!("{{{write},\"{first}\":{begins},\"{second}\":{ends}}}\n")
+            };
+            let history: String = (1..=3).map(entry).collect();
+            let (code, told) = judged(history.as_bytes(), &[]);
+            assert!(code == 2 && told.contains(&format!("line {bad_line}: ")), "{history}{told}");
+        }
+    }
 }
 
 /// A form in which clients log: its header, the entries of a write, of a read, and of a read that

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::{Item, Pair};
-use crate::setting::numbers;
+use crate::setting::{numbers, switched};
 use crate::{Chosen, Product, is_same};
 
 /// Something that the input implies about a fact.
@@ -118,11 +118,15 @@ pub(super) fn of_a_file(product: &Product, text: &str, items: &[Item]) -> Vec<Im
         {
             all.push(Implication::by(pair, "disks", Claim::IsNot("lasting")));
         } else if is_called(&["replicaof", "slaveof", "primary_conninfo"])
-            && !["", "no one"].contains(&&*pair.value)
+            && !["", "no one"].contains(&&*pair.value.to_lowercase())
         {
             // The value may hold a password, so only the name is quoted.
             let on = Claim::IsNot("off");
-            all.push(Implication::new(pair.line, &pair.name, &pair.name, "replication", on));
+            let implied =
+                |fact, claim| Implication::new(pair.line, &pair.name, &pair.name, fact, claim);
+            all.push(implied("replication", on));
+            let (count, one) = product.count();
+            all.push(implied(count, Claim::AtLeast(usize::from(one) + 1)));
         } else if product.name == "consul" && is_called(&["bootstrap_expect"]) && pair.value != "0"
         {
             all.push(Implication::by(pair, "members", Claim::Is(pair.value.clone())));
@@ -201,6 +205,7 @@ fn replication(product: &Product, text: &str, pairs: &[&Pair]) -> Option<Implica
         pairs.iter().find(|pair| starts.iter().any(|start| name(pair).starts_with(start)))
     };
     let (own, needed, switch) = match product.name {
+        "galera" => return galera(pairs),
         "mongodb" => (
             find(&["storage.", "systemlog.", "dbpath"]),
             "replication.replSetName",
@@ -222,4 +227,30 @@ fn replication(product: &Product, text: &str, pairs: &[&Pair]) -> Option<Implica
             Some(Implication::new(own?.line, needed, &absent, "replication", Claim::OffByDefault))
         }
     }
+}
+
+/// Whether a file gives Galera the library that replicates, and leaves it on. A file that includes
+/// this one may do so instead.
+fn galera(pairs: &[&Pair]) -> Option<Implication> {
+    let last = |name| {
+        pairs.iter().rfind(|it| {
+            is_same(it.name.trim_start_matches("loose").trim_start_matches(['-', '_']), name)
+        })
+    };
+    if let Some(switch) = last("wsrep_on").filter(|it| switched(&it.value) == Some(false)) {
+        return Some(Implication::by(switch, "replication", Claim::OffByDefault));
+    }
+    let Some(provider) = last("wsrep_provider") else {
+        let (line, absent) = (last("wsrep_cluster_address")?.line, "a file without wsrep_provider");
+        return Some(Implication::new(
+            line,
+            "wsrep_provider",
+            absent,
+            "replication",
+            Claim::OffByDefault,
+        ));
+    };
+    let is_none = ["", "none"].contains(&&*provider.value.to_lowercase());
+    let claim = if is_none { Claim::OffByDefault } else { Claim::IsNot("off") };
+    Some(Implication::by(provider, "replication", claim))
 }

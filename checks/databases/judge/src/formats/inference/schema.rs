@@ -207,7 +207,10 @@ impl Schema {
         let candidates = if is_queued { &[Role::Value] } else { roles(&plain) };
         let is_free = |role: Role| role.is_shared() || !self.has(role);
         let fitting = candidates.iter().copied();
-        let mut fitting = fitting.filter(|role| is_free(*role) && fits(*role, candidates, values));
+        let mut fitting = fitting.filter(|role| {
+            is_free(*role)
+                && (fits(*role, candidates, values) || self.has_a_bad_time(*role, values))
+        });
         // An unknown outcome keeps its role, and is reported as an error in its line.
         let is_outcome =
             candidates.first() == Some(&Role::Status) && !candidates.contains(&Role::Answer);
@@ -223,6 +226,18 @@ impl Schema {
         let role = role.unwrap_or(Role::Ignored);
         self.fields.push(Field { name, role, digits, is_unknown });
         role
+    }
+
+    /// Whether a field is a time although some of its `values` are not. It keeps that `role`, so
+    /// that the error names their lines.
+    fn has_a_bad_time(&self, role: Role, values: &[&Value]) -> bool {
+        // Without a call to end, or if another field ends it, numbers beside words are replies.
+        let can_end = self.has(Role::Call) && !self.has(Role::Duration) && !self.has(Role::Kind);
+        let is_of_time = matches!(role, Role::Call | Role::Time | Role::Duration)
+            || role == Role::Return && can_end;
+        let (times, others): (Vec<&&Value>, Vec<_>) =
+            values.iter().filter(|it| !it.is_nil()).partition(|it| is_time(it));
+        is_of_time && times.len() >= others.len().max(1)
     }
 
     /// Whether a field has this meaning.
