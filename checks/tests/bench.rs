@@ -115,7 +115,7 @@ fn measurements_are_recorded_and_written_between_markers() {
     assert!(text.starts_with("Before.\n<!-- generated: measured -->\n"), "{text}");
     assert!(text.ends_with("\n<!-- end generated -->\nAfter.\n"), "{text}");
     for part in ["| engine |", "| floor: rows of 4 numbers into a set |", "debug assertions"] {
-        assert!(text.contains(part), "{part} is not in\n{text}");
+        assert!(text.replace('\n', " ").contains(part), "{part} is not in\n{text}");
     }
     // A comparison finds the section up to date, and detects manual changes.
     assert_eq!(check(&["document", "--root", root]).code, 0);

@@ -66,7 +66,6 @@ fn known_rows(family: &str) -> BTreeSet<String> {
 /// explores the exact counterparts.
 const WITHOUT_TWIN: &[(&str, &str)] = &[
     ("single-leader", "one-vote-an-epoch"),
-    ("single-leader", "behind-logs-refused"),
     ("single-leader", "epochs-compared-first"),
     ("single-leader", "duplicates-recognised"),
     ("single-leader", "one-change-at-a-time"),

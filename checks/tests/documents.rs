@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use crate::support::files::{files, name, root, text};
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{entries, families, family, find};
 use holdfast_check::command::Limits;
 use holdfast_check::command::run::explore;
 use holdfast_check::document::{Pages, REWRITE, Records};
+use holdfast_cluster_file::Source;
 use holdfast_family::invariants::INVARIANTS;
 use holdfast_judge::data::Data;
 use holdfast_models::cluster::Tier;
@@ -114,17 +115,52 @@ fn every_rule_of_a_handler_is_in_its_specification() {
         let page = text(&root().join(page));
         let others = text(&root().join("spec-docs/specification/other-settings.md"));
         let link = format!("(../../models/{protocol}/");
-        let page: Vec<_> =
-            page.lines().chain(others.lines()).filter(|it| it.contains(&link)).collect();
-        let page = page.join("\n");
+        let page = page + &others;
+        // A rule's heading may wrap before the link to its handler.
+        let rules = page.split("\n- **").filter_map(|rule| rule.split_once("** "));
+        let is_own = |text: &str| text.split("\n  1. ").next().is_some_and(|it| it.contains(&link));
+        let listed = Vec::from_iter(rules.filter(|(_, text)| is_own(text)).map(|(rule, _)| rule));
         let handlers = files(&root().join(format!("models/{protocol}/src/machine")), "rs");
         let handlers: String = handlers.iter().map(|file| text(file)).collect();
         let handlers = handlers.replace("/// # Core rule ", "/// # Rule ");
         let rules = handlers.split("/// # Rule ").skip(1).filter_map(|rule| rule.split(':').next());
-        let absent = rules.filter(|rule| !page.contains(&format!("- **{rule}** ")));
+        let absent = rules.filter(|rule| !listed.contains(rule));
         missing.extend(absent.map(|rule| format!("{protocol}: rule {rule}")));
     }
     assert_none(&missing);
+}
+
+/// An example may be smaller than a real cluster. It may also lack one safeguard or change one
+/// setting, to show what that is for.
+#[test]
+fn the_examples_of_a_specification_have_the_settings_of_its_rules() {
+    let (families, mut problems) = (families(), Vec::new());
+    let sizes = ["replicas", "members", "batch", "compact-after", "compact-keeping"];
+    let changed = [
+        ("query-without-write-back", "write-back"),
+        ("last-arrival-wins-in-causal-order", "register"),
+        ("silent-home-was-not-gone", "disaster"),
+    ];
+    let pages = files(&root().join("spec-docs/specification"), "md");
+    let pages: String = pages.iter().map(|file| text(file)).collect();
+    let examples = Vec::from_iter(pages.split("<!-- generated: counterexample ").skip(1));
+    assert!(examples.len() >= 12, "{}", examples.len());
+    for scenario in examples.iter().filter_map(|rest| rest.split(' ').next()) {
+        let entry = find(&families, scenario).expect(scenario);
+        let family = family(&families, entry.family).expect(scenario);
+        let replicas = (0..3).map(|id| format!("[[replicas]]\nid = {id}\npeers = \"a:1\"\n"));
+        let head = format!("name = \"a\"\nkey = \"a\"\nprotocol = \"{}\"\n", family.name);
+        let file = head + &replicas.collect::<String>();
+        let nodes = family.in_cluster_file(&Source::new(Path::new("a"), &file), &[]);
+        let nodes = nodes.expect("the file is valid").expect("nodes run the protocol");
+        let nodes = family.configured(nodes.into_iter().map(|it| (it.flag.to_owned(), it.value)));
+        let (nodes, own) = (nodes.expect("the defaults are valid").settings(), &entry.settings);
+        let differing = nodes.iter().chain(own).filter(|it| nodes.contains(it) != own.contains(it));
+        let differing = differing.filter(|it| it.flag != "without" && !sizes.contains(&it.flag));
+        let differing = differing.filter(|it| !changed.contains(&(scenario, it.flag)));
+        problems.extend(differing.map(|it| format!("{scenario}: {} {}", it.flag, it.value)));
+    }
+    assert_none(&problems);
 }
 
 #[test]
@@ -140,6 +176,7 @@ fn every_mentioned_scenario_and_property_exists() {
         "scale-out",
         "long-tests",
         "seed-faults",
+        "holdfast-stateright",
         "saved-writes",
         "unrepeated-writes",
         "cluster-time",
@@ -257,7 +294,10 @@ fn every_link_leads_to_an_existing_file_and_heading() {
     let mut broken = Vec::new();
     for file in documents() {
         let text = text(&file);
-        for target in text.split("](").skip(1).filter_map(|rest| rest.split(')').next()) {
+        let inline = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
+        let defined =
+            text.lines().filter_map(|it| Some(it.strip_prefix('[')?.split_once("]: ")?.1));
+        for target in inline.chain(defined) {
             if target.contains("://") || target.contains(' ') {
                 continue;
             }

@@ -80,6 +80,59 @@ fn the_page_searches_from_a_state_and_opens_other_scenarios() {
 }
 
 #[test]
+fn an_address_shows_its_own_scenario_in_a_tab_that_showed_another() {
+    let Some(mut browser) = Browser::start() else { return };
+    let (raft, failover) = (served("majority-elects-anybody"), served(FAILOVER));
+    browser.open(&format!("{}/", raft.origin));
+    browser.shows("#world", "majority-elects-anybody");
+    browser.awaited("location.search.includes('=majority-elects-anybody')");
+    // Two runs of `explore` usually have the same port.
+    browser.paste(&failover.address("", 0).replace(&failover.origin, &raft.origin));
+    browser.shows("#world", FAILOVER);
+    browser.shows("#finding", "violated in 4 steps");
+}
+
+/// Opens the cells of the table at `address`, and requires that each page agrees with its cell.
+fn assert_cells_open(browser: &mut Browser, address: &str) {
+    browser.open(address);
+    browser.shows(".designs", "sloppy quorums");
+    let cells = "[...document.querySelectorAll('.designs a')].map((it) => [it.innerText, it.href])";
+    let cells = browser.awaited(&format!("JSON.stringify({cells})"));
+    let cells: Vec<[String; 2]> =
+        serde_json::from_str(cells.as_str().expect("JSON")).expect("JSON");
+    assert_eq!(cells.len(), 48);
+    for [answer, address] in cells {
+        browser.open(&address);
+        if let Some(steps) = answer.strip_prefix("fails in ") {
+            browser.shows("#finding", &format!("violated in {steps} steps"));
+            browser.shows("#when", &format!("OF {steps}"));
+        } else if answer == "does not apply" {
+            browser.shows("#finding", "does not apply to multi-leader");
+        } else {
+            browser.shows("#finding", ": holds. The search visited ");
+            let page = browser.shows("body", ": reached in ");
+            assert_eq!(page.contains("follows from the theorem"), answer == "proved", "{page}");
+        }
+    }
+}
+
+#[test]
+fn every_cell_of_the_start_page_opens_its_trace_or_its_evidence() {
+    let Some(mut browser) = Browser::start() else { return };
+    let served = Served::start(&mut command(&["explore"]));
+    assert_cells_open(&mut browser, &served.origin);
+}
+
+#[test]
+fn every_cell_of_a_report_opens_its_trace_or_its_evidence() {
+    let Some(mut browser) = Browser::start() else { return };
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let folder = folder.path().display().to_string();
+    assert_eq!(check(&["run", "design-", "--html", &folder]).code, 0);
+    assert_cells_open(&mut browser, &format!("file://{folder}/designs.html"));
+}
+
+#[test]
 fn a_step_property_stays_violated_after_the_step_that_broke_it() {
     let Some(mut browser) = Browser::start() else { return };
     let (families, property) = (families(), "acknowledged-positions-never-decrease");
@@ -139,6 +192,8 @@ fn wrong_addresses_and_foreign_names_are_refused() {
         ("localhost", "/.film/0/99", "no path 0/99"),
         ("localhost", "/.states/0/x", "0/x is no path"),
         ("localhost", "/?scenario=asynchronous-failovr", "did you mean asynchronous-failover"),
+        ("localhost", "/?scenario=asked&settings=0", "another run printed this address"),
+        ("localhost", "/evidence?scenario=design-majority-read&property=regula", "regular"),
         ("elsewhere.example", "/", "127.0.0.1 or localhost"),
     ] {
         let (status, body) = get(&served, host, place);
@@ -152,7 +207,9 @@ fn a_port_in_use_is_refused_before_the_search() {
     let port = taken.local_addr().expect("it has an address").port().to_string();
     let refused = check(&["explore", FAILOVER, "--port", &port]);
     assert_eq!((refused.code, refused.out.as_str()), (2, ""));
-    assert!(refused.err.contains(&format!("opening port {port}")), "{}", refused.err);
+    for part in [&format!("opening port {port}"), "--port"] {
+        assert!(refused.err.contains(part), "{}", refused.err);
+    }
 }
 
 /// Retries `attempt` for up to a minute, until it has a result.

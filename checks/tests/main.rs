@@ -51,6 +51,7 @@ mod threads;
 mod unsupported;
 mod vectors;
 mod verdicts;
+mod width;
 
 // The program's allocator, so that memory limits have the same meaning.
 use holdfast_allocator as _;

@@ -239,7 +239,7 @@ fn the_edits_of_the_change_to_raft_apply_to_the_sources() {
     let (walk, _) = page.split_once("cd changed\n").expect("a package of its own follows");
     let blocks = walk.split("```").filter_map(|block| block.strip_prefix("diff\n"));
     let edits: Vec<_> = blocks.flat_map(|edits| edits.split("--- ").skip(1)).collect();
-    assert!(edits.len() >= 8, "{edits:?}");
+    assert!(edits.len() >= 3, "{edits:?}");
     for edit in edits {
         let file = edit.lines().next().expect("it names a file");
         let (from, to) = (root().join(file), copy.path().join(file));

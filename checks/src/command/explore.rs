@@ -16,7 +16,8 @@ use crate::verdict::Status;
 /// Options of `check explore`.
 #[derive(Args, Debug)]
 pub struct Explore {
-    /// The scenario, which may be a generated one [default: a searchable list of all scenarios].
+    /// The scenario, which may be a generated one [default: a start page from which you can open
+    /// any].
     scenario: Option<String>,
     /// The property [default: the one that answers the scenario's question].
     property: Option<String>,

@@ -11,8 +11,9 @@
 //! proxy, and puts the real status of each property into Stateright's responses.
 //!
 //! An HTTP request selects its scenario by the query parameter `scenario`, either in its own
-//! address or in the address of the page that sends it. Without that parameter, the request refers
-//! to the scenario that was named on the command line.
+//! address or in the address of the page that sends it. Every printed address has that parameter.
+//! Without it, a request refers to the scenario that was named on the command line, or else gets
+//! the table of designs.
 //!
 //! Stateright's Explorer can serve only one model, so this server is also what lets a user switch
 //! between scenarios.
@@ -27,17 +28,19 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use holdfast_family::invariants::Invariant;
 use serde_json::Value;
 use tiny_http::{Header, Method, Request, Response, Server};
 
 use crate::catalog::{Family, entries, families, find};
 use crate::error::Failure;
 use crate::explore::interrupt;
-use crate::report::html::list;
+use crate::report::designs::{Answer, Cell, Designs};
 use crate::report::html::trace::{Exhibit, Source, film, spelt};
+use crate::report::html::{designs, list};
 use crate::report::{known_for, marked};
 use crate::resources::Limits;
-use crate::scenarios::nearest;
+use crate::scenarios::{explore, nearest};
 use open_scenario::OpenScenario;
 
 /// The usual port.
@@ -56,13 +59,14 @@ pub(crate) struct Explorer {
 }
 
 /// The content type and the body of a response.
-type Answer = (&'static str, String);
+type Content = (&'static str, String);
 
 /// What the threads of a server share.
 struct OpenScenarios {
     families: Vec<Family>,
     limits: Limits,
-    first: Option<Arc<OpenScenario>>,
+    /// The scenario of the command line, after the query of its printed address.
+    first: Option<(String, Arc<OpenScenario>)>,
     /// The scenarios that were opened, by name and property.
     opened: Mutex<BTreeMap<(String, String), Arc<OpenScenario>>>,
 }
@@ -85,10 +89,13 @@ impl Explorer {
         }
         let bound = TcpListener::bind((Ipv4Addr::LOCALHOST, port))
             .and_then(|listener| Ok(Self { port: listener.local_addr()?.port(), listener }));
-        bound.map_err(Failure::while_doing(format!("opening port {port}")))
+        bound.map_err(|error| {
+            let advice = "choose another with --port N, or any free one with --port 0";
+            Failure::Usage(format!("opening port {port}: {error}; {advice}"))
+        })
     }
 
-    /// Prints the address of `exhibit`, or of the list of scenarios, and serves until the process
+    /// Prints the address of `exhibit`, or of the start page, and serves until the process
     /// ends.
     pub(crate) fn serve(
         self,
@@ -98,13 +105,10 @@ impl Explorer {
         out: &mut dyn Write,
     ) -> Failure {
         let mut address = format!("http://127.0.0.1:{}/", self.port);
-        let mut said = "All scenarios".to_owned();
+        let mut said = "The start page leads to every scenario.".to_owned();
         if let Some(exhibit) = &exhibit {
-            address += &format!(
-                "{}#/steps/{}",
-                if is_plain { "plain" } else { "" },
-                spelt(exhibit.path())
-            );
+            let page = if is_plain { "plain" } else { "" };
+            address += &format!("{page}?{}#/steps/{}", query(exhibit), spelt(exhibit.path()));
             said = exhibit.findings.first().map_or_else(String::new, |it| match &it.trace {
                 Some(trace) => format!(
                     "{}: {}\n{}",
@@ -124,7 +128,7 @@ impl Explorer {
             return error.into();
         }
         interrupt::end_process();
-        let first = exhibit.map(|exhibit| OpenScenario::open(exhibit, limits));
+        let first = exhibit.map(|exhibit| (query(&exhibit), OpenScenario::open(exhibit, limits)));
         let worlds =
             OpenScenarios { families: families(), limits, first, opened: Mutex::default() };
         let server = match Server::from_listener(self.listener, None) {
@@ -160,7 +164,7 @@ impl OpenScenarios {
         let _ = request.respond(response);
     }
 
-    fn answer(&self, request: &Request) -> Result<Answer, String> {
+    fn answer(&self, request: &Request) -> Result<Content, String> {
         let header = |name: &'static str| {
             request.headers().iter().find(|it| it.field.equiv(name)).map(|it| it.value.as_str())
         };
@@ -171,18 +175,20 @@ impl OpenScenarios {
             return Err("this server answers as 127.0.0.1 or localhost".to_owned());
         }
         let (place, query) = request.url().split_once('?').unwrap_or((request.url(), ""));
-        let is_page = ["/", "/plain", "/list"].contains(&place);
+        let is_page = ["/", "/plain"].contains(&place);
         let referred = header("Referer")
             .and_then(|page| page.split_once('?'))
             .filter(|_| query.is_empty() && !is_page);
-        let world = self.world(referred.map_or(query, |(_, query)| query))?;
-        let Some(world) = world.filter(|_| place != "/list") else {
-            let all: Vec<_> = entries(&self.families).collect();
-            return if is_page {
-                Ok((HTML, list(&all)))
-            } else {
-                Err("no scenario is open".to_owned())
-            };
+        let query = referred.map_or(query, |(_, query)| query);
+        match place {
+            "/list" => return Ok((HTML, self.list())),
+            "/designs" => return Ok((HTML, self.start_page())),
+            "/evidence" => return Ok((HTML, self.evidence(query).map_err(|it| it.to_string())?)),
+            _ => {}
+        }
+        let Some((query, world)) = self.world(query)? else {
+            let page = is_page.then(|| (HTML, self.start_page()));
+            return page.ok_or_else(|| "no scenario is open".to_owned());
         };
         let (room, rest) = place
             .get(1..)
@@ -191,7 +197,7 @@ impl OpenScenarios {
             .unwrap_or((place.get(1..).unwrap_or_default(), ""));
         let json = |value: Value| (JSON, value.to_string());
         match (request.method(), room) {
-            (Method::Get, "") => Ok((HTML, world.exhibit.page(Source::Server))),
+            (Method::Get, "") => Ok((HTML, world.exhibit.page(Source::Server(query)))),
             (Method::Get, ".film") => Ok(json(film(&world.film(&indices(rest)?)?))),
             (Method::Get, ".picture") => Ok(("image/svg+xml", world.picture(&indices(rest)?)?)),
             (Method::Post, ".search") => match indices(rest)?.split_first() {
@@ -211,24 +217,81 @@ impl OpenScenarios {
         }
     }
 
-    /// The scenario that a query names. It is searched when it is first asked for.
-    fn world(&self, query: &str) -> Result<Option<Arc<OpenScenario>>, String> {
-        let value = |name: &str| {
-            query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
+    fn list(&self) -> String {
+        list(&Vec::from_iter(entries(&self.families)))
+    }
+
+    /// The table of designs, or the list of scenarios for a protocol that is not in that table.
+    fn start_page(&self) -> String {
+        let table = Designs::claimed(&self.families);
+        if table.cells().next().is_none() {
+            return self.list();
+        }
+        let address = |Cell { scenario, property, answer, .. }: &Cell| {
+            let page = if matches!(answer, Answer::Fails(_)) { "" } else { "evidence" };
+            format!("/{page}?scenario={scenario}&property={property}")
         };
-        let Some(scenario) = value("scenario") else { return Ok(self.first.clone()) };
-        let key = (scenario.to_owned(), value("property").unwrap_or_default().to_owned());
+        let said = "These are the claimed answers, and a scenario is searched when you open it.";
+        designs::table(&table, said, &address, "/list")
+    }
+
+    /// Explores the whole scenario that a query names, and renders the evidence for its property.
+    fn evidence(&self, query: &str) -> Result<String, Failure> {
+        let [scenario, property] = ["scenario", "property"].map(|it| value(query, it));
+        let entry = find(&self.families, scenario.unwrap_or_default())?;
+        let property = property.unwrap_or(entry.claims[known_for(entry)].0.name);
+        if Invariant::named(property).is_none_or(|it| it.exemption(entry.family).is_none()) {
+            entry.property(property)?;
+        }
+        let outcome = explore(vec![entry], &self.limits, false).swap_remove(0);
+        Ok(designs::evidence(&outcome, property, "/designs", &format!("/?scenario={}", entry.name)))
+    }
+
+    /// The scenario that a query names, after a query that names it. The scenario is searched when
+    /// it is first asked for.
+    fn world<'a>(&'a self, query: &'a str) -> Result<Option<(&'a str, Arc<OpenScenario>)>, String> {
+        let first = self.first.as_ref().map(|(own, world)| (own.as_str(), Arc::clone(world)));
+        let is_first = first.as_ref().is_some_and(|(own, _)| *own == query);
+        let Some(scenario) = value(query, "scenario").filter(|_| !is_first) else {
+            return Ok(first);
+        };
+        if value(query, "settings").is_some() {
+            return Err("another run printed this address: repeat its command".to_owned());
+        }
+        let property = value(query, "property");
+        let key = (scenario.to_owned(), property.unwrap_or_default().to_owned());
         let opened = || self.opened.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(world) = opened().get(&key) {
-            return Ok(Some(Arc::clone(world)));
+            return Ok(Some((query, Arc::clone(world))));
         }
         let entry = find(&self.families, scenario).map_err(|failure| failure.to_string())?;
-        let property = value("property").map_or(Ok(known_for(entry)), |name| entry.property(name));
+        let property = property.map_or(Ok(known_for(entry)), |name| entry.property(name));
         let property = property.map_err(|failure| failure.to_string())?;
         let judged = nearest(entry, property, &self.limits).judged.swap_remove(property);
         let world = OpenScenario::open(Exhibit::of(entry, vec![judged]), self.limits);
-        Ok(Some(Arc::clone(opened().entry(key).or_insert(world))))
+        Ok(Some((query, Arc::clone(opened().entry(key).or_insert(world)))))
     }
+}
+
+/// The query that names `exhibit`. A browser keeps its page if only the part after `#` changes, so
+/// two exhibits must not share a query.
+fn query(exhibit: &Exhibit) -> String {
+    let is_special = |it: char| !it.is_ascii_alphanumeric() && !"-_.:/=+".contains(it);
+    let name = &exhibit.case.name;
+    let mut query = format!("scenario={}", name.replace(is_special, "-"));
+    if let Some(judged) = exhibit.findings.first() {
+        query += &format!("&property={}", judged.statement.name.replace(is_special, "-"));
+    }
+    // The clusters of `ask` and `simulate` depend on flags, so their names do not identify them.
+    if find(&families(), name).is_err() {
+        let settings = format!("{:?}", (&exhibit.question, &exhibit.situation, exhibit.path()));
+        query += &format!("&settings={:08x}", crc32fast::hash(settings.as_bytes()));
+    }
+    query
+}
+
+fn value<'a>(query: &'a str, name: &str) -> Option<&'a str> {
+    query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
 }
 
 fn indices(text: &str) -> Result<Vec<usize>, String> {

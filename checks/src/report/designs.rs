@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::prose::{indented, paragraph};
 use super::{Outcome, Tone, columns, styled};
-use crate::catalog::program;
+use crate::catalog::{Entry, Family, entries, program};
 use crate::error::Failure;
 use crate::verdict::{Finding, Status};
 
@@ -73,49 +73,41 @@ const COLUMNS: [Column; 4] = [
     Column { title: ["reads are", "fresh"], scenario: "read", property: "regular" },
 ];
 
-const LEGEND: [(&str, &str); 3] = [
+pub(crate) const LEGEND: [(&str, &str); 3] = [
     ("proved", "true for any number of replicas, in an abstraction of the code."),
     ("holds", "true in every order of events, with up to 3 copies and 2 requests."),
     ("fails in N", "N steps can break it. That is a limit of the design, not a bug."),
 ];
 
-const FAULTS: &str = "The first two columns allow late and lost messages, one timeout or failover, and one crash. The third allows one lost \
+pub(crate) const FAULTS: &str = "The first two columns allow late and lost messages, one timeout or failover, and one crash. The third allows one lost \
                       message, and the fourth all but the crash. No disk is lost. A fresh read returns the last acknowledged write.";
 
 /// The row whose first cell the table suggests to look at first.
 pub(super) const EXAMPLE: &str = "design-asynchronous";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Cell {
+pub(crate) enum Answer {
     Proved,
     Holds,
     Fails(u16),
     DoesNotApply,
 }
 
-impl Cell {
-    /// Builds a cell. Returns `None` unless its scenario was explored and has the claimed results.
-    fn of<'a>(
-        design: &str,
-        column: &Column,
-        outcomes: &[&Outcome<'a>],
+impl Answer {
+    /// The answer about `property`, given the `findings` for the claims of `entry`.
+    fn of(
+        (entry, findings): &Decided<'_>,
+        property: &str,
         is_proved: &dyn Fn(&Theorem) -> bool,
     ) -> Option<Self> {
-        let name = scenario(design, column);
-        let is_decided =
-            |it: &&&Outcome<'a>| it.entry.name == name && it.judgement.status() == Status::Fine;
-        let Outcome { entry, judgement } = outcomes.iter().find(is_decided)?;
-        if Invariant::named(column.property).is_some_and(|it| it.exemption(entry.family).is_some())
-        {
+        if Invariant::named(property).is_some_and(|it| it.exemption(entry.family).is_some()) {
             return Some(Self::DoesNotApply);
         }
-        let judged = judgement.judged.get(entry.selected(column.property)?)?;
-        let is_proved = entry
-            .proved
-            .iter()
-            .any(|(property, theorem)| *property == judged.statement.name && is_proved(theorem));
-        match judged.finding {
-            Finding::Decided(Verdict::Violated { steps }) => Some(Self::Fails(steps)),
+        let index = entry.selected(property)?;
+        let name = entry.claims[index].0.name;
+        let is_proved = entry.proved.iter().any(|(it, theorem)| *it == name && is_proved(theorem));
+        match findings.get(index)? {
+            Finding::Decided(Verdict::Violated { steps }) => Some(Self::Fails(*steps)),
             Finding::Decided(Verdict::Holds) => {
                 Some(if is_proved { Self::Proved } else { Self::Holds })
             }
@@ -123,7 +115,7 @@ impl Cell {
         }
     }
 
-    fn words(self) -> String {
+    pub(crate) fn words(self) -> String {
         match self {
             Self::Proved => "proved".to_owned(),
             Self::Holds => "holds".to_owned(),
@@ -141,6 +133,9 @@ impl Cell {
         styled(tone, &self.words())
     }
 }
+
+/// A scenario, with a finding for each of its claims.
+type Decided<'a> = (&'a Entry, Vec<Finding>);
 
 fn scenario(design: &str, column: &Column) -> String {
     format!("design-{design}-{}", column.scenario)
@@ -168,35 +163,70 @@ pub(crate) fn cell(
     Ok(Some((scenario(key, column), column.property)))
 }
 
-struct Row {
-    group: &'static str,
-    key: &'static str,
-    title: &'static str,
-    cells: Vec<Cell>,
+/// What one design guarantees, and the scenario and property that show it.
+pub(crate) struct Cell {
+    /// The heading of its column.
+    pub(crate) guarantee: String,
+    pub(crate) scenario: String,
+    pub(crate) property: &'static str,
+    pub(crate) answer: Answer,
 }
 
-pub(crate) struct Designs(Vec<Row>);
+pub(crate) struct Row {
+    pub(crate) group: &'static str,
+    pub(crate) key: &'static str,
+    pub(crate) title: &'static str,
+    pub(crate) cells: Vec<Cell>,
+}
+
+pub(crate) struct Designs(pub(crate) Vec<Row>);
 
 impl Designs {
-    /// The rows whose scenarios are all among the `outcomes`.
+    /// The rows whose scenarios are all among the `outcomes`, and have their claimed results.
     pub(crate) fn of(outcomes: &[&Outcome<'_>], is_proved: &dyn Fn(&Theorem) -> bool) -> Self {
+        let fine = outcomes.iter().filter(|it| it.judgement.status() == Status::Fine);
+        let found =
+            fine.map(|it| (it.entry, it.judgement.judged.iter().map(|it| it.finding).collect()));
+        Self::new(&Vec::from_iter(found), is_proved)
+    }
+
+    /// The rows as their scenarios claim them, without a search or a proof.
+    pub(crate) fn claimed(families: &[Family]) -> Self {
+        let claims = entries(families)
+            .map(|it| (it, it.claims.iter().map(|(_, claim)| Finding::Decided(*claim)).collect()));
+        Self::new(&Vec::from_iter(claims), &|_| true)
+    }
+
+    fn new(decided: &[Decided<'_>], is_proved: &dyn Fn(&Theorem) -> bool) -> Self {
+        let cell = |key, column: &Column| {
+            let (scenario, property) = (scenario(key, column), column.property);
+            let decided = decided.iter().find(|(entry, _)| entry.name == scenario)?;
+            let answer = Answer::of(decided, property, is_proved)?;
+            Some(Cell { guarantee: column.title.join(" "), scenario, property, answer })
+        };
         let designs =
             DESIGNS.iter().flat_map(|(group, designs)| designs.iter().map(move |it| (*group, it)));
         let rows = designs.filter_map(|(group, &(key, title))| {
-            let cells = COLUMNS
-                .iter()
-                .map(|column| Cell::of(key, column, outcomes, is_proved))
-                .collect::<Option<_>>()?;
+            let cells = COLUMNS.iter().map(|column| cell(key, column)).collect::<Option<_>>()?;
             Some(Row { group, key, title, cells })
         });
         Self(rows.collect())
+    }
+
+    /// The headings of the columns.
+    pub(crate) fn guarantees() -> [String; 4] {
+        COLUMNS.map(|it| it.title.join(" "))
+    }
+
+    pub(crate) fn cells(&self) -> impl Iterator<Item = (&Row, &Cell)> {
+        self.0.iter().flat_map(|row| row.cells.iter().map(move |cell| (row, cell)))
     }
 
     pub(super) fn is_complete(&self) -> bool {
         self.0.len() == DESIGNS.iter().map(|(_, designs)| designs.len()).sum::<usize>()
     }
 
-    fn groups(&self) -> impl Iterator<Item = &[Row]> {
+    pub(crate) fn groups(&self) -> impl Iterator<Item = &[Row]> {
         self.0.chunk_by(|one, other| one.group == other.group)
     }
 
@@ -213,7 +243,7 @@ impl Designs {
             lines.extend(group.iter().map(|row| {
                 [format!("  {}", row.title)]
                     .into_iter()
-                    .chain(row.cells.iter().map(|it| it.styled()))
+                    .chain(row.cells.iter().map(|it| it.answer.styled()))
                     .collect()
             }));
         }
@@ -229,8 +259,8 @@ impl Designs {
         } else {
             for row in &self.0 {
                 paragraph(Tone::Loud, &format!("{}, {}", row.group, row.title), width, out)?;
-                for (column, cell) in COLUMNS.iter().zip(&row.cells) {
-                    indented(&format!("{}: {}", column.title.join(" "), cell.words()), width, out)?;
+                for Cell { guarantee, answer, .. } in &row.cells {
+                    indented(&format!("{guarantee}: {}", answer.words()), width, out)?;
                 }
             }
         }
@@ -253,33 +283,21 @@ impl Designs {
         writeln!(out)
     }
 
-    #[cfg(feature = "documents")]
-    pub(crate) fn markdown(&self) -> String {
-        let titles: Vec<_> = COLUMNS.iter().map(|it| it.title.join(" ")).collect();
-        let mut text =
-            format!("| | design | {} |\n|---|---|---|---|---|---|\n", titles.join(" | "));
-        for (index, row) in self.groups().flat_map(|group| group.iter().enumerate()) {
-            let cells: Vec<_> = row.cells.iter().map(|it| it.words()).collect();
-            text += &format!(
-                "| {} | {} | {} |\n",
-                if index == 0 { row.group } else { "" },
-                row.title,
-                cells.join(" | ")
-            );
-        }
-        let legend = LEGEND.map(|(word, meaning)| format!("- *{word}:* {meaning}\n"));
-        format!("{text}\n{}\n{FAULTS}\n", legend.concat())
-    }
-
     pub(super) fn json(&self) -> Value {
-        let cells = self.0.iter().flat_map(|row| {
-            COLUMNS.iter().zip(&row.cells).map(|(column, cell)| {
-                let (verdict, steps) = match cell {
-                    Cell::Fails(steps) => ("fails".to_owned(), Some(steps)),
-                    Cell::Proved | Cell::Holds | Cell::DoesNotApply => (cell.words().replace(' ', "-"), None),
-                };
-                let (guarantee, scenario) = (column.title.join(" "), scenario(row.key, column));
-                json!({ "design": row.key, "guarantee": guarantee, "verdict": verdict, "steps": steps, "scenario": scenario, "property": column.property })
+        let cells = self.cells().map(|(row, Cell { guarantee, scenario, property, answer })| {
+            let (verdict, steps) = match answer {
+                Answer::Fails(steps) => ("fails".to_owned(), Some(steps)),
+                Answer::Proved | Answer::Holds | Answer::DoesNotApply => {
+                    (answer.words().replace(' ', "-"), None)
+                }
+            };
+            json!({
+                "design": row.key,
+                "guarantee": guarantee,
+                "verdict": verdict,
+                "steps": steps,
+                "scenario": scenario,
+                "property": property,
             })
         });
         cells.collect()

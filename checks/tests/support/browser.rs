@@ -38,6 +38,8 @@ pub(crate) struct Served {
     _process: Running,
     /// The printed address, up to its port.
     pub(crate) origin: String,
+    /// The part of the printed address that names the scenario.
+    query: String,
     /// The steps in the printed address.
     pub(crate) path: Vec<usize>,
 }
@@ -48,15 +50,17 @@ impl Served {
         let address =
             (&mut process.1).lines().map_while(Result::ok).find(|it| it.starts_with("http://"));
         let address = address.expect("it says where it serves");
-        let (origin, path) = address.split_once("/#/steps/").expect("the address leads to a step");
-        let path = path.split('/').map(|step| step.parse().expect("an index")).collect();
-        Self { _process: process, origin: origin.to_owned(), path }
+        let (page, path) = address.split_once("#/steps/").unwrap_or((&address, ""));
+        let (origin, query) = page.split_once("/?").unwrap_or((page.trim_end_matches('/'), ""));
+        assert_eq!(query.starts_with("scenario="), !path.is_empty(), "{address}");
+        let path = path.split_terminator('/').map(|step| step.parse().expect("an index")).collect();
+        Self { _process: process, origin: origin.to_owned(), query: query.to_owned(), path }
     }
 
     /// The address of a page, `before` steps before the end of the path.
     pub(crate) fn address(&self, page: &str, before: usize) -> String {
         let steps = self.path[..self.path.len() - before].iter().map(|step| format!("/{step}"));
-        format!("{}/{page}#/steps{}", self.origin, steps.collect::<String>())
+        format!("{}/{page}?{}#/steps{}", self.origin, self.query, steps.collect::<String>())
     }
 }
 
@@ -116,9 +120,14 @@ impl Browser {
     }
 
     pub(crate) fn open(&mut self, address: &str) {
-        for url in ["about:blank", address] {
-            self.call("Page.navigate", &json!({ "url": url }));
-        }
+        self.paste("about:blank");
+        self.paste(address);
+    }
+
+    /// Goes to `address` from the current page, which stays loaded if only the part after `#`
+    /// differs.
+    pub(crate) fn paste(&mut self, address: &str) {
+        self.call("Page.navigate", &json!({ "url": address }));
     }
 
     /// Waits until `script` has a truthy value, and returns it.

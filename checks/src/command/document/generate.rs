@@ -1,13 +1,13 @@
 //! The generators of the manual's generated sections. The marker that opens a section names its
 //! generator and the arguments.
 
-use std::ffi::OsString;
 use std::path::Path;
 
 use clap::CommandFactory;
 use holdfast_cluster::designs::DESIGNS;
 
 use super::costs::costs;
+use super::designs;
 use super::mapped::{ATLAS, atlas};
 use super::measured::{MEASURED, measured};
 use super::specification::{declared, specified};
@@ -18,16 +18,14 @@ use crate::command::explain::introduce;
 use crate::error::Failure;
 use crate::explore::Trace;
 use crate::mutation::recorded::Seeded;
-use crate::report::designs::Designs;
 use crate::report::{Outcome, known_for, marked, steps_to};
 use crate::staleness::{self, Staleness};
 use crate::suggest::unknown;
 use crate::verdict::Judged;
 
-const NAMES: [&str; 16] = [
+const NAMES: [&str; 15] = [
     "designs",
     "explained",
-    "asked",
     "answers",
     "comparison",
     "costs",
@@ -48,8 +46,6 @@ const NAMES: [&str; 16] = [
 pub(super) enum Generator {
     /// The output of `check explain` without its diagram.
     Explained(&'static str),
-    /// The first guarantee in the answer of `check ask` about a database, with its counterexample.
-    Asked(&'static str),
     /// A table with a row for each of these scenarios.
     Table(fn(&[&Outcome<'_>]) -> String, Vec<&'static str>),
     /// The counterexample to a property of a scenario: as a diagram, or as a list of steps.
@@ -70,21 +66,17 @@ impl Generator {
         let scenarios = || -> Result<Vec<_>, Failure> {
             arguments.iter().map(|name| Ok(find(families, name)?.name)).collect()
         };
+        let of_designs = |form: fn(&[&Outcome<'_>]) -> String| {
+            let names = entries(families).filter(|it| it.section == DESIGNS).map(|it| it.name);
+            Self::Table(form, names.collect())
+        };
         match (name, arguments) {
             ("explained", [scenario]) => Ok(Self::Explained(find(families, scenario)?.name)),
-            ("asked", [product]) => holdfast_products::find(product)
-                .map(|product| Self::Asked(product.name))
-                .ok_or_else(|| Failure::Usage(format!("no product is called {product}"))),
             ("answers", [_, ..]) => Ok(Self::Table(answers, scenarios()?)),
             ("comparison", [_, ..]) => Ok(Self::Table(comparison, scenarios()?)),
-            ("designs", []) => {
-                let names = entries(families).filter(|it| it.section == DESIGNS).map(|it| it.name);
-                // The table cites theorems without proving them. Every `check` run proves them.
-                Ok(Self::Table(
-                    |outcomes| Designs::of(outcomes, &|_| true).markdown(),
-                    names.collect(),
-                ))
-            }
+            ("designs", []) => Ok(of_designs(designs::table)),
+            ("designs", [part]) if part == "links" => Ok(of_designs(designs::links)),
+            ("designs", [part]) if part == "diagrams" => Ok(of_designs(designs::diagrams)),
             ("costs", [_, ..]) => Ok(Self::Table(costs, scenarios()?)),
             ("counterexample" | "steps", [scenario, property]) => {
                 let entry = find(families, scenario)?;
@@ -124,7 +116,7 @@ impl Generator {
         match self {
             Self::Explained(scenario) | Self::Counterexample(_, scenario, _) => vec![scenario],
             Self::Table(_, scenarios) => scenarios.clone(),
-            Self::Asked(_) | Self::Known(_) => Vec::new(),
+            Self::Known(_) => Vec::new(),
         }
     }
 
@@ -134,7 +126,6 @@ impl Generator {
         match self {
             Self::Explained(scenario) => outcome(scenario)
                 .map_or_else(|| format!("{scenario} was not explored.\n"), explained),
-            Self::Asked(product) => asked(product),
             Self::Table(table, scenarios) => {
                 table(&scenarios.iter().filter_map(outcome).collect::<Vec<_>>())
             }
@@ -162,23 +153,6 @@ fn explained(Outcome { entry, judgement }: &Outcome<'_>) -> String {
         text.push_str(&steps_to(trace, &marked(&judged.statement, Some(trace))));
     }
     format!("```console\n$ cargo run --bin check -- explain {}\n{text}```\n", entry.name)
-}
-
-/// The first guarantee in the answer of `check ask` about `product`, with its counterexample.
-fn asked(product: &str) -> String {
-    let mut told = Vec::new();
-    let words = ["check", "ask", product].map(OsString::from);
-    let question = CommandLine::read(words).expect("a product needs no flags");
-    if let Err(failure) = question.execute(&mut told) {
-        return format!("{product}: {failure}\n");
-    }
-    let told = anstream::adapter::strip_bytes(&told).into_vec();
-    let told = String::from_utf8(told).expect("answers are UTF-8");
-    let is_story = |paragraph: &&str| paragraph.starts_with("  1. ");
-    let paragraphs: Vec<_> = told.trim_end().split("\n\n").collect();
-    let length = 1 + usize::from(paragraphs.get(1).is_some_and(is_story));
-    let first = paragraphs[..length].join("\n\n");
-    format!("```console\n$ cargo run --bin check -- ask {product}\n{first}\n```\n")
 }
 
 fn commands() -> String {

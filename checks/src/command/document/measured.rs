@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use super::fill::filled;
 use super::{nearest_root, pages};
 use crate::bench::{Report, markdown};
 use crate::error::Failure;
@@ -26,7 +27,7 @@ pub fn record_measured(root: Option<&Path>, report: &Report) -> Result<Vec<PathB
     for page in pages.iter().filter(|page| page.sections().any(|section| section.name == MEASURED))
     {
         let sections = page.sections().map(|section| match section.name.as_str() {
-            MEASURED => markdown(report),
+            MEASURED => filled(&markdown(report)),
             _ => section.body.clone(),
         });
         files::write(&page.file, &page.with(&sections.collect::<Vec<_>>()))?;

@@ -5,6 +5,8 @@
 //! measured value is typed by hand.
 
 mod costs;
+mod designs;
+mod fill;
 mod generate;
 mod mapped;
 mod markers;
@@ -177,8 +179,10 @@ impl Pages {
         let places: BTreeMap<_, _> = entries(families).map(|entry| entry.name).zip(0..).collect();
         outcomes.sort_by_key(|outcome| places.get(outcome.entry.name));
         let stale = |(page, generators): (&Page, &Vec<Generator>)| {
-            let written: Vec<_> =
-                generators.iter().map(|section| section.generate(&outcomes)).collect();
+            let written: Vec<_> = generators
+                .iter()
+                .map(|section| fill::filled(&section.generate(&outcomes)))
+                .collect();
             let sections: Vec<_> = page
                 .sections()
                 .zip(&written)

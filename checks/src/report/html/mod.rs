@@ -1,6 +1,7 @@
 //! The HTML report: a list of scenarios, and a page for each trace. The pages load nothing from the
 //! network.
 
+pub(crate) mod designs;
 mod overview;
 pub(crate) mod trace;
 

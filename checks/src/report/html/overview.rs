@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use super::{escaped, scenario, tone, whole};
+use super::{designs, escaped, scenario, tone, whole};
 use crate::catalog::{Entry, families};
 use crate::error::Failure;
 use crate::files::{self, failed};
@@ -57,7 +57,11 @@ pub(crate) fn site_of(
         thousands(outcomes.len())
     );
     let sentences = results.headline().into_iter().chain(results.other_findings(locator));
-    let said = escaped(&sentences.chain([said]).collect::<Vec<_>>().join(" "));
+    let mut said = escaped(&sentences.chain([said]).collect::<Vec<_>>().join(" "));
+    if let Some(table) = results.designs() {
+        designs::site(&table, outcomes, folder)?;
+        said += &format!(" Begin with <a href=\"{}\">the table of designs</a>.", designs::FILE);
+    }
     write("index", overview(&said, &outcomes.iter().filter_map(explored).collect::<Vec<_>>()))
 }
 

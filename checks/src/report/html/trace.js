@@ -278,7 +278,9 @@ byId("world").textContent = [world.name, world.situation[0][1], `faults: ${world
 byId("situation").append(...world.situation.flatMap(([name, text]) => [element("dt", {}, name), element("dd", {}, text)]));
 byId("in-flight").open = !world.live;
 byId("ways").hidden = !world.live;
-if (world.list) byId("links").append(element("a", { href: world.list }, "All scenarios"));
+byId("links").append(...world.links.map(([title, href]) => element("a", { href }, title)));
+// A path means nothing without its scenario, so an address that may be copied has to name both.
+if (world.live && !location.search) history.replaceState(null, "", `?${world.query}${location.hash}`);
 if (world.live) byId("links").append(element("a", { id: "plain" }, "Stateright's page"));
 byId("trace").style.setProperty("--lanes", `${world.participants.length * LANE + 8}px`);
 byId("lanes").append(

@@ -8,7 +8,7 @@ use holdfast_text::escaped;
 use serde_json::{Value, json};
 
 use super::{tone, whole};
-use crate::catalog::{Case, Entry};
+use crate::catalog::{Case, Entry, is_own};
 use crate::describe::{clients, configuration, faults, network};
 use crate::explore::Trace;
 use crate::report::{marked, rule, steps_to};
@@ -31,12 +31,28 @@ pub(crate) struct Exhibit {
 
 /// Where a page gets its paths.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Source {
-    Server,
+pub(crate) enum Source<'a> {
+    /// The page asks a server, with this query that names its scenario.
+    Server(&'a str),
     /// The page embeds the paths of its findings.
     File,
     /// The page embeds its paths, and is part of a report that lists all scenarios.
     Report,
+    /// Like `Report`, for a cell of the table of designs.
+    Cell,
+}
+
+impl Source<'_> {
+    /// The title and the address of each page that this one links to.
+    fn links(self) -> &'static [(&'static str, &'static str)] {
+        match self {
+            Self::Server(_) if is_own() => &[("All scenarios", "/list")],
+            Self::Server(_) => &[("Table of designs", "/designs"), ("All scenarios", "/list")],
+            Self::File => &[],
+            Self::Report => &[("All scenarios", "index.html")],
+            Self::Cell => &[("Table of designs", "designs.html"), ("All scenarios", "index.html")],
+        }
+    }
 }
 
 impl Exhibit {
@@ -57,9 +73,10 @@ impl Exhibit {
     }
 
     /// Renders the HTML page.
-    pub(crate) fn page(&self, source: Source) -> String {
+    pub(crate) fn page(&self, source: Source<'_>) -> String {
+        let query = if let Source::Server(query) = source { Some(query) } else { None };
         let mut paths = vec![self.path()];
-        if source != Source::Server {
+        if query.is_none() {
             paths.extend(self.findings.iter().filter_map(|it| Some(&it.trace.as_ref()?.path[..])));
         }
         let films =
@@ -79,12 +96,9 @@ impl Exhibit {
             "findings": self.findings.iter().map(|judged| self.finding(judged)).collect::<Value>(),
             "shown": 0,
             "films": films.iter().map(|(path, it)| (path.clone(), film(it))).collect::<Value>(),
-            "live": source == Source::Server,
-            "list": match source {
-                Source::Server => Some("/list"),
-                Source::File => None,
-                Source::Report => Some("index.html"),
-            },
+            "live": query.is_some(),
+            "query": query,
+            "links": source.links(),
         });
         let data = data.to_string().replace('<', "\\u003c");
         let body = format!(

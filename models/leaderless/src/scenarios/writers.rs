@@ -23,6 +23,12 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Several writers";
             VERSIONS_NEVER_DECREASE, ACKNOWLEDGED_UPDATES_ARE_STORED,
             READ_QUORUMS_MEET_WRITE_QUORUMS, LINEARIZABLE;
 
+    "default-settings-store"
+        "Does a write quorum hold an acknowledged write under the default settings of nodes?"
+        Leaderless::majority(3), ONCE, ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds REGISTERS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_STORED;
+
     "client-reads-from-one"
         "Does a later write survive if its client asks for a read quorum of one?"
         Leaderless::majority(3), ONCE,

@@ -2,8 +2,17 @@
 //! down.
 
 use super::*;
+use crate::{Joining, Persistence, Rejoin};
 
 const PRE_VOTE: SingleLeader = SingleLeader { election: Election::PreVote, ..MAJORITY };
+
+/// The settings that the specification describes, apart from the sizes of batches and snapshots.
+const DEFAULTS: SingleLeader = SingleLeader {
+    persistence: Persistence::InParallel,
+    rejoin: Rejoin::InDoubt,
+    joining: Joining::AsLearner,
+    ..PRE_VOTE
+};
 
 /// Replica 2 misses the leader, and the others hear it: it was cut off, and returns.
 const ONE_RETURNS: Environment = suspicions(1).suspected_by(&[2]).at_most_once();
@@ -52,4 +61,18 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Pre-vote and che
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, DISKS_HOLD_WHAT_WAS_SAID, ONE_LEADER_PER_EPOCH,
             LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+
+    "default-settings-elect"
+        "Does an acknowledged write survive an election under the default settings of nodes?"
+        DEFAULTS, suspicions(2).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+
+    "default-settings-elect-anybody"
+        "Does an acknowledged write survive under the default settings if voters ignore the candidate's log?"
+        without(Safeguard::BehindLogsRefused, DEFAULTS),
+        suspicions(2).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 12;
 };

@@ -35,8 +35,8 @@ pub(super) fn fields(sources: &Syntax, selections: &[String]) -> Result<String, 
     Ok(markdown_table(&["of", "name", "content", "meaning"], 0..0, rows))
 }
 
-/// A row for each type of `sources` that `roots` refer to, directly or not, and for each root that
-/// begins with `+`.
+/// A list item for each type of `sources` that `roots` refer to, directly or not, and for each root
+/// that begins with `+`.
 pub(super) fn referred(sources: &Syntax, roots: &[String]) -> Result<String, Failure> {
     let open = roots.iter().map(|root| sources.find(root.trim_start_matches('+')));
     let mut open = open.collect::<Result<Vec<_>, _>>()?;
@@ -49,8 +49,7 @@ pub(super) fn referred(sources: &Syntax, roots: &[String]) -> Result<String, Fai
         }
     }
     let shown = found.values().filter(|of| !roots.contains(&of.name));
-    let rows = shown.map(|of| [code(&of.name), content(of), cell(&of.about)]);
-    Ok(markdown_table(&["type", "content", "meaning"], 0..0, rows))
+    Ok(shown.map(|of| format!("- **`{}`**: {}. {}\n", of.name, content(of), of.about)).collect())
 }
 
 fn content(of: &Type) -> String {

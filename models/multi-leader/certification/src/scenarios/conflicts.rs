@@ -1,6 +1,7 @@
 //! Scenarios about conflicts: which of two concurrent transactions commits.
 
 use super::*;
+use holdfast_single_leader::{Joining, Persistence, Rejoin};
 
 /// Two doctors are on call, and each transaction requires that the other doctor's register is
 /// unchanged.
@@ -38,6 +39,17 @@ const fn forgetful() -> Certification {
     Certification { log: SingleLeader { safeguards, ..usual.log }, ..usual }
 }
 
+/// The settings that the specification describes, apart from the sizes of batches and snapshots.
+const fn defaults(replicas: u8) -> Certification {
+    Certification::over(SingleLeader {
+        election: Election::PreVote,
+        persistence: Persistence::InParallel,
+        rejoin: Rejoin::InDoubt,
+        joining: Joining::AsLearner,
+        ..SingleLeader::majority(replicas)
+    })
+}
+
 pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
     "first-in-the-order-wins" [B05]
         "Is an update lost if two transactions change the same key and the first in the log commits?"
@@ -55,6 +67,19 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
         violated STEPS_ARE_PROVED 5, FIRST_COMMITTER_WINS 5, SNAPSHOT_ISOLATION 9,
             QUIET_MEANS_COUNTED 11;
         holds DECISIONS_AGREE;
+
+    "default-settings-certify"
+        "Is a transaction at a follower committed under the default settings of nodes?"
+        defaults(3), QUIET, ONE_WRITER;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds DECISIONS_AGREE, QUIET_MEANS_COUNTED;
+
+    "default-settings-certify-anything"
+        "Is an update lost under the default settings if transactions commit without a conflict check?"
+        without(Safeguard::FirstCommitterWins, defaults(3)), QUIET.with_down(&[2]), TWO_COUNT;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds DECISIONS_AGREE;
+        violated QUIET_MEANS_COUNTED 14;
 
     "certified-on-datagrams" [B05]
         "Does certification work if messages are lost and duplicated?"

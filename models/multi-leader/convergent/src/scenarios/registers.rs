@@ -16,6 +16,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Registers";
         holds PARTS_FIT_TOGETHER, NAMES_ARE_UNIQUE;
         violated STEPS_ARE_PROVED 5, EQUAL_UPDATES_MEAN_EQUAL_STORES 6, QUIET_MEANS_AGREED 8;
 
+    "last-arrival-wins-in-causal-order"
+        "Do replicas converge if each keeps the write that arrived last, and delivery is causal?"
+        Convergent { register: RegisterRule::LastArrived, ..Convergent::keeping_all(2) }, CALM,
+        TWO_WRITES;
+        reached EVERYBODY_HAS_EVERYTHING;
+        violated QUIET_MEANS_AGREED 8;
+
     "deletion-against-a-write" [B59]
         "Do replicas converge if each keeps what arrived last, and one deletes while the other writes?"
         ruled(RegisterRule::LastArrived, 2), CALM,

@@ -1,0 +1,70 @@
+//! Generates README's table of designs, and the page of diagrams to which its failing cells link.
+
+use super::tables::diagram;
+use crate::report::Outcome;
+use crate::report::designs::{Answer, Cell, Designs, FAULTS, LEGEND, Row};
+
+const DIAGRAMS: &str = "spec-docs/designs.md";
+
+/// The table cites theorems without proving them. Every `check` run proves them.
+fn designs(outcomes: &[&Outcome<'_>]) -> Designs {
+    Designs::of(outcomes, &|_| true)
+}
+
+fn failing(designs: &Designs) -> impl Iterator<Item = (&Row, &Cell)> {
+    designs.cells().filter(|(_, cell)| matches!(cell.answer, Answer::Fails(_)))
+}
+
+/// The table, whose links are numbered references so that its rows stay short.
+pub(super) fn table(outcomes: &[&Outcome<'_>]) -> String {
+    let (designs, titles) = (designs(outcomes), Designs::guarantees().join(" | "));
+    let (mut text, mut links) =
+        (format!("| | design | {titles} |\n|---|---|---|---|---|---|\n"), 0);
+    for (index, row) in designs.groups().flat_map(|group| group.iter().enumerate()) {
+        text += &format!("| {} | {} |", if index == 0 { row.group } else { "" }, row.title);
+        for Cell { answer, .. } in &row.cells {
+            if let Answer::Fails(_) = answer {
+                links += 1;
+                text += &format!(" [{}][{links}] |", answer.words());
+            } else {
+                text += &format!(" {} |", answer.words());
+            }
+        }
+        text.push('\n');
+    }
+    let legend = LEGEND.map(|(word, meaning)| format!("- *{word}:* {meaning}\n"));
+    format!("{text}\n{}\n{FAULTS}\n", legend.concat())
+}
+
+/// The definitions of the references in [`table`].
+pub(super) fn links(outcomes: &[&Outcome<'_>]) -> String {
+    let link = |(number, (row, cell))| {
+        format!(
+            "[{number}]: {DIAGRAMS}#{}\n",
+            heading(row, cell).replace(':', "").replace(' ', "-")
+        )
+    };
+    (1..).zip(failing(&designs(outcomes))).map(link).collect()
+}
+
+/// A section with a diagram for each failing cell.
+pub(super) fn diagrams(outcomes: &[&Outcome<'_>]) -> String {
+    let section = |(row, cell): (&Row, &Cell)| {
+        let Outcome { entry, judgement } =
+            outcomes.iter().find(|it| it.entry.name == cell.scenario)?;
+        let judged = &judgement.judged[entry.selected(cell.property)?];
+        Some(format!(
+            "## {}\n\n`check explore design-{} {}`: {}.\n\n{}",
+            heading(row, cell),
+            row.key,
+            cell.property,
+            judged.finding,
+            diagram(judged, judged.trace.as_ref()?)
+        ))
+    };
+    Vec::from_iter(failing(&designs(outcomes)).filter_map(section)).join("\n")
+}
+
+fn heading(row: &Row, cell: &Cell) -> String {
+    format!("{}: {}", row.key, cell.guarantee)
+}

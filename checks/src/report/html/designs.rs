@@ -1,0 +1,165 @@
+//! The table of designs as a page, and the pages that its cells open: a trace for a guarantee that
+//! fails, and the evidence for any other.
+
+use std::path::Path;
+
+use holdfast_cluster::Verdict;
+use holdfast_family::invariants::Invariant;
+
+use super::trace::{Exhibit, Source};
+use super::{escaped, tone, whole};
+use crate::catalog::program;
+use crate::error::Failure;
+use crate::files;
+use crate::report::designs::{Answer, Cell, Designs, FAULTS, LEGEND};
+use crate::report::{Outcome, marked, rule, steps_to};
+use crate::units::thousands;
+use crate::verdict::{Finding, Judged, qualified};
+
+/// The table's file in a site.
+pub(super) const FILE: &str = "designs.html";
+
+/// The common style turns rows into blocks in a narrow window. This table needs its columns, so it
+/// scrolls instead.
+const CSS: &str = ".designs{overflow-x:auto}.designs thead{display:table-header-group}\
+    .designs tr{display:table-row}\
+    .designs td{display:table-cell;padding:.4rem .6rem .4rem 0;white-space:nowrap;\
+    border-bottom:1px solid var(--edge)}\
+    .designs tbody th[scope=row]{color:var(--ink)}pre{white-space:pre-wrap}summary{cursor:pointer}";
+
+/// Writes the table and the page of each cell. `outcomes` has the scenarios of all cells.
+pub(super) fn site(
+    designs: &Designs,
+    outcomes: &[Outcome<'_>],
+    folder: &Path,
+) -> Result<(), Failure> {
+    let file = |cell: &Cell| format!("{}-{}.html", cell.scenario, cell.property);
+    for (_, cell) in designs.cells() {
+        let Some(outcome) = outcomes.iter().find(|it| it.entry.name == cell.scenario) else {
+            continue;
+        };
+        let page = match (cell.answer, outcome.entry.selected(cell.property)) {
+            (Answer::Fails(_), Some(index)) => {
+                let findings = vec![outcome.judgement.judged[index].clone()];
+                Exhibit::of(outcome.entry, findings).page(Source::Cell)
+            }
+            (_, _) => evidence(outcome, cell.property, FILE, &format!("{}.html", cell.scenario)),
+        };
+        files::write(&folder.join(file(cell)), &page)?;
+    }
+    let said = "These are the results of a run of Holdfast's model checker.";
+    files::write(&folder.join(FILE), &table(designs, said, &file, "index.html"))
+}
+
+/// The page with the table. `said` names the source of its answers, and `list` is the address of
+/// the list of all scenarios.
+pub(crate) fn table(
+    designs: &Designs,
+    said: &str,
+    address: &dyn Fn(&Cell) -> String,
+    list: &str,
+) -> String {
+    let headings = Designs::guarantees().map(|it| format!("<th scope=\"col\">{it}</th>")).concat();
+    let mut rows = String::new();
+    for (index, row) in designs.groups().flat_map(|group| group.iter().enumerate()) {
+        let group = if index == 0 { row.group } else { "" };
+        rows += &format!("<tr><th>{group}</th><th scope=\"row\">{}</th>", escaped(row.title));
+        for cell in &row.cells {
+            let tone = match cell.answer {
+                Answer::Proved | Answer::Holds => "good",
+                Answer::Fails(_) => "bad",
+                Answer::DoesNotApply => "faint",
+            };
+            let (address, words) = (escaped(&address(cell)), cell.answer.words());
+            rows += &format!("<td><a class=\"{tone}\" href=\"{address}\">{words}</a></td>");
+        }
+        rows += "</tr>\n";
+    }
+    let legend = LEGEND.map(|(word, meaning)| format!("<dt>{word}</dt><dd>{meaning}</dd>"));
+    let body = format!(
+        "<h1>What each replication design guarantees</h1>\n\
+         <p>{said} Each cell opens its counterexample or its evidence. \
+         You can also <a href=\"{list}\">search all scenarios</a>.</p>\n\
+         <div class=\"designs\"><table>\n<thead><tr><td></td><th scope=\"col\">design</th>\
+         {headings}</tr></thead>\n<tbody>\n{rows}</tbody>\n</table></div>\n\
+         <dl>{}</dl>\n<p class=\"faint\">{FAULTS}</p>\n",
+        legend.concat()
+    );
+    whole("Holdfast: what each replication design guarantees", &body, (CSS, ""))
+}
+
+/// The page about a `property` of a scenario: its result, the bounds of the search, and the
+/// witnesses. It links to the addresses of the `table` and of the `scenario`.
+pub(crate) fn evidence(
+    outcome: &Outcome<'_>,
+    property: &str,
+    table: &str,
+    scenario: &str,
+) -> String {
+    let Outcome { entry, judgement } = outcome;
+    let exemption = Invariant::named(property)
+        .and_then(|invariant| Some((invariant, invariant.exemption(entry.family)?)));
+    let mut body = format!("<p><a href=\"{table}\">Table of designs</a></p>\n");
+    let title = format!("{}: {property}", entry.name);
+    body += &format!("<h1>{}</h1>\n", escaped(&title));
+    if let Some((Invariant { sentence, .. }, why)) = exemption {
+        let said = format!("It does not apply to {}, because {why}.", entry.family);
+        body +=
+            &format!("<p>{}</p>\n<p id=\"finding\">{}</p>\n", escaped(sentence), escaped(&said));
+        return whole(&title, &body, (CSS, ""));
+    }
+    body.extend(entry.selected(property).map(|index| result(outcome, &judgement.judged[index])));
+    body += "<h2>What was searched</h2>\n<dl>";
+    for (name, text) in Exhibit::of(entry, Vec::new()).situation {
+        body += &format!("<dt>{name}</dt><dd>{}</dd>", escaped(&text));
+    }
+    body += &format!(
+        "</dl>\n<p><a href=\"{}\">Open this scenario</a></p>\n<h2>Witnesses</h2>\n\
+         <p>A guarantee could hold only because nothing happens. \
+         So the search also has to reach these events.</p>\n",
+        escaped(scenario)
+    );
+    let is_witness = |it: &&Judged| it.claimed == Some(Verdict::Reached);
+    body.extend(judgement.judged.iter().filter(is_witness).map(steps));
+    whole(&title, &body, (CSS, ""))
+}
+
+/// The verdict on one property, with its counterexample or its theorem.
+fn result(Outcome { entry, judgement }: &Outcome<'_>, judged: &Judged) -> String {
+    let (name, states) = (judged.statement.name, thousands(judgement.exploration.states));
+    let extent = match judgement.truncated() {
+        Some(cause) => format!("The search ended after {states} states: {cause}."),
+        None => format!("The search visited {states} states."),
+    };
+    let verdict = qualified(judged.finding, &judgement.exploration);
+    let mut text = format!(
+        "<p>{}</p>\n<p id=\"finding\" class=\"{}\"><b>{}</b> {}</p>\n",
+        escaped(&rule(&judged.statement)),
+        tone(judged.finding),
+        escaped(&format!("{name}: {verdict}.")),
+        escaped(&extent),
+    );
+    text.extend(judged.trace.is_some().then(|| steps(judged)));
+    let theorem = entry.proved.iter().find(|(it, _)| *it == name);
+    if let (Some((_, theorem)), Finding::Decided(Verdict::Holds)) = (theorem, judged.finding) {
+        text += &format!(
+            "<h2>For any number of replicas</h2>\n<p>The guarantee follows from the theorem \
+             <code>{0}</code>, which is about an abstraction of the code: {1}</p>\n\
+             <p><code>{2} prove {0}</code> checks the proof, and lists its assumptions.</p>\n",
+            escaped(theorem.name),
+            escaped(theorem.sentence),
+            escaped(program()),
+        );
+    }
+    text
+}
+
+/// A finding whose trace unfolds on a click.
+fn steps(Judged { statement, finding, trace, .. }: &Judged) -> String {
+    let steps = trace.as_ref().map(|it| steps_to(it, &marked(statement, Some(it))));
+    format!(
+        "<details><summary>{}</summary><pre>{}</pre></details>\n",
+        escaped(&format!("{}: {finding}", statement.name)),
+        escaped(&steps.unwrap_or_default())
+    )
+}
