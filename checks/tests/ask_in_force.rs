@@ -385,7 +385,8 @@ fn a_line_that_names_a_primary_rules_out_a_single_server() {
         assert!(word == "no" && text.contains("; 3 servers; "), "{text}");
     }
     let words = ["ask", "redis", "--config=primary.conf", "--config=replica.conf", "--time=3600s"];
-    let answer = ran(command(&words).current_dir(&folder(&[primary, replica])));
+    let both = folder(&[primary, replica]);
+    let answer = ran(command(&words).current_dir(both.path()));
     assert!(answer.out.contains("WAITAOF 1 2 0"), "{}", answer.out);
     let Answer { text, .. } = with_files("redis", &[("a.conf", "replicaof NO ONE\n")]);
     assert!(text.contains("a single server"), "{text}");
