@@ -41,6 +41,8 @@ const MEANINGS: &[(&[&str], &[&str])] = &[
     ),
     (&["long fork"], &["no-long-fork"]),
     (&["raft", "quorum election"], &["majority"]),
+    (&["master-master", "multi-master"], &["multi-leader"]),
+    (&["relaxed quorum"], &["sloppy", "hints-count", "stand-ins-count"]),
     (&["isr"], &["in-sync"]),
     (&["paxos"], &["ballots"]),
     (&["crdt"], &["counters", "sets", "texts"]),
@@ -83,7 +85,8 @@ pub fn search<'a>(families: &'a [Family], filter: Option<&str>) -> Result<Vec<&'
     let is_cited =
         |entry: &&Entry| sources(entry.rows).any(|source| source.to_lowercase().contains(&wanted));
     let citing: Vec<_> = entries(families).filter(is_cited).collect();
-    let of_family = family(families, &wanted).into_iter().flat_map(Family::entries).collect();
+    let of_family =
+        family(families, &wanted.replace(' ', "-")).into_iter().flat_map(Family::entries).collect();
     [exactly, by_words, of_family, by_text, citing]
         .into_iter()
         .find(|found| !found.is_empty())

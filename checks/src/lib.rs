@@ -32,6 +32,7 @@ mod change;
 pub mod command;
 pub mod decide;
 mod deliveries;
+mod designs;
 pub mod describe;
 mod explorer;
 mod fallback;

@@ -7,6 +7,7 @@ use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Cluster, Property, Verdict};
 
 use crate::explore::{AnyCluster, Explorable};
+use crate::invariants::Invariant;
 use crate::schedule::{Allowance, Job};
 use crate::verdict::Statement;
 use crate::walks::Place;
@@ -30,6 +31,18 @@ impl Case {
         let statements = statements.chain([Statement::foundation::<Erased>()]).collect();
         cluster.properties.push(Property::OBSOLETE_MESSAGES_ARE_IGNORED);
         Self { name, statements, cluster: AnyCluster(cluster).shared() }
+    }
+
+    /// The same case with the invariant `name` as its first property. `None` if it has a property of
+    /// that name, or if its protocol has no such invariant.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_invariant(&self, name: &str, is_liveness: bool) -> Option<Self> {
+        self.statements.iter().all(|it| it.name != name).then_some(())?;
+        let cluster =
+            self.cluster.any()?.0.with_invariant(Invariant::named(name)?.name, is_liveness)?;
+        let statements = [&[Statement::of(&cluster.properties[0])], &self.statements[..]].concat();
+        Some(Self { name: self.name, statements, cluster: AnyCluster(cluster).shared() })
     }
 
     /// Borrows the case in the form that random walks take.

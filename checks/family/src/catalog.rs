@@ -10,6 +10,7 @@ pub mod runs;
 use clap::ArgMatches;
 use holdfast_cluster::interned;
 use holdfast_cluster_file::{ConfigError, Source};
+use holdfast_contract::settings::Design;
 use holdfast_prove::theorem::Theorem;
 
 pub use by_flags::{ByFlags, Surrounded};
@@ -21,7 +22,7 @@ pub use crate::configuration::{Choice, Configuration, Worlds};
 use crate::entry::RELAXED;
 pub use crate::entry::{Entry, Safeguarded};
 use crate::error::Failure;
-use crate::family::{Protocols, Setting};
+use crate::family::{Protocols, Setting, differences};
 use crate::generated::{Generated, SEPARATOR};
 use crate::suggest::unknown;
 use crate::trial::{self, Trial};
@@ -41,6 +42,10 @@ pub struct Family {
     pub safeguards: Vec<String>,
     /// All invariants and liveness properties, whether or not a scenario checks them.
     pub properties: Vec<Statement>,
+    /// The three invariants, if the protocol has the shared predicates.
+    pub invariants: Vec<Statement>,
+    /// Its rows in the table of designs.
+    pub designs: Vec<Design<Vec<Setting>>>,
     /// Properties that no scenario violates, with reasons.
     pub never_violated: &'static [(&'static str, &'static str)],
     /// Kinds of steps that no quick scenario has, with reasons.
@@ -91,12 +96,17 @@ impl Family {
                 .map(|scenario| Entry::new(section.title, scenario, table.as_ref()))
                 .collect(),
         });
+        let design = |it: &Design<P>| {
+            Design::new(it.name, it.title, it.about, differences(table.as_ref(), &it.settings))
+        };
         Self {
             name: P::NAME,
             aliases: P::ALIASES,
             sections: sections.collect(),
             safeguards: P::safeguards(),
             properties: P::properties().iter().map(Statement::of).collect(),
+            invariants: P::SHARED_INVARIANTS.iter().map(Statement::of).collect(),
+            designs: P::deployment().iter().flat_map(|it| &it.designs).map(design).collect(),
             never_violated: P::NEVER_VIOLATED,
             never_exercised: P::NEVER_EXERCISED,
             never_delivered: P::NEVER_DELIVERED,

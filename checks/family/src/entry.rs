@@ -14,7 +14,7 @@ use crate::case::Case;
 use crate::error::Failure;
 use crate::explore::{AnyCluster, Explorable, Exploration};
 use crate::family::{Protocols, Setting, differences};
-use crate::invariants::{Invariant, selected};
+use crate::invariants::{exemption, selected};
 use crate::proved::{Proved, of_scenario};
 use crate::suggest::unknown;
 use crate::verdict::{Judgement, Kind, Statement};
@@ -181,6 +181,23 @@ impl Entry {
         })
     }
 
+    /// A copy of this scenario that also checks the invariant `name`. `None` if it does so anyway,
+    /// or if its protocol has no such invariant.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_invariant(&self, name: &str) -> Option<Self> {
+        // Only a scenario that was written for liveness is fair to it.
+        let is_liveness =
+            self.selected(name).is_some_and(|at| self.claims[at].0.kind == Kind::Liveness);
+        let Case { statements, cluster, .. } = self.case().with_invariant(name, is_liveness)?;
+        Some(Self {
+            claims: [&[(statements[0], Verdict::Holds)], &self.claims[..]].concat(),
+            subjects: [&[Subject::Replicas], &self.subjects[..]].concat(),
+            cluster,
+            ..self.clone()
+        })
+    }
+
     /// Whether `filter` is part of the name of the scenario, its family, section or rows, or of one
     /// of its properties, or names an invariant that it checks.
     #[must_use]
@@ -216,14 +233,10 @@ impl Entry {
     pub fn property(&self, name: &str) -> Result<usize, Failure> {
         let names = || self.claims.iter().map(|(statement, _)| statement.name);
         self.selected(name).ok_or_else(|| {
-            if let Some(why) = Invariant::named(name).and_then(|it| it.exemption(self.family)) {
-                return Failure::Usage(format!(
-                    "{name} does not apply to {}, because {why}",
-                    self.name
-                ));
-            }
             let what = format!("property of {}", self.name);
-            Failure::Usage(unknown(&what, name, names()))
+            Failure::Usage(
+                exemption(name, self.family).unwrap_or_else(|| unknown(&what, name, names())),
+            )
         })
     }
 

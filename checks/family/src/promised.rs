@@ -1,10 +1,16 @@
 //! Decides whether a property is guaranteed under the settings and faults of a scenario, for any
 //! protocol.
 
+use holdfast_cluster::calm::{FINAL_READS_ARE_ALLOWED, REPLICAS_RECOVER};
 use holdfast_cluster::{Client, Conditions, Environment, Judge, Property};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::protocol::Effects;
+use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
 
 use crate::family::Protocols;
+use crate::invariants::{
+    Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE,
+};
 
 /// Whether a configuration guarantees a property under the faults and requests of one scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,6 +37,10 @@ pub(crate) fn promised<P: Protocols>(
     if P::promises().is_empty() {
         return Promised::Unknown;
     }
+    if let Some(invariant) = Invariant::named(property).filter(|_| !P::SHARED_INVARIANTS.is_empty())
+    {
+        return of_invariant(protocol, invariant, environment, clients);
+    }
     let weaker = Guarantee::called(property);
     let stands_for_it = |listed: &Property<P>| match (listed.judge, weaker) {
         (Judge::Guarantee(stronger), Some(weaker)) => stronger.implies(weaker),
@@ -43,4 +53,42 @@ pub(crate) fn promised<P: Protocols>(
         return Promised::Here;
     }
     about.next().map_or(Promised::Nowhere, |promise| Promised::Elsewhere(promise.when))
+}
+
+/// An invariant is guaranteed where the properties are from which it follows.
+fn of_invariant<P: Protocols>(
+    protocol: &P,
+    invariant: &Invariant,
+    environment: Environment,
+    clients: &'static [Client],
+) -> Promised {
+    let lemma = |of: &Invariant| of.lemmas(P::NAME).next().unwrap_or_default();
+    let mut premises = if invariant.name == REPLICAS_CONVERGE.name {
+        vec![REPLICAS_RECOVER]
+    } else {
+        vec![lemma(invariant), lemma(&NO_ACKNOWLEDGED_WRITE_IS_LOST), FINAL_READS_ARE_ALLOWED]
+    };
+    if invariant.name == QUORUMS_INTERSECT.name {
+        // A snapshot, for example, may lag for as long as a replica is cut off.
+        premises.push(Guarantee::Regular.name());
+    }
+    let mut each = premises.into_iter().map(|it| promised(protocol, it, environment, clients));
+    // The premises say nothing about a cluster in which too few replicas are left to serve.
+    let under = Conditions::of(environment, clients);
+    let is_whole = under.disks_remember()
+        && !(under.restarts() && always_recovers(protocol))
+        && under.faults().permanent_crashes == 0
+        && environment.down.is_empty();
+    each.find(|it| *it != Promised::Here).unwrap_or(if is_whole {
+        Promised::Here
+    } else {
+        Promised::Unknown
+    })
+}
+
+/// Whether a replica recovers after every restart, as if it had lost its disk.
+fn always_recovers<P: Protocols>(protocol: &P) -> bool {
+    let mut effects = Effects::none();
+    protocol.start(ReplicaId(0), None, Timestamp(0), &mut effects);
+    effects.persist.is_some_and(|it| protocol.doubting(&it.durable, false, 1).is_some())
 }

@@ -16,6 +16,7 @@ use holdfast_prove::theorem::Theorem;
 use crate::ask::{Data, Question, World};
 use crate::explore::AnyCluster;
 use crate::family::Protocols;
+use crate::invariants::NO_ACKNOWLEDGED_WRITE_IS_LOST;
 use crate::schedule::cores;
 
 /// A property, and the theorem by which it holds.
@@ -41,7 +42,7 @@ pub(crate) fn of_question<P: Protocols>(world: &World, question: &Question<P>) -
     }
     let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
     let properties = P::properties();
-    let names = properties.iter().map(|property| property.name);
+    let names = properties.iter().chain(P::SHARED_INVARIANTS).map(|property| property.name);
     let names = guarantees.map(|guarantee| guarantee.name()).chain(names);
     let under =
         |said| those(&question.protocol, names.clone(), &environments(world, said), clients);
@@ -86,10 +87,18 @@ fn those<P: Protocols>(
     environments: &[Environment],
     clients: &[Client],
 ) -> Vec<Proved> {
-    let theorem = |name| {
+    let stated = |name| {
         let each =
             environments.iter().map(|environment| protocol.theorem(name, environment, clients));
-        Some((name, *each.collect::<Option<Vec<_>>>()?.first()?))
+        each.collect::<Option<Vec<_>>>()?.first().copied()
     };
-    properties.filter_map(theorem).collect()
+    let theorem = |name| {
+        if name != NO_ACKNOWLEDGED_WRITE_IS_LOST.name || P::SHARED_INVARIANTS.is_empty() {
+            return stated(name);
+        }
+        // A read that is answered shows the write if reads are regular. The lemma covers silence.
+        let lemma = NO_ACKNOWLEDGED_WRITE_IS_LOST.lemmas(P::NAME).next()?;
+        stated(lemma).and(stated(Guarantee::Regular.name()))
+    };
+    properties.filter_map(|name| Some((name, theorem(name)?))).collect()
 }

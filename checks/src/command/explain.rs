@@ -5,23 +5,23 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use holdfast_cluster::Verdict;
-use holdfast_family::invariants::Invariant;
+use holdfast_family::invariants::exemption;
 use holdfast_family::runs::RandomRuns;
 
 use super::Limits;
 use crate::catalog::{Entry, Family, families, find, program};
 use crate::change::{Locator, Sources};
 use crate::describe::{clients, configuration, faults, network};
+use crate::designs::{cell, context};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, interrupt};
 use crate::literature::sources;
-use crate::report::designs::cell;
 use crate::report::diagnosis::Diagnosed;
 use crate::report::differences::Difference;
 use crate::report::locate::Locate;
 use crate::report::{
-    Fitted, Outcome, Tone, draw, itf, known_for, marked, page, replicas, rule, steps, steps_to,
-    styled, width,
+    Fitted, Outcome, Tone, draw, itf, marked, page, replicas, rule, steps, steps_to, styled,
+    to_show, width,
 };
 use crate::scenarios::nearest;
 use crate::units::thousands;
@@ -97,7 +97,7 @@ impl Explain {
             };
             let film = film.ok_or_else(none)?;
             writeln!(out, "{:#}", itf(&film, film.story.cycle, (entry.name, &finding)))?;
-            return ending(exploration, judged, &mut std::io::stderr());
+            return ending(entry, exploration, judged, &mut std::io::stderr());
         }
         let out = &mut Fitted::new(out, stdout().is_terminal() && !self.mermaid);
         match trace {
@@ -114,8 +114,8 @@ impl Explain {
                 }
             }
         }
-        let status = ending(exploration, judged, out)?;
-        if !self.mermaid {
+        let status = ending(entry, exploration, judged, out)?;
+        if !self.mermaid && status != Status::Fine {
             diagnose(&families, entry, &judgement, judged, out)?;
         }
         if trace.is_none() && status == Status::Fine {
@@ -143,7 +143,7 @@ pub(super) fn meant<'a>(
 ) -> Result<(String, Option<&'a str>), Failure> {
     Ok(cell(scenario, property)?.map_or_else(
         || (scenario.to_owned(), property),
-        |(scenario, property)| (scenario, Some(property)),
+        |cell| (cell.scenario.to_owned(), Some(cell.property)),
     ))
 }
 
@@ -154,18 +154,8 @@ pub(super) fn print_exemption(
     property: Option<&str>,
     out: &mut dyn Write,
 ) -> Result<bool, Failure> {
-    let exemption = property
-        .filter(|name| entry.selected(name).is_none())
-        .and_then(Invariant::named)
-        .and_then(|it| Some((it, it.exemption(entry.family)?)));
-    if let Some((Invariant { name, sentence, .. }, why)) = exemption {
-        writeln!(
-            out,
-            "{}\n  {sentence}\n  It does not apply to {}, because {why}.",
-            styled(Tone::Loud, name),
-            entry.family
-        )?;
-    }
+    let exemption = property.and_then(|name| exemption(name, entry.family));
+    exemption.iter().try_for_each(|it| writeln!(out, "{it}."))?;
     Ok(exemption.is_some())
 }
 
@@ -197,10 +187,14 @@ pub(super) fn shown<'a>(
     property: Option<&str>,
     limits: &Limits,
 ) -> Result<(Outcome<'a>, usize), Failure> {
-    let entry = find(families, scenario)?;
-    let index = chosen(entry, property)?;
+    let written = find(families, scenario)?;
+    let (entry, index) = to_show(written, property)?;
     let Some((_, runs, seed)) = RandomRuns::named(families, scenario) else {
-        return Ok((Outcome { entry, judgement: nearest(entry, index, limits) }, index));
+        let mut judgement = nearest(entry, index, limits);
+        if !std::ptr::eq(entry, written) {
+            judgement.judged[index].claimed = None;
+        }
+        return Ok((Outcome { entry, judgement }, index));
     };
     let passes = || {
         Failure::Usage(format!(
@@ -212,11 +206,6 @@ pub(super) fn shown<'a>(
     Ok((outcome, index))
 }
 
-/// The index of the property to explain.
-pub(super) fn chosen(entry: &Entry, name: Option<&str>) -> Result<usize, Failure> {
-    name.map_or_else(|| Ok(known_for(entry)), |name| entry.property(name))
-}
-
 /// Prints the question, its configuration and the verdict on one property.
 pub(crate) fn introduce(
     entry: &Entry,
@@ -226,6 +215,9 @@ pub(crate) fn introduce(
     let Judged { statement, finding, .. } = judged;
     writeln!(out, "{}", styled(Tone::Loud, entry.question))?;
     writeln!(out, "  scenario: {} ({}: {})", entry.name, entry.family, entry.section)?;
+    for (label, text) in context(entry.name, statement.name) {
+        writeln!(out, "  {}: {text}", label.to_lowercase())?;
+    }
     writeln!(out, "  configuration: {}", configuration(&entry.settings))?;
     writeln!(out, "  network: {}", network(entry.environment.network))?;
     writeln!(out, "  faults, at most: {}", faults(&entry.environment))?;
@@ -236,11 +228,11 @@ pub(crate) fn introduce(
         writeln!(out, "  known from: {source}")?;
     }
     writeln!(out)?;
-    let claimed = entry.claims.iter().find(|(what, _)| what.name == statement.name);
-    let expected = claimed.map_or_else(String::new, |(_, claimed)| words(*claimed));
+    let expected =
+        judged.claimed.map_or_else(String::new, |it| format!("expected: {}; ", words(it)));
     writeln!(out, "{}", styled(Tone::Loud, statement.name))?;
     writeln!(out, "  {}", rule(statement))?;
-    writeln!(out, "  expected: {expected}; found: {finding}")?;
+    writeln!(out, "  {expected}found: {finding}")?;
     writeln!(out)?;
     Ok(())
 }
@@ -256,6 +248,7 @@ fn witnesses(entry: &Entry, out: &mut dyn Write) -> Result<(), Failure> {
 }
 
 fn ending(
+    entry: &Entry,
     exploration: &Exploration,
     judged: &Judged,
     out: &mut dyn Write,
@@ -282,5 +275,11 @@ fn ending(
         }
         End::Exhausted | End::Satisfied | End::Truncated(_) => {}
     }
-    Ok(if judged.is_fine() { Status::Fine } else { Status::Differs })
+    // An added invariant has no claim. Its violation is no surprise beside a claimed one.
+    let shows_a_violation = entry.claims.iter().any(|it| matches!(it.1, Verdict::Violated { .. }));
+    Ok(if judged.is_fine() || judged.claimed.is_none() && shows_a_violation {
+        Status::Fine
+    } else {
+        Status::Differs
+    })
 }

@@ -5,12 +5,13 @@ use std::io::Write;
 use clap::Args;
 
 use super::Limits;
-use super::explain::{chosen, meant, print_exemption, shown};
+use super::explain::{meant, print_exemption, shown};
 use crate::catalog::{families, find};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::explorer::{Explorer, PORT};
 use crate::report::html::trace::Exhibit;
+use crate::report::to_show;
 use crate::verdict::Status;
 
 /// Options of `check explore`.
@@ -43,7 +44,7 @@ impl Explore {
             if print_exemption(entry, *property, out)? {
                 return Ok(Status::Fine);
             }
-            chosen(entry, *property)?;
+            to_show(entry, *property)?;
         }
         let explorer = Explorer::bind(self.port)?;
         interrupt::listen();

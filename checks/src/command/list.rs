@@ -16,13 +16,14 @@ use crate::verdict::Status;
 pub struct List {
     /// Selects the scenarios to list: a subject such as "split brain", a database, or part of the
     /// name of a family, section, scenario or property.
-    filter: Option<String>,
+    filter: Vec<String>,
 }
 
 impl List {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
-        let selected = search(&families, self.filter.as_deref())?;
+        let filter = Some(self.filter.join(" ")).filter(|it| !it.is_empty());
+        let selected = search(&families, filter.as_deref())?;
         let names = selected.iter().map(|entry| entry.name.len()).max().unwrap_or_default();
         let questions = selected.iter().map(|entry| entry.question.chars().count()).max();
         // On a narrow terminal, the question is printed on lines of its own.

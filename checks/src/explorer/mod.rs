@@ -28,20 +28,19 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use holdfast_family::invariants::Invariant;
 use serde_json::Value;
 use tiny_http::{Header, Method, Request, Response, Server};
 
 use crate::catalog::{Family, entries, families, find};
+use crate::designs::{Answer, Cell, Designs};
 use crate::error::Failure;
 use crate::explore::interrupt;
-use crate::report::designs::{Answer, Cell, Designs};
 use crate::report::html::trace::{Exhibit, Source, film, spelt};
 use crate::report::html::{designs, list};
-use crate::report::{known_for, marked};
+use crate::report::{marked, to_show};
 use crate::resources::Limits;
 use crate::scenarios::{explore, nearest};
-use open_scenario::OpenScenario;
+use open_scenario::{OpenScenario, in_turn};
 
 /// The usual port.
 pub(crate) const PORT: u16 = 3000;
@@ -65,7 +64,7 @@ type Content = (&'static str, String);
 struct OpenScenarios {
     families: Vec<Family>,
     limits: Limits,
-    /// The scenario of the command line, after the query of its printed address.
+    /// The query of the address that was printed at the start, and the scenario that it opens.
     first: Option<(String, Arc<OpenScenario>)>,
     /// The scenarios that were opened, by name and property.
     opened: Mutex<BTreeMap<(String, String), Arc<OpenScenario>>>,
@@ -223,7 +222,7 @@ impl OpenScenarios {
 
     /// The table of designs, or the list of scenarios for a protocol that is not in that table.
     fn start_page(&self) -> String {
-        let table = Designs::claimed(&self.families);
+        let table = Designs::claimed();
         if table.cells().next().is_none() {
             return self.list();
         }
@@ -232,23 +231,21 @@ impl OpenScenarios {
             format!("/{page}?scenario={scenario}&property={property}")
         };
         let said = "These are the claimed answers, and a scenario is searched when you open it.";
-        designs::table(&table, said, &address, "/list")
+        designs::table(table, said, &address, "/list")
     }
 
     /// Explores the whole scenario that a query names, and renders the evidence for its property.
     fn evidence(&self, query: &str) -> Result<String, Failure> {
         let [scenario, property] = ["scenario", "property"].map(|it| value(query, it));
         let entry = find(&self.families, scenario.unwrap_or_default())?;
-        let property = property.unwrap_or(entry.claims[known_for(entry)].0.name);
-        if Invariant::named(property).is_none_or(|it| it.exemption(entry.family).is_none()) {
-            entry.property(property)?;
-        }
-        let outcome = explore(vec![entry], &self.limits, false).swap_remove(0);
+        let (entry, index) = to_show(entry, property)?;
+        let property = entry.claims[index].0.name;
+        let outcome = in_turn(|| explore(vec![entry], &self.limits, false)).swap_remove(0);
         Ok(designs::evidence(&outcome, property, "/designs", &format!("/?scenario={}", entry.name)))
     }
 
-    /// The scenario that a query names, after a query that names it. The scenario is searched when
-    /// it is first asked for.
+    /// The scenario that `query` selects, with the query under which its page asks for more. A
+    /// scenario is searched when it is first opened.
     fn world<'a>(&'a self, query: &'a str) -> Result<Option<(&'a str, Arc<OpenScenario>)>, String> {
         let first = self.first.as_ref().map(|(own, world)| (own.as_str(), Arc::clone(world)));
         let is_first = first.as_ref().is_some_and(|(own, _)| *own == query);
@@ -265,9 +262,9 @@ impl OpenScenarios {
             return Ok(Some((query, Arc::clone(world))));
         }
         let entry = find(&self.families, scenario).map_err(|failure| failure.to_string())?;
-        let property = property.map_or(Ok(known_for(entry)), |name| entry.property(name));
-        let property = property.map_err(|failure| failure.to_string())?;
-        let judged = nearest(entry, property, &self.limits).judged.swap_remove(property);
+        let (entry, property) = to_show(entry, property).map_err(|failure| failure.to_string())?;
+        let judged =
+            in_turn(|| nearest(entry, property, &self.limits)).judged.swap_remove(property);
         let world = OpenScenario::open(Exhibit::of(entry, vec![judged]), self.limits);
         Ok(Some((query, Arc::clone(opened().entry(key).or_insert(world)))))
     }

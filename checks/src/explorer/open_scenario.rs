@@ -24,8 +24,12 @@ const FROM_HERE: Duration = Duration::from_secs(20);
 /// How long a page waits for a server to listen, or for a quick search to end.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// One search at a time, so that the memory limit holds for all.
-static SEARCHING: Mutex<()> = Mutex::new(());
+/// Runs one search at a time, so that the memory limit holds for all.
+pub(super) fn in_turn<T>(search: impl FnOnce() -> T) -> T {
+    static SEARCHING: Mutex<()> = Mutex::new(());
+    let _turn = SEARCHING.lock().unwrap_or_else(PoisonError::into_inner);
+    search()
+}
 
 pub(super) struct OpenScenario {
     pub(super) exhibit: Exhibit,
@@ -106,10 +110,10 @@ impl OpenScenario {
         time: Duration,
         search: impl FnOnce(&Arc<Ticket>) -> Option<Exploration>,
     ) -> Option<Judgement> {
-        let _turn = SEARCHING.lock().unwrap_or_else(PoisonError::into_inner);
-        let supervisor = Supervisor::new(self.limits.resources(std::iter::empty(), false).memory);
+        let memory = self.limits.resources(std::iter::empty(), false).memory;
+        let found = in_turn(|| search(&Supervisor::new(memory).watch(time)));
         let unclaimed = self.exhibit.case.statements.iter().map(|statement| (*statement, None));
-        Some(Judgement::new(search(&supervisor.watch(time))?, unclaimed))
+        Some(Judgement::new(found?, unclaimed))
     }
 
     /// Fetches the path `place` from Stateright's Explorer, which is started on first use.

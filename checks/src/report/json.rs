@@ -44,7 +44,7 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
         report["vectors"] = results.vectors.iter().map(|it| it.json(word(it.status()))).collect();
     }
     if let Some(designs) = results.designs() {
-        report["designs"] = designs.json();
+        report["designs"] = super::designs::json(&designs);
     }
     if !results.surveys.is_empty() {
         report["generated"] = results.surveys.iter().map(survey).collect();

@@ -4,6 +4,7 @@
 use holdfast_cluster::Verdict;
 
 use crate::catalog::Entry;
+use crate::error::Failure;
 use crate::verdict::{Kind, Statement};
 
 /// The property that answers the scenario's question. Tables and `explain` show it.
@@ -27,6 +28,18 @@ fn chosen(claims: &[(Statement, Verdict)]) -> usize {
         [.., (last, _)] => Some(*last),
     };
     violated.map(|(index, _)| index).or_else(unreachable).or_else(last).unwrap_or_default()
+}
+
+/// The property to show, as an index into the claims of the returned scenario. An invariant that
+/// `entry` does not claim is added to it.
+pub(crate) fn to_show<'a>(
+    entry: &'a Entry,
+    name: Option<&str>,
+) -> Result<(&'a Entry, usize), Failure> {
+    let Some(name) = name else { return Ok((entry, known_for(entry))) };
+    // The leak is bounded by the scenarios that a user opens.
+    let entry = entry.with_invariant(name).map_or(entry, |it| Box::leak(Box::new(it)));
+    Ok((entry, entry.property(name)?))
 }
 
 #[cfg(test)]

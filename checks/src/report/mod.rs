@@ -47,6 +47,7 @@ pub use holdfast_family::progress::Progress;
 pub use html::{page, site};
 pub(crate) use itf::itf;
 pub use known_for::known_for;
+pub(crate) use known_for::to_show;
 pub(crate) use length::Length;
 pub use markdown::{cell, row as markdown_row, states, verdict, verdicts};
 pub(crate) use markdown::{findings as markdown_findings, table as markdown_table};

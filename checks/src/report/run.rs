@@ -1,7 +1,6 @@
 //! Collects all results of one `check run`. The exit code and the headline are computed here, so
 //! that all output formats agree on them.
 
-use super::designs::Designs;
 use super::differences::{Difference, Gravity, differences};
 use super::fallback::Fallback;
 use super::gaps::Gap;
@@ -13,6 +12,7 @@ use super::vanished::Vanished;
 use super::vectors::BehaviourDiff;
 use super::{Outcome, Surveyed, status};
 use crate::catalog::is_own;
+use crate::designs::Designs;
 use crate::partition::Partition;
 use crate::units::thousands;
 use crate::verdict::Status;
@@ -90,12 +90,13 @@ impl<'a> Results<'a> {
     /// The table of designs, if the run has all its cells. After any failure, the theorems may say
     /// nothing about the code.
     pub(super) fn designs(&self) -> Option<Designs> {
-        let designs = Designs::of(&Vec::from_iter(&self.scenarios), &|theorem| {
-            self.theorems
-                .iter()
-                .any(|it| it.theorem.name == theorem.name && it.status() == Status::Fine)
-        });
-        (designs.is_complete() && self.status() == Status::Fine).then_some(designs)
+        let designs =
+            Designs::of(&Vec::from_iter(self.scenarios.iter().map(|it| it.entry)), &|theorem| {
+                self.theorems
+                    .iter()
+                    .any(|it| it.theorem.name == theorem.name && it.status() == Status::Fine)
+            });
+        designs.filter(|_| self.status() == Status::Fine)
     }
 
     pub(crate) fn refuted(&self) -> impl Iterator<Item = &Attempt> {

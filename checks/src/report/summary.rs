@@ -93,7 +93,19 @@ fn write_at(
     if results.changed_behaviour().is_empty() {
         results.vectors.iter().try_for_each(|diff| diff.write(width, out))?;
     }
-    results.designs().iter().try_for_each(|designs| designs.write(width, out))?;
+    if let Some(table) = results.designs() {
+        paragraph(
+            Tone::Good,
+            "The check has passed. This is what each design guarantees:",
+            width,
+            out,
+        )?;
+        designs::write(&table, width, out)?;
+        for (word, meaning) in designs::LEGEND {
+            paragraph(Tone::Quiet, &format!("{word}: {meaning}"), width, out)?;
+        }
+        paragraph(Tone::Quiet, designs::CALM, width, out)?;
+    }
     stages::write(results, (width, length), out)?;
     if !scenarios.is_empty() {
         verdict(results, took, width, out)?;

@@ -65,6 +65,7 @@ pub use model::state::{Disk, Place, Process, State};
 pub use properties::answers;
 pub use properties::calm;
 pub use properties::guarantee::{Conditions, Promise};
+pub use properties::invariants;
 pub use properties::judging;
 pub use properties::property::{Judge, Property};
 pub use properties::subject::Subject;

@@ -13,7 +13,7 @@ use std::fmt;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-pub use deployed::{Deployed, Deployment, GivenUp};
+pub use deployed::{Deployed, Deployment, Design, GivenUp};
 use spelt::NONE;
 pub use spelt::{Spelt, replica};
 pub use table::{Table, Unfit};

@@ -4,7 +4,7 @@
 //! protocol. So it cannot share a bug with them. `store` says what each request does to a single
 //! store, `ttl` how long a key lasts, and `time_of_day` what time scripts see. `ordered` requires
 //! one order of all updates that explains every answer. `convergent` specifies the replicated data
-//! types, which have no such order.
+//! types, which have no such order. `durability` says when an acknowledged update is lost.
 //!
 //! ```
 //! use holdfast_contract::consistency::History;
@@ -24,6 +24,7 @@
 
 mod call;
 mod convergent;
+mod durability;
 mod model;
 mod ordered;
 mod register;
@@ -36,6 +37,7 @@ mod tests;
 
 use holdfast_contract::consistency::History;
 
+pub use durability::{missing_sibling, missing_update, updated_keys};
 pub use model::{Consistency, Freshness, Overwrites, Reference, Verdict, WrongAnswer};
 pub use register::is_special;
 pub use ttl::ttls;

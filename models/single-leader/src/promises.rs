@@ -33,7 +33,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
         SingleLeader::keeps_commits,
     ),
     Promise::new(
-        &[QUORUMS_INTERSECT],
+        &[ELECTIONS_MEET_WRITE_QUORUMS],
         "where no committed entry can be lost, and a membership change takes effect as soon as it is in the log",
         SingleLeader::has_intersecting_quorums,
     ),
@@ -285,7 +285,7 @@ impl SingleLeader {
         self.keeps_logs(under) && are_inherited && !is_misled && self.outlasts_losses(under)
     }
 
-    /// Whether the property `quorums-intersect` holds. It counts the members that a candidate's
+    /// Whether the property `elections-meet-write-quorums` holds. It counts the members that a candidate's
     /// whole log names.
     #[doc(hidden)]
     #[must_use]

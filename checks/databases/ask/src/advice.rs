@@ -23,7 +23,7 @@ use holdfast_family::situations::Way;
 use holdfast_family::verdict::Kind;
 
 /// The settings that affect guarantees about updates, the most familiar first.
-const OF_UPDATES: [&str; 12] = [
+const OF_UPDATES: [&str; 15] = [
     "ack",
     "ack-timeout",
     "ack-means",
@@ -31,11 +31,14 @@ const OF_UPDATES: [&str; 12] = [
     "eviction",
     "election",
     "truncation",
+    "w",
     "versions",
     "register",
-    "w",
     "agreement",
     "deletion",
+    "r",
+    "fallback",
+    "anti-entropy",
 ];
 /// The settings that affect guarantees about reads.
 const OF_READS: [&str; 10] = [

@@ -25,7 +25,7 @@ use super::stale::StaleRead;
 use holdfast_family::catalog::{Entry, Family, entries};
 use holdfast_family::explore::{Shrunk, Sought, Supervisor, Trace};
 use holdfast_family::family::Setting;
-use holdfast_family::invariants::{NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT};
+use holdfast_family::invariants::{Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT};
 use holdfast_family::situations::Way;
 use holdfast_family::verdict::Kind;
 
@@ -78,7 +78,12 @@ fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
     let mut found = Vec::new();
     for (index, steps) in violated(entry) {
         let (statement, _) = entry.claims[index];
-        let wanted = properties.iter().filter(|wanted| implies(wanted, statement.name));
+        let wanted = properties.iter().filter(|wanted| {
+            // Where the lemma itself is asked about, it is the quicker check.
+            implies(wanted, statement.name)
+                || !properties.contains(&statement.name)
+                    && endangers(statement.name, wanted, entry.family)
+        });
         let wanted: Vec<_> = wanted.copied().collect();
         let may_be_stale = statement.name == Guarantee::Linearizable.name();
         let weaker = if may_be_stale { &guarantees[..] } else { &[] };
@@ -111,11 +116,18 @@ pub fn violated(entry: &Entry) -> impl Iterator<Item = (usize, u16)> {
 /// Whether `wanted` is violated wherever `violated` is.
 fn implies(wanted: &str, violated: &str) -> bool {
     let both = Guarantee::called(wanted).zip(Guarantee::called(violated));
-    // A write can be lost only after a quorum has lacked it.
-    let is_lost = NO_ACKNOWLEDGED_WRITE_IS_LOST.properties("").any(|it| it == violated);
-    wanted == violated
-        || wanted == QUORUMS_INTERSECT.name && is_lost
-        || both.is_some_and(|(wanted, violated)| wanted.implies(violated))
+    wanted == violated || both.is_some_and(|(wanted, violated)| wanted.implies(violated))
+}
+
+/// Whether the violation of `lemma` is worth trying on the invariant `name`.
+fn endangers(lemma: &str, name: &str, family: &str) -> bool {
+    // Most writes are lost after a quorum has lacked them.
+    let durability = (name == QUORUMS_INTERSECT.name).then_some(&NO_ACKNOWLEDGED_WRITE_IS_LOST);
+    Invariant::named(name)
+        .into_iter()
+        .chain(durability)
+        .flat_map(|it| it.lemmas(family))
+        .any(|it| it == lemma)
 }
 
 /// The smallest world in which `entry` violates its property `index`.

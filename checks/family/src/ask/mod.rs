@@ -18,6 +18,7 @@ use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::Arc;
 
+use holdfast_cluster::invariants::{CONVERGENCE, INTERSECTION};
 use holdfast_cluster::{Client, Cluster, Environment, Narrate, Property, Session};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::protocol::Protocol;
@@ -116,6 +117,21 @@ impl<P: Protocol> Question<P> {
             witnesses,
             wanted: None,
         }
+    }
+}
+
+impl<P: Narrate> Question<P> {
+    /// The invariants that can be checked in `world`.
+    pub(crate) fn shared_invariants(&self, world: &World) -> impl Iterator<Item = Property<P>> {
+        // Each state has 2ⁿ sets of replicas to try, which no time limit could interrupt.
+        let is_small = self.replicas <= 7;
+        // The calm period retransmits and heals all links, even if a flag rules that out.
+        let heals =
+            !world.is_given("cut") && (world.repeats_for_ever() || !world.is_given("repeats"));
+        let is_feasible = move |it: &Property<P>| {
+            (is_small || it.name != INTERSECTION.0) && (heals || it.name != CONVERGENCE.0)
+        };
+        P::SHARED_INVARIANTS.iter().copied().filter(is_feasible)
     }
 }
 
@@ -253,7 +269,10 @@ impl Workload {
     ) -> Self {
         let needs = BTreeMap::from_iter(needs);
         let (symmetry, AnyCluster(mut cluster)) = (cluster.widest_symmetry(), cluster);
-        cluster.environment.symmetry = symmetry;
+        // A calm period takes the replicas in the order of their ids.
+        if !cluster.properties.iter().any(Property::is_shared_invariant) {
+            cluster.environment.symmetry = symmetry;
+        }
         Self {
             environment: cluster.environment,
             clients: cluster.clients,

@@ -1,8 +1,8 @@
 //! Groups the properties that `check ask` reports by subject, such as updates or reads. The
 //! subjects are ordered by their importance to users.
 
-use holdfast_cluster::Property;
-use holdfast_contract::protocol::Protocol;
+use holdfast_cluster::invariants::CONVERGENCE;
+use holdfast_cluster::{Narrate, Property};
 
 use super::Question;
 
@@ -56,17 +56,21 @@ pub type Subjects = Vec<(&'static str, Subject)>;
 
 /// The properties of `question` with their subjects, most important first. Guarantees that are not
 /// listed are about reads.
-pub(crate) fn subjects<P: Protocol>(question: &Question<P>) -> Subjects {
+pub(crate) fn subjects<P: Narrate>(question: &Question<P>) -> Subjects {
     let Question { about_acknowledged, about_reads, about_transactions, .. } = question;
     let Question { about_rest, about_the_end, invariants, .. } = question;
     let of = |properties: &[Property<P>], subject| -> Vec<_> {
         properties.iter().map(|property| (property.name, subject)).collect()
     };
+    let (convergence, durability): (Vec<_>, Vec<_>) =
+        P::SHARED_INVARIANTS.iter().copied().partition(|it| it.name == CONVERGENCE.0);
     [
         of(about_acknowledged, Subject::Updates),
+        of(&durability, Subject::Updates),
         of(about_reads, Subject::Reads),
         of(about_transactions, Subject::Transactions),
         of(about_the_end, Subject::End),
+        of(&convergence, Subject::End),
         of(about_rest, Subject::End),
         of(invariants, Subject::Replicas),
     ]

@@ -10,6 +10,7 @@
 //! protocol's typed properties before a cluster exists. It accounts for about an eighth of a
 //! protocol's compiled code, so make it independent of the protocol's types if it grows.
 
+mod designs;
 mod members;
 mod reads;
 mod transactions;
@@ -51,6 +52,7 @@ pub fn workloads<P: Narrate>(
         workloads.extend(plan.reads());
     }
     workloads.extend(plan.transactions());
+    workloads.extend(plan.of_the_table());
     workloads.retain(Workload::judges_something);
     Ok(workloads)
 }

@@ -10,6 +10,7 @@
 //! otherwise every quorum configuration would be reported as returning stale reads.
 
 use holdfast_cluster::Ask;
+use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_cluster::{Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry};
 use holdfast_contract::consistency::Guarantee;
 
@@ -52,13 +53,15 @@ pub fn tried<P: Protocols>(
     ways: &[Way],
 ) -> Result<Vec<Workload>, Failure> {
     let limits = limits(world, question)?;
-    let properties = properties::<P>();
+    let mut properties = properties::<P>();
+    properties.extend(question.shared_invariants(world));
     let mut found: Vec<Tried<P>> = Vec::new();
     for way in ways {
         let clients = adapted(way.clients, question);
         let there = among(question.replicas, way.environment);
         let spared = there.spared.union(question.spared);
-        let environment = Environment { symmetry: Symmetry::NONE, spared, ..limits.within(there) };
+        let mut environment =
+            Environment { symmetry: Symmetry::NONE, spared, ..limits.within(there) };
         let is_repeated = (1..FaultBudget::UNLIMITED).contains(&there.faults.retries);
         let may_repeat = question.protocol.recognises_requests()
             || world.is_given("retries")
@@ -80,7 +83,19 @@ pub fn tried<P: Protocols>(
         if !limits.allow(&clients) {
             continue;
         }
-        let is_same = |of: &Tried<P>| of.environment == environment && of.clients == clients;
+        if property.is_shared_invariant() && property.name == CONVERGENCE.0 {
+            // The calm period retransmits, so the search need not.
+            for budget in [&mut environment.faults.repeats, &mut environment.faults.retries] {
+                if *budget == FaultBudget::UNLIMITED {
+                    *budget = 0;
+                }
+            }
+        }
+        let is_same = |of: &Tried<P>| {
+            // An invariant would slow down the search for the other properties.
+            let is_alike = of.judged[0].is_shared_invariant() == property.is_shared_invariant();
+            is_alike && of.environment == environment && of.clients == clients
+        };
         let place = found.iter().position(is_same).unwrap_or(found.len());
         if place == found.len() {
             found.push(Tried { scenarios: Vec::new(), environment, clients, judged: Vec::new() });

@@ -1,5 +1,5 @@
-//! Implements `check ask --cluster FILE`, by translating a node's cluster file into the flags of
-//! the protocol that it configures.
+//! Implements `check ask --cluster FILE` and `--design NAME`, by translating a node's cluster file
+//! or a row of the table of designs into the flags of its protocol.
 
 use std::ffi::OsString;
 use std::path::Path;
@@ -8,6 +8,7 @@ use holdfast_cluster_file::{ConfigError, Source};
 
 use crate::catalog::{Family, families, family};
 use crate::error::Failure;
+use crate::suggest::unknown;
 
 /// The command line `words` with `--cluster FILE` after `ask` replaced by the family and its flags.
 /// Flags that follow take the place of the file's.
@@ -16,18 +17,33 @@ use crate::error::Failure;
 /// If the file cannot be read, or nodes would refuse its structure or its policies.
 pub(crate) fn spelt_out(mut words: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
     let Some(ask) = words.iter().position(|word| word == "ask") else { return Ok(words) };
-    let Some(at) = (ask..words.len()).find(|at| words[*at] == "--cluster") else {
+    let Some(at) =
+        (ask..words.len()).find(|at| words[*at] == "--cluster" || words[*at] == "--design")
+    else {
         return Ok(words);
     };
     let Some(file) = words.get(at + 1).cloned() else { return Ok(words) };
+    let is_design = words[at] == "--design";
     words.drain(at..=at + 1);
     let given = flags(&words[ask..]);
-    let (family, mut settings) = settings_with(&families(), Path::new(&file), &given)?;
+    let (family, mut settings) = if is_design {
+        design(&families(), &file.to_string_lossy())?
+    } else {
+        settings_with(&families(), Path::new(&file), &given)?
+    };
     settings.retain(|(name, _)| given.iter().all(|(other, _)| other != name));
     let flags = settings.into_iter().flat_map(|(name, value)| [format!("--{name}"), value]);
     let read = std::iter::once(family.to_owned()).chain(flags).map(OsString::from);
     words.splice(ask + 1..ask + 1, read.collect::<Vec<_>>());
     Ok(words)
+}
+
+fn design(families: &[Family], name: &str) -> Result<(&'static str, Settings), Failure> {
+    let all = || families.iter().flat_map(|of| of.designs.iter().map(|it| (of.name, it)));
+    let (family, design) = all()
+        .find(|(_, it)| it.name == name.trim_start_matches("design-"))
+        .ok_or_else(|| Failure::Usage(unknown("design", name, all().map(|(_, it)| it.name))))?;
+    Ok((family, design.settings.iter().map(|it| (it.flag.to_owned(), it.value.clone())).collect()))
 }
 
 /// The flags among `words`, each with the word after it or the text behind its `=`.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use holdfast_cluster::Environment;
+use holdfast_cluster::designs::READ_BACK;
 
 use crate::ask::Workload;
 use crate::catalog::{Configuration, Entry, Family, program};
@@ -49,6 +50,25 @@ pub(super) fn told(
     let settings = idle_settings(family, configuration, decision, memory).into_iter();
     let idle = settings.chain(idle_faults(configuration, decision, memory));
     idle.map(|setting| (setting.clone(), elsewhere(family, configuration, &setting))).collect()
+}
+
+/// The clock faults that were asked for, if the replicas serve a write and a read in the same way
+/// whatever their clocks show. This needs no search, so it also accompanies a proof.
+pub(super) fn clock_faults(configuration: &Configuration) -> Vec<Setting> {
+    const MOST_STEPS: usize = 1_000;
+    let is_of_clocks =
+        |it: &&Setting| ["clock-skew", "clock-jumps"].contains(&it.flag) && it.value != "0";
+    let run = |ahead: u64| {
+        let cluster = configuration.surrounded(Environment::CALM.at_most_once(), READ_BACK);
+        let (cluster, mut start) = cluster.any().and_then(|it| Some((it, it.prepared_state()?)))?;
+        (1..).zip(&mut start.places).for_each(|(id, it)| it.clock = it.clock.plus(id * ahead));
+        let states = std::iter::successors(Some(start), |state| {
+            cluster.possible(state).iter().find_map(|it| cluster.next_state(state, it))
+        });
+        Some(Vec::from_iter(states.take(MOST_STEPS).flat_map(|it| it.places).map(|it| it.process)))
+    };
+    let is_ignored = || run(0).is_some_and(|it| Some(it) == run(100));
+    configuration.limits().iter().filter(is_of_clocks).filter(|_| is_ignored()).cloned().collect()
 }
 
 /// The scenario with `setting` that is most like `configuration` and violates something.

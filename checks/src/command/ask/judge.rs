@@ -14,13 +14,15 @@ use super::Limits;
 use crate::ask::{Workload, is_within, modifies};
 use crate::catalog::{Configuration, Entry, Family, family, select};
 use crate::error::Failure;
-use crate::explore::interrupt;
+use crate::explore::{Sought, Supervisor, interrupt};
 use crate::report::{Tone, styled};
 use crate::schedule::Resources;
 use crate::spelling::listed;
 use crate::units::seconds;
 use crate::verdict::{Kind, Status};
 use holdfast_ask::Decision;
+use holdfast_ask::ways::violated;
+use holdfast_family::invariants::{INVARIANTS, Invariant};
 
 /// The name of its subcommand.
 pub(super) const NAME: &str = "table";
@@ -177,7 +179,35 @@ pub fn judge(
         };
         (name, outcome)
     };
-    Ok(claims.into_iter().map(outcome).collect())
+    let mut outcomes = Vec::from_iter(claims.into_iter().map(outcome));
+    for name in violated_invariants(entry, time, resources) {
+        let mut decision = Decision::except(family, &configuration, &[name], except)?;
+        decision.run(time, resources);
+        outcomes.push((
+            name,
+            match (decision.is_violated(name), decision.holds(name)) {
+                (true, _) => Outcome::Found,
+                (false, false) => Outcome::Open,
+                (false, true) => Outcome::FalseAllClear,
+            },
+        ));
+    }
+    Ok(outcomes)
+}
+
+/// The invariants that `entry` does not claim, but violates together with one of their lemmas.
+fn violated_invariants(entry: &Entry, time: Duration, resources: &Resources) -> Vec<&'static str> {
+    let is_violated = |invariant: &&Invariant| {
+        let mut lemmas = violated(entry).map(|(at, _)| entry.claims[at].0.name);
+        lemmas.any(|name| invariant.lemmas(entry.family).any(|it| it == name))
+            && entry.case().with_invariant(invariant.name, false).is_some_and(|case| {
+                let supervisor = Supervisor::new(resources.memory);
+                case.cluster.explore(&Sought::Nearest(vec![0]), 1, &supervisor.watch(time)).traces
+                    [0]
+                .is_some()
+            })
+    };
+    INVARIANTS.into_iter().filter(is_violated).map(|it| it.name).collect()
 }
 
 /// Whether the faults of `entry` end, so that its liveness verdicts are comparable: links heal, and

@@ -18,6 +18,7 @@ mod placeholders;
 mod print;
 pub mod product;
 mod promise;
+mod remarks;
 mod said;
 mod turns;
 mod unrelated;
@@ -32,7 +33,7 @@ use std::time::{Duration, Instant};
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_family::invariants::required;
+use holdfast_family::invariants::{Invariant, required};
 use holdfast_products::{Chosen, Product, Promise};
 
 use super::Limits;
@@ -40,6 +41,7 @@ use crate::catalog::{self, Configuration, Family, families};
 pub use crate::decide;
 use crate::error::Failure;
 use crate::explore::interrupt;
+use crate::family::Setting;
 use crate::filter::search;
 use crate::verdict::Status;
 use basis::Basis;
@@ -51,6 +53,7 @@ use print::{FindCure, FindDeciding, Unknown};
 use scopes::Scope;
 use weakest::{Weakest, weakest};
 
+use promise::DURABILITY;
 use words::Words;
 
 /// Default time limit. Most questions take a few seconds.
@@ -105,6 +108,8 @@ impl Args for Ask {
                      protocol",
                 ),
             )
+.arg(Arg::new("design").long("design").value_name("NAME").hide(is_own).help(
+"Asks about a row of the table of designs, such as semi-synchronous. You may add the flags of its protocol"))
             .subcommand_required(true)
             // Unknown families are accepted here, so that the error can suggest known ones.
             .allow_external_subcommands(true)
@@ -240,7 +245,8 @@ impl Ask {
         (cure, deciding): (FindCure<'_>, FindDeciding<'_>),
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
-        let asked = self.asked(family, configuration, words.product.is_some())?;
+        let mut asked = self.asked(family, configuration, words.product.is_some())?;
+        asked.extend(self.confirms_writes(family, words, &asked).then_some(DURABILITY));
         let is_about_everything = self.options.is_about_everything();
         let mut judged = if is_about_everything { properties(family) } else { asked.clone() };
         // No promise about a product's reads is kept if writes are lost.
@@ -250,7 +256,14 @@ impl Ask {
             judged.push(kept);
         }
         let mut decision = if self.options.only_small {
-            Decision::of(configuration.small_worlds()?.explored, &judged)
+            let invariants = Vec::from_iter(
+                family.invariants.iter().map(|it| it.name).filter(|it| judged.contains(it)),
+            );
+            Decision::of(
+                [configuration.small_worlds()?.explored, configuration.own_worlds(&invariants)?]
+                    .concat(),
+                &judged,
+            )
         } else if is_about_everything {
             Decision::except(family, configuration, &judged, None)?.knowing(configuration)
         } else {
@@ -264,14 +277,9 @@ impl Ask {
         decision = decision.cross_checked(family, configuration, &resources)?;
         let begun = Instant::now();
         decision.run(self.limits.time.unwrap_or(USUAL_TIME), &resources);
-        let is_kept = asked.iter().all(|name| decision.holds(name));
-        let is_own_choice = words.product.is_none() && !self.options.only_small;
-        // A proved property has no explored scenarios.
-        let is_explored = decision.found().next().is_some();
-        let idle = if is_kept && is_own_choice && is_explored && !interrupt::is_raised() {
-            idle::told(family, configuration, &decision, resources.memory)
-        } else {
-            Vec::new()
+        let idle = match words.product {
+            Some(_) => Vec::new(),
+            None => self.idle(family, configuration, (&decision, &asked)),
         };
         let is_kept_guarantee =
             |name: &&str| Guarantee::called(name).is_some() && decision.holds(name);
@@ -300,6 +308,40 @@ impl Ask {
         report.write(out)
     }
 
+    /// Whether the invariant has to confirm what the protocol's lemma says about lost writes. For a
+    /// product, a test does that, unless the user adds flags of the protocol.
+    fn confirms_writes(&self, family: &Family, words: &Words, asked: &[&str]) -> bool {
+        let is_needed = match words.product {
+            Some(_) => {
+                asked.contains(&Promise::Kept.property(family.name))
+                    && !product::more(&self.flags).is_empty()
+            }
+            None => self.options.properties.is_empty(),
+        };
+        is_needed && !family.invariants.is_empty() && !asked.contains(&DURABILITY)
+    }
+
+    /// The settings and faults that were chosen and have no effect.
+    fn idle(
+        &self,
+        family: &Family,
+        configuration: &Configuration,
+        (decision, asked): (&Decision, &[&str]),
+    ) -> Vec<(Setting, Option<String>)> {
+        // Only an exhausted search shows that a setting has no effect, and a proof needs no search.
+        // An invariant also depends on the calm period, which adds no states to compare.
+        let is_explored =
+            asked.iter().any(|it| Invariant::named(it).is_none() && decision.theorem(it).is_none());
+        let is_kept = asked.iter().all(|name| decision.holds(name));
+        let mut idle = Vec::new();
+        if is_kept && is_explored && !self.options.only_small && !interrupt::is_raised() {
+            idle = idle::told(family, configuration, decision, self.limits.of_a_question().memory);
+        }
+        let mut clocks = idle::clock_faults(configuration);
+        clocks.retain(|fault| idle.iter().all(|(it, _)| it != fault));
+        idle.into_iter().chain(clocks.into_iter().map(|it| (it, None))).collect()
+    }
+
     /// The time limit for finding safer settings. It shares `--time` with the main search, which
     /// took `used`.
     fn time_for_a_cure(&self, words: &Words, used: Duration) -> Duration {
@@ -320,7 +362,9 @@ impl Ask {
     ) -> Result<Vec<&'static str>, Failure> {
         if !self.options.properties.is_empty() {
             let own = |name: &String| match name.as_str() {
-                promise::KEPT if is_product => Promise::Kept.property(family.name).to_owned(),
+                promise::KEPT | DURABILITY if is_product => {
+                    Promise::Kept.property(family.name).to_owned()
+                }
                 _ => name.clone(),
             };
             return wanted(family, &Vec::from_iter(self.options.properties.iter().map(own)));

@@ -7,7 +7,7 @@ use holdfast_products::Promise;
 
 use super::words::Words;
 use crate::ask::Subject;
-use crate::catalog::Configuration;
+use crate::catalog::{Configuration, Family};
 use crate::verdict::Statement;
 
 /// The read guarantees that clients rely on: they see their own writes, and reads are current.
@@ -22,6 +22,8 @@ pub(super) fn usual(configuration: &Configuration) -> Vec<&'static str> {
     let transactions = first(Subject::Transactions).map(|_| Guarantee::Serializable.name());
     kept.into_iter().chain(OF_READS.map(|guarantee| guarantee.name())).chain(transactions).collect()
 }
+
+pub(super) const DURABILITY: &str = NO_ACKNOWLEDGED_WRITE_IS_LOST.name;
 
 /// The name for keeping writes that every product accepts.
 pub(super) const KEPT: &str = "no-acknowledged-update-is-lost";
@@ -38,17 +40,28 @@ pub(super) fn in_family<'a>(name: &'a str, family: &str) -> &'a str {
 }
 
 /// Whether the guarantee that `statement` makes is kept, as a sentence without its full stop.
-pub(super) fn says(words: &Words, family: &str, statement: &Statement, is_kept: bool) -> String {
+pub(super) fn says(words: &Words, of: &Family, statement: &Statement, is_kept: bool) -> String {
+    let family = of.name;
     let promise = Promise::ALL.into_iter().find(|one| one.property(family) == statement.name);
+    let promise = promise.or((statement.name == DURABILITY).then_some(Promise::Kept));
     if let Some((product, promise)) = words.product.zip(promise) {
         let proviso = words.proviso.as_ref().filter(|_| is_kept && promise == Promise::Kept);
         return product.says(promise, is_kept)
             + &proviso.map_or_else(String::new, |it| format!(", {it}"));
     }
     let subject = &words.subject;
+    // A lemma that holds does not show that the invariant does.
+    let is_lemma = NO_ACKNOWLEDGED_WRITE_IS_LOST.lemmas(family).next() == Some(statement.name);
     let (kept, broken) = match statement.name {
-        name if NO_ACKNOWLEDGED_WRITE_IS_LOST.properties(family).next() == Some(name) => {
+        name if name == DURABILITY || is_lemma && (!is_kept || of.invariants.is_empty()) => {
             ("keeps every acknowledged write", "can lose acknowledged writes")
+        }
+        "quorums-intersect" => (
+            "has quorums that intersect",
+            "can serve from replicas that lack an acknowledged write",
+        ),
+        "replicas-converge" => {
+            ("lets all replicas converge", "can leave replicas different for ever")
         }
         "read-your-writes" => {
             ("shows clients their own writes", "can answer a client without its own writes")

@@ -1,14 +1,18 @@
 //! Generates README's table of designs, and the page of diagrams to which its failing cells link.
 
 use super::tables::diagram;
+use crate::designs::{Answer, Cell, Designs, Row};
 use crate::report::Outcome;
-use crate::report::designs::{Answer, Cell, Designs, FAULTS, LEGEND, Row};
+use crate::report::designs::{CALM, FAULTS, LEGEND, headings, round_trips};
+use crate::verdict::Status;
 
 const DIAGRAMS: &str = "spec-docs/designs.md";
 
 /// The table cites theorems without proving them. Every `check` run proves them.
 fn designs(outcomes: &[&Outcome<'_>]) -> Designs {
-    Designs::of(outcomes, &|_| true)
+    let confirmed = outcomes.iter().filter(|it| it.judgement.status() == Status::Fine);
+    Designs::of(&Vec::from_iter(confirmed.map(|it| it.entry)), &|_| true)
+        .unwrap_or(Designs(Vec::new()))
 }
 
 fn failing(designs: &Designs) -> impl Iterator<Item = (&Row, &Cell)> {
@@ -17,23 +21,24 @@ fn failing(designs: &Designs) -> impl Iterator<Item = (&Row, &Cell)> {
 
 /// The table, whose links are numbered references so that its rows stay short.
 pub(super) fn table(outcomes: &[&Outcome<'_>]) -> String {
-    let (designs, titles) = (designs(outcomes), Designs::guarantees().join(" | "));
+    let (designs, titles) =
+        (designs(outcomes), Vec::from_iter(headings().map(|it| it.join(" "))).join(" | "));
     let (mut text, mut links) =
-        (format!("| | design | {titles} |\n|---|---|---|---|---|---|\n"), 0);
+        (format!("| | design | {titles} |\n|---|---|---|---|---|---|---|---|\n"), 0);
     for (index, row) in designs.groups().flat_map(|group| group.iter().enumerate()) {
-        text += &format!("| {} | {} |", if index == 0 { row.group } else { "" }, row.title);
-        for Cell { answer, .. } in &row.cells {
+        text += &format!("| {} | {} |", if index == 0 { row.group } else { "" }, row.design.title);
+        for Cell { answer, words, .. } in &row.cells {
             if let Answer::Fails(_) = answer {
                 links += 1;
-                text += &format!(" [{}][{links}] |", answer.words());
+                text += &format!(" [{words}][{links}] |");
             } else {
-                text += &format!(" {} |", answer.words());
+                text += &format!(" {words} |");
             }
         }
-        text.push('\n');
+        text += &format!(" {} |\n", round_trips(row));
     }
     let legend = LEGEND.map(|(word, meaning)| format!("- *{word}:* {meaning}\n"));
-    format!("{text}\n{}\n{FAULTS}\n", legend.concat())
+    format!("{text}\n{}\n{FAULTS} {CALM}\n", legend.concat())
 }
 
 /// The definitions of the references in [`table`].
@@ -54,9 +59,10 @@ pub(super) fn diagrams(outcomes: &[&Outcome<'_>]) -> String {
             outcomes.iter().find(|it| it.entry.name == cell.scenario)?;
         let judged = &judgement.judged[entry.selected(cell.property)?];
         Some(format!(
-            "## {}\n\n`check explore design-{} {}`: {}.\n\n{}",
+            "## {}\n\n{}\n\n`check explore design-{} {}`: {}.\n\n{}",
             heading(row, cell),
-            row.key,
+            row.design.about,
+            row.design.name,
             cell.property,
             judged.finding,
             diagram(judged, judged.trace.as_ref()?)
@@ -66,5 +72,5 @@ pub(super) fn diagrams(outcomes: &[&Outcome<'_>]) -> String {
 }
 
 fn heading(row: &Row, cell: &Cell) -> String {
-    format!("{}: {}", row.key, cell.guarantee)
+    format!("{}: {}", row.design.name, cell.guarantee)
 }

@@ -16,11 +16,12 @@ use holdfast_servers::{Search, Wanted, observe, seen};
 
 use super::Limits;
 use super::ask::product::pasted_settings;
-use super::explain::{chosen, introduce};
+use super::explain::introduce;
 use crate::catalog::{families, family, find, has_nodes, is_own, program};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;
+use crate::report::known_for;
 use crate::report::{Tone, styled};
 use crate::scenarios::nearest;
 use crate::verdict::{Judged, Status};
@@ -80,7 +81,7 @@ impl Reenact {
             super::explain::meant(&self.scenario, self.property.first().map(String::as_str))?;
         let entry = find(&families, &scenario)?;
         let family = family(&families, entry.family)?;
-        let property = chosen(entry, property)?;
+        let property = property.map_or(Ok(known_for(entry)), |it| entry.property(it))?;
         interrupt::listen();
         let judgement = nearest(entry, property, &self.limits);
         let judged @ Judged { statement, finding, trace, .. } = &judgement.judged[property];

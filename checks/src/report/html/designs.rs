@@ -4,14 +4,14 @@
 use std::path::Path;
 
 use holdfast_cluster::Verdict;
-use holdfast_family::invariants::Invariant;
 
 use super::trace::{Exhibit, Source};
 use super::{escaped, tone, whole};
 use crate::catalog::program;
+use crate::designs::{Answer, Cell, Designs};
 use crate::error::Failure;
 use crate::files;
-use crate::report::designs::{Answer, Cell, Designs, FAULTS, LEGEND};
+use crate::report::designs::{CALM, FAULTS, LEGEND, headings, round_trips};
 use crate::report::{Outcome, marked, rule, steps_to};
 use crate::units::thousands;
 use crate::verdict::{Finding, Judged, qualified};
@@ -59,21 +59,22 @@ pub(crate) fn table(
     address: &dyn Fn(&Cell) -> String,
     list: &str,
 ) -> String {
-    let headings = Designs::guarantees().map(|it| format!("<th scope=\"col\">{it}</th>")).concat();
+    let headings =
+        String::from_iter(headings().map(|it| format!("<th scope=\"col\">{}</th>", it.join(" "))));
     let mut rows = String::new();
     for (index, row) in designs.groups().flat_map(|group| group.iter().enumerate()) {
         let group = if index == 0 { row.group } else { "" };
-        rows += &format!("<tr><th>{group}</th><th scope=\"row\">{}</th>", escaped(row.title));
+        rows +=
+            &format!("<tr><th>{group}</th><th scope=\"row\">{}</th>", escaped(row.design.title));
         for cell in &row.cells {
             let tone = match cell.answer {
                 Answer::Proved | Answer::Holds => "good",
                 Answer::Fails(_) => "bad",
-                Answer::DoesNotApply => "faint",
             };
-            let (address, words) = (escaped(&address(cell)), cell.answer.words());
+            let (address, words) = (escaped(&address(cell)), &cell.words);
             rows += &format!("<td><a class=\"{tone}\" href=\"{address}\">{words}</a></td>");
         }
-        rows += "</tr>\n";
+        rows += &format!("<td>{}</td></tr>\n", round_trips(row));
     }
     let legend = LEGEND.map(|(word, meaning)| format!("<dt>{word}</dt><dd>{meaning}</dd>"));
     let body = format!(
@@ -82,7 +83,7 @@ pub(crate) fn table(
          You can also <a href=\"{list}\">search all scenarios</a>.</p>\n\
          <div class=\"designs\"><table>\n<thead><tr><td></td><th scope=\"col\">design</th>\
          {headings}</tr></thead>\n<tbody>\n{rows}</tbody>\n</table></div>\n\
-         <dl>{}</dl>\n<p class=\"faint\">{FAULTS}</p>\n",
+         <dl>{}</dl>\n<p class=\"faint\">{FAULTS} {CALM}</p>\n",
         legend.concat()
     );
     whole("Holdfast: what each replication design guarantees", &body, (CSS, ""))
@@ -97,20 +98,13 @@ pub(crate) fn evidence(
     scenario: &str,
 ) -> String {
     let Outcome { entry, judgement } = outcome;
-    let exemption = Invariant::named(property)
-        .and_then(|invariant| Some((invariant, invariant.exemption(entry.family)?)));
     let mut body = format!("<p><a href=\"{table}\">Table of designs</a></p>\n");
     let title = format!("{}: {property}", entry.name);
     body += &format!("<h1>{}</h1>\n", escaped(&title));
-    if let Some((Invariant { sentence, .. }, why)) = exemption {
-        let said = format!("It does not apply to {}, because {why}.", entry.family);
-        body +=
-            &format!("<p>{}</p>\n<p id=\"finding\">{}</p>\n", escaped(sentence), escaped(&said));
-        return whole(&title, &body, (CSS, ""));
-    }
-    body.extend(entry.selected(property).map(|index| result(outcome, &judgement.judged[index])));
+    let judged = entry.selected(property).map(|index| &judgement.judged[index]);
+    body.extend(judged.map(|it| result(outcome, it)));
     body += "<h2>What was searched</h2>\n<dl>";
-    for (name, text) in Exhibit::of(entry, Vec::new()).situation {
+    for (name, text) in Exhibit::of(entry, Vec::from_iter(judged.cloned())).situation {
         body += &format!("<dt>{name}</dt><dd>{}</dd>", escaped(&text));
     }
     body += &format!(

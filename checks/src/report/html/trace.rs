@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use super::{tone, whole};
 use crate::catalog::{Case, Entry, is_own};
 use crate::describe::{clients, configuration, faults, network};
+use crate::designs::context;
 use crate::explore::Trace;
 use crate::report::{marked, rule, steps_to};
 use crate::verdict::{Judged, Kind};
@@ -57,13 +58,15 @@ impl Source<'_> {
 
 impl Exhibit {
     pub(crate) fn of(entry: &Entry, findings: Vec<Judged>) -> Self {
-        let situation = vec![
+        let property = findings.first().map_or("", |it| it.statement.name);
+        let mut situation = context(entry.name, property);
+        situation.extend([
             ("Configuration", configuration(&entry.settings)),
             ("Faults, at most", faults(&entry.environment)),
             ("Network", network(entry.environment.network).to_owned()),
             ("Clients", clients(entry.clients).join(". ")),
             ("Protocol", format!("{}: {}", entry.family, entry.section)),
-        ];
+        ]);
         Self { case: entry.case(), question: entry.question.to_owned(), situation, findings }
     }
 

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 
+use super::designs::Chosen;
 use super::logs::Logs;
 use super::{Failure, Way};
 use crate::config::{Cluster, ConfigError, Keys, Member};
@@ -58,16 +59,10 @@ impl<F> From<Cluster<F>> for Replicas {
 
 /// Runs a cluster of a built-in protocol.
 pub(super) fn demo(
-    replicas: u8,
-    protocol: &str,
+    Chosen { replicas, lines }: Chosen,
     (port, dir): (u16, Option<PathBuf>),
     way: Way,
 ) -> Result<(), Failure> {
-    let mut lines = format!("protocol = \"{protocol}\"\n");
-    if protocol == "leaderless" {
-        // A replica that was down catches up on all keys, not only on those that are read.
-        lines.push_str("[policies]\nanti-entropy = \"ranges\"\n");
-    }
     let load = |file: &Path| Cluster::load(file).map(Replicas::from);
     let plan = Plan {
         replicas,
@@ -346,7 +341,7 @@ fn failover(members: &[Member], dir: &Path) -> String {
     let ports: Vec<_> = members.iter().filter_map(|member| member.resp).collect();
     let [first, second, _, ..] = ports[..] else { return String::new() };
     format!(
-        "\n\nA value outlives replica 0, the first leader, if there is one:\n\n\
+        "\n\nSee whether a value outlives replica 0, which leads first if any does:\n\n\
          redis-cli -p {} SET packet red\n\
          kill -9 $(cat {})\n\
          redis-cli -p {} GET packet",

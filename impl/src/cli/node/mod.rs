@@ -2,6 +2,7 @@
 
 mod backup;
 mod demo;
+mod designs;
 mod files;
 mod lag;
 mod logs;
@@ -18,6 +19,7 @@ use clap::{Args, Parser, Subcommand};
 use holdfast_cluster_file::{OTHER_SPELLINGS, protocol_name};
 
 use crate::config::{Cluster, Family};
+use designs::Chosen;
 
 /// Runs one replica of a cluster. The subcommands create, check and back up its files.
 #[derive(Debug, Parser)]
@@ -143,6 +145,9 @@ enum Command {
         /// The replication protocol.
         #[arg(long, value_name = "NAME", default_value = "single-leader", value_parser = protocols())]
         protocol: String,
+        /// Runs this row of the table of designs that `check` prints.
+        #[arg(long, value_name = "NAME", value_parser = designs(), conflicts_with_all = ["protocol", "replicas"])]
+        design: Option<Chosen>,
         /// The Redis port of replica 0. The other replicas use the ports that follow it. With 0,
         /// any free ports are used.
         #[arg(long, value_name = "N", default_value_t = 6380, value_parser = clap::value_parser!(u16).range(..=65_000))]
@@ -163,6 +168,17 @@ fn protocols() -> impl TypedValueParser<Value = String> {
     };
     PossibleValuesParser::new(Family::NAMES.iter().map(value))
         .map(|name| protocol_name(&name).to_owned())
+}
+
+fn designs() -> impl TypedValueParser<Value = Chosen> {
+    let all = designs::all();
+    PossibleValuesParser::new(all.iter().map(|it| PossibleValue::new(it.name).help(it.about)))
+        .try_map(move |name| {
+            all.iter()
+                .find(|it| it.name == name)
+                .map(|it| it.settings.clone())
+                .ok_or("no such design")
+        })
 }
 
 /// An error message for the user.
@@ -215,8 +231,8 @@ impl CommandLine {
                 let program = reenact::Program { way, check };
                 reenact::reenact(&file, history.as_deref(), by_hand, program)
             }
-            (Some(Command::Demo { replicas, protocol, port, dir }), _) => {
-                demo::demo(replicas, &protocol, (port, dir), way)
+            (Some(Command::Demo { replicas, protocol, design, port, dir }), _) => {
+                demo::demo(design.unwrap_or_else(|| Chosen::usual(&protocol, replicas)), (port, dir), way)
             }
             (None, Some(serve)) => serve::serve(&serve),
             (None, None) => Err(Failure(

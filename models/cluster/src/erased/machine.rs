@@ -47,6 +47,7 @@ pub(super) trait Machine: Send + Sync {
 
     fn is_restatement(&self, property: &str) -> bool;
     fn guaranteed(&self, under: &Conditions) -> Cluster<Erased>;
+    fn shared_invariants(&self) -> Cluster<Erased>;
     fn is_black_box(&self) -> bool;
     fn in_place(&self) -> Erased;
     fn kinds(&self) -> Vec<Kind>;
@@ -182,6 +183,18 @@ impl<P: Narrate> Machine for Typed<P> {
             environment: *environment,
             clients,
             properties,
+            stop: Default::default(),
+        }
+        .erased()
+    }
+
+    fn shared_invariants(&self) -> Cluster<Erased> {
+        Cluster {
+            protocol: self.protocol.clone(),
+            environment: Environment::CALM,
+            clients: &[],
+            properties: [&self.properties, P::SHARED_INVARIANTS, P::SHARED_LIVENESS.as_slice()]
+                .concat(),
             stop: Default::default(),
         }
         .erased()

@@ -18,6 +18,8 @@ use holdfast_contract::vocabulary::{
 /// for ever.
 const MOST_DELIVERIES: usize = 10_000;
 
+const LIVELOCK: &str = "replicas exchange messages without end";
+
 /// A cluster in an orderly run. Its steps are those of the cluster.
 #[derive(Clone)]
 pub(crate) struct FixedOrderRun<P: Protocol> {
@@ -181,7 +183,14 @@ impl<P: Protocol> FixedOrderRun<P> {
                 (None, None) => return,
             }
         }
-        self.state.panicked = Some("replicas exchange messages without end".into());
+        self.state.panicked = Some(LIVELOCK.into());
+    }
+
+    /// Loses the messages that replicas exchange without end, so that the run can go on.
+    pub(crate) fn end_livelock(&mut self) {
+        if self.state.panicked.take_if(|it| **it == *LIVELOCK).is_some() {
+            self.state.network = Network::empty();
+        }
     }
 
     fn unsynced(&self) -> Option<ReplicaId> {

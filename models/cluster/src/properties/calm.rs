@@ -10,6 +10,7 @@
 //! check therefore shows progress for these few schedules, but not for every fair schedule.
 
 mod final_reads;
+pub(super) mod probe;
 
 use std::cmp::Reverse;
 
@@ -17,7 +18,8 @@ use crate::erased::Erased;
 use crate::inspection::notes;
 use crate::model::fixed_order::{FixedOrderRun, is_success};
 use crate::properties;
-use crate::properties::view::{Goal, Rules};
+use crate::properties::invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
+use crate::properties::view::{Data, Goal, Rules};
 use crate::{
     Ask, Cluster, Crash, Directive, Property, Stage, State, Step, View, Violation, Watch,
     preparation,
@@ -75,6 +77,14 @@ impl<P: Protocol> Property<P> {
     #[must_use]
     pub fn needs_calm_period(&self) -> bool {
         [MAKES_PROGRESS, REPLICAS_RECOVER, FINAL_READS_ARE_ALLOWED].contains(&self.name)
+            || self.is_shared_invariant()
+    }
+
+    /// Whether it is one of [`Self::INVARIANTS`]. A user's own property may have the same name.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_shared_invariant(&self) -> bool {
+        [DURABILITY, INTERSECTION, CONVERGENCE].contains(&(self.name, self.sentence))
     }
 }
 
@@ -105,6 +115,14 @@ pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Vi
 
 /// Runs the calm period after `view`: in the erased cluster, if that is a typed view of one.
 pub(crate) fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(), String> {
+    reach_with(view, goal, None)
+}
+
+fn reach_with<P: Recovering>(
+    view: &View<'_, P>,
+    goal: Goal,
+    data: Option<(Data<P>, Data<Erased>)>,
+) -> Result<(), String> {
     let (key, ticks_per_round) = (P::KEY, P::ticks_per_round(view));
     let Some(erased) = view.erased() else {
         let (suffice, suspects_rightly) = (P::suffice, P::suspects_rightly);
@@ -114,6 +132,7 @@ pub(crate) fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(),
             suffice,
             suspects_rightly,
             has_recovered: P::has_recovered,
+            data: data.map(|(typed, _)| typed),
         };
         return (view.own().runs.calm)(view, goal, &rules);
     };
@@ -125,6 +144,7 @@ pub(crate) fn reach<P: Recovering>(view: &View<'_, P>, goal: Goal) -> Result<(),
             view.typed(|view| P::suspects_rightly(view, replica, timer.typed(), reached))
         },
         has_recovered: |view| view.typed(P::has_recovered),
+        data: data.map(|(_, erased)| erased),
     };
     (erased.own().runs.calm)(&erased, goal, &rules)
 }
@@ -150,11 +170,12 @@ impl<P: Protocol> Cluster<P> {
         goal: Goal,
         rules: &Rules<P>,
     ) -> Result<(), String> {
-        let mut calm = Calm::after(view, rules);
+        let calm = || Calm::without(view, rules, ReplicaSet::EMPTY);
         match goal {
-            Goal::Progress => progress(view, calm),
-            Goal::Recovery => recovery(&mut calm),
-            Goal::FinalReads(reference) => final_reads::check(view, calm, reference),
+            Goal::Progress => progress(view, calm()),
+            Goal::Recovery => recovery(&mut calm()),
+            Goal::FinalReads(reference) => final_reads::check(view, calm(), reference),
+            Goal::Probe(check) => probe::Probe::check(view, rules, check),
         }
     }
 }
@@ -241,12 +262,12 @@ fn change(step: &Step) -> Option<Ask> {
 
 fn named(replicas: ReplicaSet) -> String {
     let ids: Vec<_> = replicas.iter().map(|id| id.0.to_string()).collect();
-    format!("replicas {}", ids.join(", "))
+    format!("{} {}", if ids.len() == 1 { "replica" } else { "replicas" }, ids.join(", "))
 }
 
 /// A calm period under way.
 #[derive(Clone)]
-struct Calm<'a, P: Protocol> {
+pub(crate) struct Calm<'a, P: Protocol> {
     rules: &'a Rules<P>,
     run: FixedOrderRun<P>,
     /// The replicas that have to serve.
@@ -261,12 +282,14 @@ struct Calm<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Calm<'a, P> {
-    /// The calm period after `view`, once the replicas have restarted. All links work.
-    fn after(view: &View<'_, P>, rules: &'a Rules<P>) -> Self {
+    /// The calm period after `view`, once the replicas have restarted. All links work, and the
+    /// `absent` replicas take no part.
+    fn without(view: &View<'_, P>, rules: &'a Rules<P>, absent: ReplicaSet) -> Self {
         let own = view.own();
         let places = view.ids().map(|id| view.place(id).clone()).collect();
         let mut run = FixedOrderRun::new(own.cluster, State { places, ..own.state.clone() });
-        run.restart(own.cluster.environment.down);
+        absent.iter().for_each(|id| run.state.place_mut(id).process = None);
+        run.restart(own.cluster.environment.down.union(absent));
         let client = ClientId(view.clients().len() as u64);
         Self {
             rules,

@@ -4,6 +4,7 @@ pub mod answers;
 pub mod calm;
 pub(crate) mod common;
 pub(crate) mod guarantee;
+pub mod invariants;
 pub mod judging;
 pub(crate) mod observed;
 pub(crate) mod property;

@@ -12,7 +12,7 @@ use crate::{Client, Cluster, Disk, Environment, FaultBudget, Place, State, Step}
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Terms, Timestamp};
-pub(crate) use scene::{Goal, Rules};
+pub(crate) use scene::{Check, CopyOf, Data, Goal, Rules};
 use scene::{Own, Scene};
 
 /// View of one state, for properties.

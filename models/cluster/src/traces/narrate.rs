@@ -42,6 +42,14 @@ pub trait Narrate: Protocol {
     #[doc(hidden)]
     const PROMISES: &'static [crate::Promise<Self>] = &[];
 
+    /// [`Property::INVARIANTS`], if the protocol has them. Commands add them to any scenario.
+    #[doc(hidden)]
+    const SHARED_INVARIANTS: &'static [Property<Self>] = &[];
+
+    /// [`Property::REPLICAS_CONVERGE`], if the protocol has it.
+    #[doc(hidden)]
+    const SHARED_LIVENESS: Option<Property<Self>> = None;
+
     /// Whether its states stand for those of a program that cannot be compared. Then
     /// [`Self::problem`] is asked before each search, and [`Self::audit`] after it.
     const IS_BLACK_BOX: bool = false;

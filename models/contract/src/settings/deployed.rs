@@ -12,6 +12,9 @@ pub trait Deployed: Configured {
     /// The settings of models only. A cluster file cannot name them.
     const ABSENT: &'static [&'static str];
 
+    /// Its rows in the table of designs.
+    const DESIGNS: &'static [Design<Self>] = &[];
+
     /// The configuration of so many nodes, before a cluster file chooses anything.
     fn of_nodes(nodes: u8) -> Self;
 
@@ -32,6 +35,33 @@ pub trait Deployed: Configured {
     /// all pairs of settings.
     fn gives_up(&self) -> Vec<GivenUp> {
         Vec::new()
+    }
+}
+
+/// A well-known design of replication: a name for some settings of a protocol. The table of `check`,
+/// `ask` and `node demo` all use this value.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Design<C> {
+    /// Its name on command lines, such as `semi-synchronous`.
+    pub name: &'static str,
+    /// The heading of its row.
+    pub title: &'static str,
+    /// The settings that decide its guarantees, in sentences.
+    pub about: &'static str,
+    /// The configuration.
+    pub settings: C,
+}
+
+impl<C> Design<C> {
+    /// The design with these fields.
+    pub const fn new(
+        name: &'static str,
+        title: &'static str,
+        about: &'static str,
+        settings: C,
+    ) -> Self {
+        Self { name, title, about, settings }
     }
 }
 
@@ -69,6 +99,8 @@ impl GivenUp {
 pub struct Deployment<C> {
     /// Its name in cluster files.
     pub protocol: &'static str,
+    /// Its rows in the table of designs.
+    pub designs: Vec<Design<C>>,
     table: Table<C>,
     of_nodes: fn(u8) -> C,
     completed: fn(C, u8, &[&str]) -> Result<C, Unfit>,
@@ -83,6 +115,7 @@ impl<C: Deployed> Deployment<C> {
         table.settings.retain(|setting| !C::ABSENT.contains(&setting.name));
         Self {
             protocol: C::PROTOCOL,
+            designs: C::DESIGNS.to_vec(),
             table,
             of_nodes: C::of_nodes,
             completed: C::completed,

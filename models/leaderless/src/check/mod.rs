@@ -5,5 +5,6 @@ pub mod properties;
 pub mod witnesses;
 pub(crate) mod predicates;
 pub(crate) mod narrate;
+mod replicated;
 mod restatements;
 mod bench;

@@ -14,6 +14,10 @@ use holdfast_cluster::{Property, common_properties, properties};
 use holdfast_contract::consistency::has_seen;
 use holdfast_contract::vocabulary::{is_majority, majority};
 
+common_properties! { for Leaderless;
+    NO_ACKNOWLEDGED_WRITE_IS_LOST QUORUMS_INTERSECT REPLICAS_CONVERGE REPLICAS_CONVERGE_WHEN_CALM
+    EVERY_KEY_STAYS_WRITABLE SOME_KEY_STAYS_WRITABLE
+}
 common_properties! { for Leaderless; ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem

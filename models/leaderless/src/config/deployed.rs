@@ -1,17 +1,24 @@
 //! Defines how real leaderless nodes are configured: their defaults, the settings that they refuse,
 //! and the settings that give up a guarantee.
 
+use super::designs;
 use crate::{
     Agreement, Deletion, Fallback, Leaderless, PartialWrite, Patience, TieBreak, Versions,
     WriteBack,
 };
-use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
+use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 impl Deployed for Leaderless {
     const PROTOCOL: &'static str = "leaderless";
     // A cluster file cannot have these settings: it lists the replicas itself, and nodes do not
     // support membership changes.
     const ABSENT: &'static [&'static str] = &["replicas", "membership"];
+    const DESIGNS: &'static [Design<Self>] = &[
+        designs::STRICT_QUORUMS,
+        designs::TIMESTAMPED_QUORUMS,
+        designs::PARTIAL_QUORUMS,
+        designs::SLOPPY_QUORUMS,
+    ];
 
     fn of_nodes(nodes: u8) -> Self {
         Self::majority(nodes)

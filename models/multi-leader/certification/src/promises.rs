@@ -42,7 +42,7 @@ pub const PROMISES: &[Promise<Certification>] = &[
         |policy, under| policy.certifies(under) && !under.expires_keys(),
     ),
     Promise::new(
-        &[QUORUMS_INTERSECT],
+        &[ELECTIONS_MEET_WRITE_QUORUMS],
         "where the quorums of the log intersect, and replicas apply only committed entries",
         |policy, under| policy.certifies(under) && policy.log.has_intersecting_quorums(under),
     ),
@@ -159,6 +159,6 @@ impl Recovering for Certification {
     }
 }
 
-fn side<'a>(view: &Moment<'a>, replicas: ReplicaSet) -> Side<'a> {
+pub(crate) fn side<'a>(view: &Moment<'a>, replicas: ReplicaSet) -> Side<'a> {
     Side::new(&view.protocol().log, replicas, |id| view.replica(id).map(|replica| &replica.log))
 }

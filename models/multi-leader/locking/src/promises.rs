@@ -53,7 +53,7 @@ pub const PROMISES: &[Promise<Locking>] = &[
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
     Promise::new(
-        &[Property::guarantee(Guarantee::Linearizable), QUORUMS_INTERSECT],
+        &[Property::guarantee(Guarantee::Linearizable), READERS_HAVE_WHAT_WAS_ACKNOWLEDGED],
         "where reads respect locks, no disk loses synced data undetected, and one disk loses none",
         |policy, under| policy.keeps_a_copy(under) && policy.read == ReadRule::Respectful,
     ),

@@ -1,4 +1,4 @@
-//! Defines `quorums-intersect` for a replicated log: every set of replicas that can elect a leader
+//! Defines `elections-meet-write-quorums` for a replicated log: every set of replicas that can elect a leader
 //! includes one that has each acknowledged write.
 //!
 //! Unlike `leaders-are-complete`, this does not wait for the election. It fails as soon as a write
@@ -14,8 +14,8 @@ use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 properties! { for SingleLeader;
     /// Every set of replicas that can now elect a leader includes one that holds each acknowledged
     /// write.
-    pub const QUORUMS_INTERSECT =
-        invariant("quorums-intersect", |view| quorums_intersect(view.protocol(), view, |it| it));
+    pub const ELECTIONS_MEET_WRITE_QUORUMS =
+        invariant("elections-meet-write-quorums", |view| quorums_intersect(view.protocol(), view, |it| it));
 }
 
 /// A replica that can take part in an election. One that is down can do so with what is on its
@@ -26,7 +26,7 @@ struct Voter<'a> {
     leader: Option<ReplicaId>,
 }
 
-/// Checks `quorums-intersect` for any protocol that is built on this `log`. `participant` selects
+/// Checks `elections-meet-write-quorums` for any protocol that is built on this `log`. `participant` selects
 /// the log's part of a replica.
 #[doc(hidden)]
 pub fn quorums_intersect<P: Protocol<Durable = Remembered>>(

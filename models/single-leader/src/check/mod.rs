@@ -16,5 +16,6 @@ mod describe;
 mod narrate;
 mod refusals;
 mod violations;
+mod replicated;
 mod restatements;
 mod bench;

@@ -1,11 +1,12 @@
 //! Defines the settings of single-leader nodes: their defaults, the combinations that nodes refuse,
 //! and the guarantees that weaker settings give up.
 
+use super::designs;
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
     SingleLeader, Truncation, Visibility,
 };
-use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
+use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 use holdfast_contract::vocabulary::{ReplicaSet, majority};
 
 /// The default number of applied entries after which a node takes a snapshot. Nodes always compact,
@@ -22,6 +23,12 @@ impl Deployed for SingleLeader {
     // value of each other setting here.
     const ABSENT: &'static [&'static str] =
         &["replicas", "notice", "changing", "monitors", "accepting"];
+    const DESIGNS: &'static [Design<Self>] = &[
+        designs::ASYNCHRONOUS,
+        designs::SEMI_SYNCHRONOUS,
+        designs::SYNCHRONOUS,
+        designs::MAJORITY,
+    ];
 
     fn of_nodes(nodes: u8) -> Self {
         Self {

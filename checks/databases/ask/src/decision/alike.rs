@@ -5,6 +5,7 @@
 use holdfast_cluster::Environment;
 
 use holdfast_family::ask::{Workload, is_within};
+use holdfast_family::invariants::Invariant;
 use holdfast_family::verdict::{Kind, Statement};
 
 /// Records which generated scenarios of a question make others redundant.
@@ -79,7 +80,13 @@ fn is_decided_by(worlds: &[Workload], one: usize, other: usize) -> bool {
 /// Whether two worlds differ in their network alone.
 fn are_twins(one: &Workload, other: &Workload) -> bool {
     let Environment { network, forgets, symmetry, .. } = other.environment;
+    let invariants = |world: &Workload| {
+        Vec::from_iter(
+            world.statements.iter().filter_map(|it| Some(Invariant::named(it.name)?.name)),
+        )
+    };
     one.environment.network != network
+        && invariants(one) == invariants(other)
         && one.clients == other.clients
         && Environment { network, forgets, symmetry, ..one.environment } == other.environment
 }

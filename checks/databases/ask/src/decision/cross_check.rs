@@ -10,6 +10,7 @@ use holdfast_family::ask::Workload;
 use holdfast_family::catalog::{Configuration, Family};
 use holdfast_family::error::Failure;
 use holdfast_family::explore::{End, Exploration, Sought, Supervisor};
+use holdfast_family::invariants::Invariant;
 use holdfast_family::schedule::{Resources, on_threads};
 
 use super::Decision;
@@ -19,6 +20,9 @@ use crate::ways::ways;
 /// The states that the scenarios of one question share. Unlike a time limit, this gives every
 /// machine the same answer.
 const STATES: usize = 100_000;
+
+/// The states of a scenario that checks an invariant, and so takes a calm period in each.
+const SLOW_STATES: usize = 300;
 
 impl Decision {
     /// The same question, after a short search for a violation of its proved properties. If that
@@ -87,7 +91,8 @@ fn refutation(
     let sought: Vec<_> = sought.map(|(index, _)| index).collect();
     sought.first()?;
     let ticket = supervisor.watch(Duration::MAX);
-    ticket.limit_states(states);
+    let is_slow = world.statements.iter().any(|it| Invariant::named(it.name).is_some());
+    ticket.limit_states(if is_slow { states.min(SLOW_STATES) } else { states });
     // With many replicas, the renamings would cost more than a search of this size.
     let found = world.cluster.explore_whole(&Sought::Any(sought.clone()), 1, &ticket);
     let is_violated = sought.iter().any(|index| found.traces[*index].is_some());

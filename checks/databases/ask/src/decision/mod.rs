@@ -74,7 +74,9 @@ impl Decision {
         let decision = if open.is_empty() {
             Self::of(Vec::new(), properties)
         } else {
-            Self::except(family, configuration, &open, None)?
+            let mut ways = ways(family, properties);
+            ways.retain(|way| open.contains(&way.property));
+            Self::on(&ways, configuration, &open, Some(family))?
         };
         Ok(Self { wanted: properties.to_vec(), ..decision }.knowing(configuration))
     }
@@ -285,7 +287,7 @@ impl Decision {
 
 /// All properties that a question about `family` can name.
 pub fn properties(family: &Family) -> Vec<&'static str> {
-    let own = family.properties.iter().map(|statement| statement.name);
+    let own = family.properties.iter().chain(&family.invariants).map(|statement| statement.name);
     let guarantees = Guarantee::ALL.iter().chain(Guarantee::OF_TRANSACTIONS);
     own.chain(guarantees.map(|guarantee| guarantee.name())).collect()
 }

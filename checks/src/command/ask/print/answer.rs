@@ -15,6 +15,7 @@ use crate::command::ask::names::printed;
 use crate::command::ask::placeholders::quoted;
 use crate::command::ask::product::ACCEPT;
 use crate::command::ask::promise::KEPT;
+use crate::command::ask::remarks;
 use crate::command::ask::words::cause;
 use crate::error::Failure;
 use crate::family::Setting;
@@ -59,7 +60,7 @@ pub(super) fn write(
     let (mut has_gaps, is_lost) =
         (false, report.is_broken(Promise::Kept.property(report.family.name)));
     let mut cured = None;
-    for name in report.asked.iter().filter(|name| report.decision.judges(name)) {
+    for name in report.printed().iter().filter(|name| report.decision.judges(name)) {
         let Some(statement) = report.statement(name) else { continue };
         match (told(report, find(name), name), find(name)) {
             (Told::Kept, _) if report.misses_lost_writes(name) => is_missed = true,
@@ -101,6 +102,9 @@ pub(super) fn write(
     unchecked(report, out)?;
     if is_missed {
         put(out, Tone::Bad, "Later reads miss what was lost.")?;
+    }
+    if report.words.product.is_none() {
+        remarks::of(report.configuration).try_for_each(|it| put(out, Tone::Open, &it))?;
     }
     if has_yes {
         deciding(report, out)?;
@@ -467,8 +471,8 @@ fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
 /// Prints which of the kept guarantees are proved, and by which theorems.
 fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     let decision = report.decision;
-    let kept: Vec<_> = report
-        .asked
+    let printed = report.printed();
+    let kept: Vec<_> = printed
         .iter()
         .filter(|name| decision.holds(name) && report.known_bug(name).is_none())
         .collect();
@@ -477,7 +481,7 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     if theorems.is_empty() || report.unknown.matters() {
         return Ok(());
     }
-    let what = if proved.len() == report.asked.len() {
+    let what = if proved.len() == printed.len() {
         "This".to_owned()
     } else if proved.len() == kept.len() {
         "Each guarantee that holds here".to_owned()
@@ -488,7 +492,12 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     };
     let commands: Vec<_> =
         theorems.iter().map(|theorem| format!("{} prove {theorem}", program())).collect();
-    let mut said = format!("{what} is proved for any number of replicas: {}.", commands.join(", "));
+    let mut said = format!("{what} is proved for these settings: {}.", commands.join(", "));
+    said += &conditions(report, &theorems);
+    let unproved = proved.iter().find_map(|it| remarks::unproved_size(report.configuration, it));
+    if let Some(size) = unproved.filter(|_| report.words.product.is_none()) {
+        said += &format!(" With {size}, these settings do not meet its conditions.");
+    }
     if report.words.product.is_some() {
         said += " The proof is about a model of the product, not about its code.";
     }
@@ -503,6 +512,16 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
         );
     }
     put(out, Tone::Quiet, &said)
+}
+
+/// The assumptions of these `theorems` about quorums and disks, as a sentence.
+fn conditions(report: &Report<'_>, theorems: &BTreeSet<&str>) -> String {
+    let cited = report.family.theorems.iter().filter(|it| theorems.contains(it.name));
+    let needed = BTreeSet::from_iter(cited.flat_map(|it| it.safeguards()));
+    let quorums = needed.iter().filter(|it| it.contains("-meet")).map(|it| it.replace('-', " "));
+    let disks = needed.contains("disks-remember").then(|| "disks keep synced data".to_owned());
+    let all = Vec::from_iter(quorums.chain(disks)).join(", and ");
+    if all.is_empty() { all } else { format!(" The proof assumes that {all}.") }
 }
 
 fn put(out: &mut dyn Write, tone: Tone, words: &str) -> Result<(), Failure> {

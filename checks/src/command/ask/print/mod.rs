@@ -16,7 +16,7 @@ use super::basis::Basis;
 use super::deciding::Deciding;
 use super::gaps::Gaps;
 use super::options::{Format, Options};
-use super::promise::{in_family, says};
+use super::promise::{DURABILITY, in_family, says};
 use super::words::Words;
 use crate::ask::{Answer, Subject, Subjects};
 use crate::catalog::{Configuration, Family};
@@ -88,10 +88,26 @@ pub(super) struct Report<'a> {
 /// Whether the property follows from a theorem's statements by an argument that no machine checks.
 /// Guarantees are about histories, and statements about states.
 fn is_on_paper(property: &str) -> bool {
-    Guarantee::called(property).is_some()
+    Guarantee::called(property).is_some() || property == DURABILITY
 }
 
 impl Report<'_> {
+    /// The properties that the text is about. A lemma about lost writes and the invariant get one
+    /// answer, which is the worse one. A violated lemma comes first, because it names the cause.
+    fn printed(&self) -> Vec<&'static str> {
+        let is_implicit = self.options.properties.is_empty() || self.words.product.is_some();
+        let (true, [lemma, others @ .., DURABILITY]) = (is_implicit, self.asked) else {
+            return self.asked.to_vec();
+        };
+        if !self.subjects.contains(&(lemma, Subject::Updates)) {
+            return self.asked.to_vec();
+        }
+        let decision = self.decision;
+        let is_worse =
+            decision.is_violated(lemma) || !decision.holds(lemma) && decision.holds(DURABILITY);
+        [&[if is_worse { *lemma } else { DURABILITY }], others].concat()
+    }
+
     /// What the cited theorems leave out.
     fn left_out(&self) -> Vec<&'static str> {
         let is_cited = |name| self.asked.iter().any(|it| self.decision.theorem(it) == Some(name));
@@ -230,12 +246,17 @@ impl Report<'_> {
 
     /// Whether the guarantee that `statement` makes is kept, as a sentence without its full stop.
     fn says(&self, statement: &Statement, is_kept: bool) -> String {
-        says(self.words, self.family.name, statement, is_kept)
+        says(self.words, self.family, statement, is_kept)
     }
 
     /// The statement of the property called `name`.
     fn statement(&self, name: &str) -> Option<Statement> {
-        let own = self.family.properties.iter().find(|statement| statement.name == name);
+        let own = self
+            .family
+            .properties
+            .iter()
+            .chain(&self.family.invariants)
+            .find(|statement| statement.name == name);
         let guarantee = || {
             let guarantee = Guarantee::called(name)?;
             let (name, sentence) = (guarantee.name(), guarantee.sentence());

@@ -6,7 +6,7 @@ use crate::erased::{Erased, KeptPlace, Places};
 use crate::model::handled::Trial;
 use crate::{Cluster, Place, State};
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId, ReplicaSet};
 use holdfast_reference::Reference;
 
 pub(crate) enum Scene<'a, P: Protocol> {
@@ -43,7 +43,28 @@ pub(crate) enum Goal {
     Recovery,
     /// Reads of all keys, whose answers the reference allows.
     FinalReads(Reference),
+    Probe(Check),
 }
+
+/// The properties that try requests on copies of a cluster.
+#[derive(Clone, Copy)]
+pub(crate) enum Check {
+    Durability,
+    Intersection,
+    Convergence,
+    EveryKeyIsWritable,
+    SomeKeyIsWritable,
+}
+
+/// The items of [`Replicated`](crate::invariants::Replicated) as a value.
+pub(crate) struct Data<P: Protocol> {
+    pub(crate) copy: CopyOf<P>,
+    pub(crate) on_disk: fn(&P::Durable, &Key) -> Vec<Outcome>,
+    pub(crate) has_read_quorums: bool,
+    pub(crate) keeps_siblings: bool,
+}
+
+pub(crate) type CopyOf<P> = fn(&View<'_, P>, ReplicaId, &Key) -> Option<Vec<Outcome>>;
 
 /// The items of [`Recovering`](crate::properties::calm::Recovering) as a value, since an erased
 /// protocol has them only for some properties.
@@ -53,6 +74,8 @@ pub(crate) struct Rules<P: Protocol> {
     pub(crate) suffice: fn(&View<'_, P>, ReplicaSet) -> bool,
     pub(crate) suspects_rightly: fn(&View<'_, P>, ReplicaId, P::Timer, ReplicaSet) -> bool,
     pub(crate) has_recovered: fn(&View<'_, P>) -> bool,
+    /// Only [`Goal::Probe`] needs it.
+    pub(crate) data: Option<Data<P>>,
 }
 
 impl<'a, P: Protocol> Own<'a, P> {

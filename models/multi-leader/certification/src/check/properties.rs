@@ -11,6 +11,10 @@ use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation};
 
 common_properties! { for Certification;
+    NO_ACKNOWLEDGED_WRITE_IS_LOST QUORUMS_INTERSECT REPLICAS_CONVERGE REPLICAS_CONVERGE_WHEN_CALM
+    EVERY_KEY_STAYS_WRITABLE SOME_KEY_STAYS_WRITABLE
+}
+common_properties! { for Certification;
     ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED EXTENDED_KEYS_STAY KEYS_LAST_THEIR_TTL QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
@@ -36,7 +40,7 @@ properties! { for Certification;
 
     /// Every set of replicas that can now elect a leader includes one that holds each acknowledged
     /// write.
-    pub const QUORUMS_INTERSECT = invariant("quorums-intersect", |view| {
+    pub const ELECTIONS_MEET_WRITE_QUORUMS = invariant("elections-meet-write-quorums", |view| {
         holdfast_single_leader::properties::quorums_intersect(&view.protocol().log, view, |it| &it.log)
     });
 
@@ -147,7 +151,7 @@ properties! { for Certification;
 
 /// Invariants of acknowledged updates.
 pub const ABOUT_ACKNOWLEDGED: &[Property<Certification>] =
-    &[ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, QUORUMS_INTERSECT];
+    &[ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, ELECTIONS_MEET_WRITE_QUORUMS];
 
 /// Anomalies that transactions over several registers must not show.
 pub const ABOUT_TRANSACTIONS: &[Property<Certification>] =

@@ -2,13 +2,15 @@
 //! single-leader nodes. Nodes reject log settings that are unsafe for transactions. For example, a
 //! transaction must not read an entry that a new leader may truncate.
 
+use super::designs;
 use crate::{Certification, SnapshotRule};
-use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
+use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 use holdfast_single_leader::{AckMeans, Election, SingleLeader, Visibility};
 
 impl Deployed for Certification {
     const PROTOCOL: &'static str = "multi-leader/certification";
     const ABSENT: &'static [&'static str] = SingleLeader::ABSENT;
+    const DESIGNS: &'static [Design<Self>] = &[designs::CERTIFICATION];
 
     fn of_nodes(nodes: u8) -> Self {
         Self::over(SingleLeader::of_nodes(nodes))

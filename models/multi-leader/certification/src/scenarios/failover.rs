@@ -95,6 +95,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
         Certification::over(SingleLeader { election: Election::Anyone, ..write_sets(2).log }),
         suspected(1, 1), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_LEADS;
-        violated QUORUMS_INTERSECT 3, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED 5, SNAPSHOT_ISOLATION 7,
+        violated QUORUMS_INTERSECT 3, ELECTIONS_MEET_WRITE_QUORUMS 3,
+            ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED 5, SNAPSHOT_ISOLATION 7,
             DECISIONS_AGREE 5;
 };

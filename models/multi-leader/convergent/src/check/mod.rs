@@ -6,6 +6,7 @@ pub mod witnesses;
 pub(crate) mod predicates;
 pub(crate) mod elements;
 pub(crate) mod narrate;
+mod replicated;
 mod restatements;
 mod old_copy;
 mod bench;

@@ -20,6 +20,8 @@ impl Narrate for Convergent {
 
     const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
     const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
+    const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
+    const SHARED_LIVENESS: Option<Property<Self>> = Some(Property::REPLICAS_CONVERGE);
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
         (
             Subject::Loss,

@@ -18,6 +18,10 @@ use holdfast_cluster::{Property, common_properties, expect_that, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal};
 
 common_properties! { for Convergent;
+    NO_ACKNOWLEDGED_WRITE_IS_LOST QUORUMS_INTERSECT REPLICAS_CONVERGE REPLICAS_CONVERGE_WHEN_CALM
+    EVERY_KEY_STAYS_WRITABLE SOME_KEY_STAYS_WRITABLE
+}
+common_properties! { for Convergent;
     ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED DOUBTS_END QUIET_MEANS_AGREED
     REPLICAS_AGREE_IN_THE_END
 }

@@ -1,11 +1,12 @@
 //! The default settings of convergent nodes, the combinations of settings that nodes refuse, and
 //! the guarantees that other settings give up.
 
+use super::designs;
 use crate::{
     Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule, Ties,
     Topology,
 };
-use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
+use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 /// The default for the maximum number of updates in one message. It is large, so that a lagging
 /// replica catches up quickly.
@@ -14,6 +15,7 @@ const BATCH: u16 = 1_024;
 impl Deployed for Convergent {
     const PROTOCOL: &'static str = "multi-leader/convergent";
     const ABSENT: &'static [&'static str] = &["replicas"];
+    const DESIGNS: &'static [Design<Self>] = &[designs::LAST_WRITER_WINS, designs::MERGING];
 
     fn of_nodes(nodes: u8) -> Self {
         Self { batch: BATCH, ..Self::keeping_all(nodes) }

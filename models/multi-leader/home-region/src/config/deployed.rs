@@ -1,7 +1,8 @@
 //! The default settings of home-region nodes, and the guarantees that other settings give up.
 
+use super::designs;
 use crate::{Disaster, HomeRegion};
-use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
+use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 /// The default for the maximum number of log entries in one message. It is large, so that a lagging
 /// region catches up quickly.
@@ -10,6 +11,7 @@ const BATCH: u16 = 1_024;
 impl Deployed for HomeRegion {
     const PROTOCOL: &'static str = "multi-leader/home-region";
     const ABSENT: &'static [&'static str] = &["replicas"];
+    const DESIGNS: &'static [Design<Self>] = &[designs::HOME_REGIONS];
 
     fn of_nodes(nodes: u8) -> Self {
         Self { batch: BATCH, ..Self::fixed(nodes) }

@@ -1,29 +1,56 @@
 //! The scenarios behind this protocol's rows in the table of designs that `check` prints.
 
 use super::*;
-use holdfast_cluster::designs::{A_CRASH, A_LOSS, A_TIMEOUT};
-use holdfast_cluster::script::read_anywhere;
+use crate::config::designs::HOME_REGIONS;
+use holdfast_cluster::designs::{
+    A_CRASH, A_LOSS, A_LOST_MACHINE, A_TIMEOUT, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK,
+    TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
+};
 
 const REGULAR: Property<HomeRegion> = Property::guarantee(Guarantee::Regular);
 
-const READ_BACK: &[Client] = &[client(&[write("x", "1", 0), read_anywhere("x")])];
-
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Well-known designs";
     "design-home-regions-write"
-        "Does an acknowledged write survive a crash and a timeout if each key has a fixed home?"
-        HomeRegion::fixed(3), A_CRASH, ADD_ANYWHERE;
+        "Does a write survive a crash and a timeout if each key has a fixed home?"
+        HOME_REGIONS.settings, A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        holds HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE_WHEN_CALM,
+            HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED;
+
+    "design-home-regions-skew"
+        "Does the later of two writes survive clock skew if each key has a fixed home?"
+        HOME_REGIONS.settings, CLOCK_SKEW, TWO_WRITERS;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM;
+
+    "design-home-regions-lost-machine"
+        "Do writes survive the loss of a machine, and go on, if each key has a fixed home?"
+        HOME_REGIONS.settings, A_LOST_MACHINE, A_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds SOME_KEY_STAYS_WRITABLE;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 6, EVERY_KEY_STAYS_WRITABLE 1;
+
+    "design-home-regions-two-writers"
+        "Does the later of two writes survive ties and a timeout if each key has a fixed home?"
+        HOME_REGIONS.settings, A_TIMEOUT_AT_0, TWO_WRITERS_REVERSED;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "design-home-regions-convergence"
         "Do replicas converge after a lost message if each key has a fixed home?"
-        HomeRegion::fixed(3), A_LOSS, &[client(&[add("n", 1, 2)])];
+        HOME_REGIONS.settings, A_LOSS, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        holds QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
+        holds REPLICAS_CONVERGE, QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
 
     "design-home-regions-read"
-        "Does a read at any replica return the last acknowledged write if each key has a fixed home?"
-        HomeRegion::fixed(3), A_TIMEOUT, READ_BACK;
+        "Does every read return the last acknowledged write if each key has a fixed home?"
+        HOME_REGIONS.settings, A_TIMEOUT, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         violated REGULAR 8;
+
+    "design-home-regions-skewed-read"
+        "Does replica 0 return the later of two writes despite clock skew if each key has a fixed home?"
+        HOME_REGIONS.settings, CLOCK_SKEW, TWO_WRITERS_AND_A_READ;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
+        violated REGULAR 14;
 };

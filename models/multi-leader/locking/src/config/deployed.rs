@@ -1,12 +1,14 @@
 //! The configuration of nodes that run the locking protocol: their defaults, and the settings that
 //! they reject.
 
+use super::designs;
 use crate::{Conflict, LockLife, Locking, ReadRule};
-use holdfast_contract::settings::{Deployed, GivenUp, Unfit};
+use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 impl Deployed for Locking {
     const PROTOCOL: &'static str = "multi-leader/locking";
     const ABSENT: &'static [&'static str] = &["replicas"];
+    const DESIGNS: &'static [Design<Self>] = &[designs::LOCKING];
 
     fn of_nodes(nodes: u8) -> Self {
         Self::wait_die(nodes)

@@ -5,4 +5,5 @@ pub(crate) mod policy;
 pub mod spelling;
 mod settings;
 mod deployed;
+pub(crate) mod designs;
 pub(crate) mod safeguard;

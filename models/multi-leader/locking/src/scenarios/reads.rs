@@ -28,7 +28,8 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Reads";
         "Are reads at one replica linearizable if it also serves keys for which a transaction is prepared?"
         heedless(), QUIET, WRITE_AND_READ_TWICE;
         reached A_READ_FINDS_A_VALUE;
-        violated LINEARIZABLE 12, SEQUENTIAL 12, QUORUMS_INTERSECT 7;
+        violated LINEARIZABLE 12, SEQUENTIAL 12, QUORUMS_INTERSECT 7,
+            READERS_HAVE_WHAT_WAS_ACKNOWLEDGED 7;
 
     "red-packet-behind-a-lock" [D03]
         "With locks, does a reader at another replica see a write after hearing of it from the writer?"

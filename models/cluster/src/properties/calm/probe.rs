@@ -1,0 +1,231 @@
+//! Tries requests on copies of a cluster, for the three invariants and for availability.
+
+use std::collections::BTreeSet;
+
+use holdfast_contract::consistency::Record;
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{
+    Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId, Terms,
+};
+use holdfast_reference::{missing_sibling, missing_update, updated_keys};
+
+use super::{ATTEMPTS, Calm, begin_round, named, reach_with};
+use crate::inspection::notes;
+use crate::model::fixed_order::is_success;
+use crate::properties::invariants::{self, Replicated};
+use crate::properties::view::{Check, Data, Goal, Rules};
+use crate::{Property, View, properties};
+
+/// Enough keys for each of three replicas to be the home of one.
+const KEYS: [&str; 5] = ["x", "y", "z", "n", "a"];
+
+impl<P: Replicated> Property<P> {
+    properties! { for P;
+        /// Once faults end, the replicas that are left accept a write of every key.
+        pub const EVERY_KEY_STAYS_WRITABLE =
+            invariant("every-key-stays-writable", |view| passes(view, Check::EveryKeyIsWritable));
+
+        /// Once faults end, the replicas that are left accept a write of some key.
+        pub const SOME_KEY_STAYS_WRITABLE =
+            invariant("some-key-stays-writable", |view| passes(view, Check::SomeKeyIsWritable));
+    }
+}
+
+/// Whether the cluster passes `check` after the state `view`.
+pub(crate) fn passes<P: Replicated>(view: &View<'_, P>, check: Check) -> bool {
+    let is_about_updates = matches!(check, Check::Durability | Check::Intersection);
+    if is_about_updates && view.history().acknowledged_updates().next().is_none() {
+        return true;
+    }
+    let has_read_quorums = view.protocol().has_read_quorums();
+    let has_contexts = view.terms().all(|it| it.context.is_some());
+    let keeps_siblings = view.protocol().keeps_siblings(has_contexts);
+    let typed = Data { copy: P::copy, on_disk: P::on_disk, has_read_quorums, keeps_siblings };
+    let erased = Data::<crate::erased::Erased> {
+        copy: |view, replica, key| view.typed(|view| P::copy(view, replica, key)),
+        on_disk: |durable, key| P::on_disk(durable.typed(), key),
+        has_read_quorums,
+        keeps_siblings,
+    };
+    let result = reach_with(view, Goal::Probe(check), Some((typed, erased)));
+    result.map_err(|why| notes::note(|it| (it.violation, it.objection) = (Some(why), None))).is_ok()
+}
+
+/// A state from which calm periods start.
+pub(crate) struct Probe<'a, P: Protocol> {
+    view: &'a View<'a, P>,
+    rules: &'a Rules<P>,
+    pub(crate) data: &'a Data<P>,
+    pub(crate) keys: BTreeSet<Key>,
+}
+
+/// What the replicas of one side answer to a read.
+#[derive(PartialEq)]
+pub(crate) enum Reads {
+    /// Every answer shows all acknowledged updates.
+    Complete,
+    /// An answer lacks an update, as this text describes.
+    Miss(String),
+    Unanswered,
+}
+
+impl<'a, P: Protocol> Probe<'a, P> {
+    pub(super) fn check(
+        view: &'a View<'a, P>,
+        rules: &'a Rules<P>,
+        check: Check,
+    ) -> Result<(), String> {
+        let data = rules.data.as_ref().expect("a probe comes with the protocol's data");
+        let of = |keys| Self { view, rules, data, keys };
+        let (updated, all) = (|| updated_keys(view.history()), || KEYS.map(Key::from).into());
+        match check {
+            Check::Durability => invariants::no_acknowledged_write_is_lost(&of(updated())),
+            Check::Intersection => invariants::quorums_intersect(&of(updated())),
+            Check::Convergence => invariants::replicas_converge(&of(updated())),
+            Check::EveryKeyIsWritable => of(all()).require_writable(KEYS.len()),
+            Check::SomeKeyIsWritable => of(all()).require_writable(1),
+        }
+    }
+
+    /// The replicas that run, or can restart.
+    pub(crate) fn survivors(&self) -> ReplicaSet {
+        let down = self.view.environment().down;
+        self.view.ids().filter(|id| !self.view.is_gone(*id) && !down.contains(*id)).collect()
+    }
+
+    /// All sets of survivors but the empty one. A set comes after its subsets.
+    pub(crate) fn sides(&self) -> impl Iterator<Item = ReplicaSet> {
+        let all = self.survivors();
+        (1..1_u64 << all.len()).map(move |mask| {
+            all.iter().enumerate().filter(|(bit, _)| mask >> bit & 1 == 1).map(|it| it.1).collect()
+        })
+    }
+
+    /// Lets the replicas of `side` run without the others. If that takes a timeout, there is one
+    /// result for each replica that may time out first.
+    pub(crate) fn settle(&self, side: ReplicaSet) -> impl Iterator<Item = Calm<'a, P>> {
+        let start = Calm::without(self.view, self.rules, self.survivors().difference(side));
+        let mut firsts = side.iter();
+        let settled = move |next| Calm { next, ..start.clone() }.settled();
+        std::iter::successors(Some(settled(firsts.next().unwrap_or(ReplicaId(0)))), move |last| {
+            firsts.next().filter(|_| last.has_timed_out).map(&settled)
+        })
+    }
+
+    /// Reads `key` at each replica that holds a copy. A read may repair, so each read starts from
+    /// the same state.
+    pub(crate) fn read(&self, calm: &Calm<'a, P>, key: &Key) -> Reads {
+        let mut reads = Reads::Unanswered;
+        for replica in calm.side.iter() {
+            let Some(copy) = (self.data.copy)(&calm.view(), replica, key) else { continue };
+            let answer = calm.answer(Operation::Read { key: key.clone() }, replica);
+            let Some(answer) = answer.filter(is_success) else { continue };
+            // A read cannot show a deletion that is kept as the sibling of a value.
+            let tombstone = copy.iter().find(|it| copy.len() > 1 && **it == Outcome::Found(None));
+            let versions = Vec::from_iter([&answer].into_iter().chain(tombstone).cloned());
+            if let Some(update) = self.missing(key, &versions) {
+                let absent = self.survivors().difference(calm.side);
+                let when = match absent.is_empty() {
+                    true => "once faults end".to_owned(),
+                    false => format!("while {replica} serves without {}", named(absent)),
+                };
+                return Reads::Miss(format!(
+                    "\"{}\" was acknowledged, but {when}, a read at {replica} finds {answer}",
+                    update.operation
+                ));
+            }
+            reads = Reads::Complete;
+        }
+        reads
+    }
+
+    pub(crate) fn require_on_a_disk(&self, calm: &Calm<'a, P>, key: &Key) -> Result<(), String> {
+        let machines = calm.run.state.places.iter().filter(|it| !it.is_gone);
+        let disks = machines.filter_map(|it| it.disk.written.as_deref());
+        let versions: Vec<_> = disks.flat_map(|it| (self.data.on_disk)(it, key)).collect();
+        let Some(update) = self.missing(key, &versions) else {
+            return Ok(());
+        };
+        calm.fails(format!(
+            "Lost: \"{}\" was acknowledged, but no replica answers, and no surviving disk holds it",
+            update.operation
+        ))
+    }
+
+    fn missing(&self, key: &Key, versions: &[Outcome]) -> Option<&Record> {
+        let history = self.view.history();
+        let sibling =
+            || missing_sibling(history, key, versions).filter(|_| self.data.keeps_siblings);
+        missing_update(history, key, versions).or_else(sibling)
+    }
+
+    fn require_writable(&self, count: usize) -> Result<(), String> {
+        self.settle(self.survivors()).try_for_each(|calm| {
+            let mut refused = self.keys.iter().filter(|key| !calm.accepts_a_write(key));
+            let Some(key) = refused.nth(self.keys.len() - count) else { return Ok(()) };
+            let left = named(calm.side);
+            calm.fails(format!("Unavailable: with only {left}, no write of {key} completes"))
+        })
+    }
+}
+
+impl<P: Protocol> Calm<'_, P> {
+    pub(crate) const fn view(&self) -> View<'_, P> {
+        self.run.view()
+    }
+
+    pub(crate) fn fails(&self, why: String) -> Result<(), String> {
+        self.concluded(Err(why))
+    }
+
+    pub(crate) fn accepts_a_write(&self, key: &Key) -> bool {
+        let write = || Operation::Write { key: key.clone(), value: "probe".into() };
+        let mut answers = self.side.iter().filter_map(|replica| self.answer(write(), replica));
+        // A replica that objects to the key's data type would accept an update of that type.
+        answers.any(|it| is_success(&it) || it == Outcome::Refused(Refusal::AnotherKind))
+    }
+
+    fn settled(mut self) -> Self {
+        for _ in 0..self.rounds() {
+            begin_round();
+            if !self.round() && (self.rules.has_recovered)(&self.view()) {
+                break;
+            }
+        }
+        self
+    }
+
+    /// Lets time pass and one replica time out. Returns whether anything has happened.
+    fn round(&mut self) -> bool {
+        let (before, turns) = (self.run.state.places.clone(), self.turns);
+        self.pass_time();
+        self.time_out();
+        self.pass_on_panic();
+        let mut places = before.iter().zip(&self.run.state.places);
+        self.turns > turns || places.any(|(before, after)| before.process != after.process)
+    }
+
+    /// The answer that a new client would get at `replica`.
+    fn answer(&self, operation: Operation, replica: ReplicaId) -> Option<Outcome> {
+        let mut calm = self.clone();
+        // Only a read with a causal context shows all siblings.
+        calm.run.terms = Terms::knowing(Context::default());
+        calm.client.0 += 1;
+        calm.run.ask((calm.client, RequestId(1)), operation, replica);
+        for _ in 0..ATTEMPTS {
+            if calm.run.answer().is_none() {
+                calm.round();
+            }
+        }
+        calm.pass_on_panic();
+        calm.run.answer()
+    }
+
+    /// A handler's panic must not pass for silence.
+    fn pass_on_panic(&mut self) {
+        self.run.end_livelock();
+        if let Some(message) = &self.run.state.panicked {
+            panic!("after the faults, a handler panics: {message}");
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! The three invariants of replication. Each is one predicate for all protocols.
+//!
+//! A predicate asks the running code. It takes a reachable state, loses the messages in flight, and
+//! lets the replicas run without further faults until they have settled. That run is the
+//! [calm period](super::calm). The predicate then reads as a client would, and
+//! [the reference](holdfast_reference::missing_update) says whether an update is missing.
+
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId};
+use holdfast_reference::updated_keys;
+
+use super::calm::Recovering;
+use super::calm::probe::{Probe, Reads, passes};
+use super::view::{Check, CopyOf};
+use crate::{Property, View};
+
+/// The name of [`Property::NO_ACKNOWLEDGED_WRITE_IS_LOST`], and what it says.
+pub const DURABILITY: (&str, &str) = (
+    "no-acknowledged-write-is-lost",
+    "Once faults end, reads show each acknowledged update, or one that may replace it. If no \
+     replica answers, a surviving disk holds it.",
+);
+
+pub(super) fn no_acknowledged_write_is_lost<P: Protocol>(
+    probe: &Probe<'_, P>,
+) -> Result<(), String> {
+    for settled in probe.settle(probe.survivors()) {
+        for key in &probe.keys {
+            match probe.read(&settled, key) {
+                Reads::Complete => {}
+                Reads::Miss(update) => return settled.fails(format!("Lost: {update}")),
+                Reads::Unanswered => probe.require_on_a_disk(&settled, key)?,
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The name of [`Property::QUORUMS_INTERSECT`], and what it says.
+pub const INTERSECTION: (&str, &str) = (
+    "quorums-intersect",
+    "Every set of replicas that can serve while cut off from the others shows each acknowledged \
+     update. A set serves if it accepts a write or answers a quorum read.",
+);
+
+pub(super) fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
+    let sides: Vec<_> = probe.sides().flat_map(|side| probe.settle(side)).collect();
+    for key in &probe.keys {
+        let reads: Vec<_> = sides.iter().map(|side| probe.read(side, key)).collect();
+        // An update that no set shows is lost, whatever the quorums are. For example, a skewed
+        // clock may have ordered it before an older write.
+        if !reads.contains(&Reads::Complete) {
+            continue;
+        }
+        for (side, reads) in sides.iter().zip(reads) {
+            if let Reads::Miss(update) = reads
+                && (probe.data.has_read_quorums || side.accepts_a_write(key))
+            {
+                return side.fails(format!("Disjoint quorums: {update}"));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The name of [`Property::REPLICAS_CONVERGE_WHEN_CALM`], and what it says.
+pub const CONVERGENCE: (&str, &str) = (
+    "replicas-converge",
+    "Once faults end, all copies of a key become equal in a few fault-free schedules, which begin \
+     by losing the messages in flight.",
+);
+
+pub(super) fn replicas_converge<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
+    probe.settle(probe.survivors()).try_for_each(|settled| {
+        copies_are_equal(&settled.view(), probe.data.copy).or_else(|why| settled.fails(why))
+    })
+}
+
+fn copies_are_equal<P: Protocol>(view: &View<'_, P>, copy: CopyOf<P>) -> Result<(), String> {
+    for key in updated_keys(view.history()) {
+        let mut copies = view.ids().filter_map(|id| Some((id, visible(copy(view, id, &key)?))));
+        if let Some((one, first)) = copies.next()
+            && let Some((other, second)) = copies.find(|(_, it)| *it != first)
+        {
+            return Err(format!("Diverged: {key} stays {first} at {one}, and {second} at {other}"));
+        }
+    }
+    Ok(())
+}
+
+/// What a client can see of a copy. A tombstone equals a key that was never written.
+fn visible(versions: Vec<Outcome>) -> Outcome {
+    let mut values = Vec::new();
+    for version in versions {
+        match version {
+            Outcome::Found(value) => values.extend(value),
+            Outcome::Elements(elements) if elements.is_empty() => {}
+            collection => return collection,
+        }
+    }
+    values.sort();
+    values.dedup();
+    if values.len() > 1 { Outcome::Siblings(values) } else { Outcome::Found(values.pop()) }
+}
+
+/// A protocol's data, for what reads cannot show. Each version of a key has the form of a read's
+/// answer, so a tombstone is `Found(None)`.
+pub trait Replicated: Recovering {
+    /// The versions of `key` that `replica` has applied. `None` unless it runs and is meant to
+    /// hold a copy of the key.
+    fn copy(view: &View<'_, Self>, replica: ReplicaId, key: &Key) -> Option<Vec<Outcome>>;
+
+    /// The versions of `key` that can be restored from a disk, whether or not they were applied.
+    fn on_disk(durable: &Self::Durable, key: &Key) -> Vec<Outcome>;
+
+    /// Whether a read is a quorum read, as opposed to one from a local copy that may lag.
+    fn has_read_quorums(&self) -> bool;
+
+    /// Whether a write may replace only the values that its client has seen. `has_contexts` says
+    /// whether the clients send causal contexts.
+    fn keeps_siblings(&self, has_contexts: bool) -> bool {
+        let _ = has_contexts;
+        false
+    }
+}
+
+impl<P: Replicated> Property<P> {
+    /// See [`DURABILITY`].
+    pub const NO_ACKNOWLEDGED_WRITE_IS_LOST: Self =
+        Self::invariant(DURABILITY.0, DURABILITY.1, |view| passes(view, Check::Durability));
+
+    /// See [`INTERSECTION`].
+    pub const QUORUMS_INTERSECT: Self =
+        Self::invariant(INTERSECTION.0, INTERSECTION.1, |view| passes(view, Check::Intersection));
+
+    /// Convergence as a liveness property. Its scenario has to let replicas retransmit.
+    pub const REPLICAS_CONVERGE: Self = Self::eventually(
+        CONVERGENCE.0,
+        "Once faults end, all copies of a key become equal in every fair schedule.",
+        |view| copies_are_equal(view, P::copy).is_ok(),
+    );
+
+    /// Convergence where the search of every fair schedule is too large. See [`CONVERGENCE`].
+    pub const REPLICAS_CONVERGE_WHEN_CALM: Self =
+        Self::invariant(CONVERGENCE.0, CONVERGENCE.1, |view| passes(view, Check::Convergence));
+
+    /// The three invariants, in the forms that suit any scenario.
+    pub const INVARIANTS: &'static [Self] = &[
+        Self::NO_ACKNOWLEDGED_WRITE_IS_LOST,
+        Self::QUORUMS_INTERSECT,
+        Self::REPLICAS_CONVERGE_WHEN_CALM,
+    ];
+}

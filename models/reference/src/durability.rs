@@ -1,0 +1,276 @@
+//! Specifies when the content of a key shows every acknowledged update, or one that may replace it.
+//!
+//! An update may replace another unless it had finished before the other began. A request without
+//! an answer may take effect or not, and a key that was given a TTL may be absent.
+
+use std::collections::BTreeSet;
+
+use holdfast_contract::consistency::{History, Record};
+use holdfast_contract::vocabulary::{Edit, Key, Only, Operation, Outcome, Timed, Until, Value};
+
+use crate::register::{Register, database, is_special, number};
+
+#[derive(PartialEq)]
+enum Effect {
+    /// Writes a register, or deletes it.
+    Put(Option<Value>),
+    Add(i64),
+    /// Adds an element to a set or a text.
+    Include(Value),
+    /// Removes an element. An erasure without an answer may remove any.
+    Exclude(Option<Value>),
+    Expire,
+}
+
+/// What one request may have done to one key.
+struct Update<'a> {
+    record: &'a Record,
+    effect: Effect,
+    /// Whether its client was told that it took effect.
+    is_certain: bool,
+}
+
+/// The keys that clients have tried to update.
+#[must_use]
+pub fn updated_keys(history: &History) -> BTreeSet<Key> {
+    let updates = history.operations().map(|(_, it)| &it.operation).filter(|it| it.is_update());
+    let keys = updates.flat_map(|it| it.keys().cloned().chain(Timed::of(it).map(|it| it.key)));
+    keys.filter(|key| !is_special(key)).collect()
+}
+
+/// An acknowledged update of `key` that is missing although the key has these `versions`, each in
+/// the form of a read's answer. Of several versions, such as siblings, one has to be up to date.
+#[must_use]
+pub fn missing_update<'a>(
+    history: &'a History,
+    key: &Key,
+    versions: &[Outcome],
+) -> Option<&'a Record> {
+    let records = history.operations().map(|(_, it)| it);
+    let records = records.filter(|it| !it.is_refused() && !it.changed_nothing());
+    let updates: Vec<_> = records.flat_map(|it| updates(it, key)).collect();
+    let versions = if versions.is_empty() { &[Outcome::Found(None)] } else { versions };
+    let missing = versions.iter().map(|it| missing_in(it, &updates));
+    Some(missing.reduce(Option::and)??.record)
+}
+
+/// An acknowledged write whose value is in none of these `versions`, although no client that had
+/// seen it has updated `key` since. A store that keeps siblings must not drop such a write.
+#[must_use]
+pub fn missing_sibling<'a>(
+    history: &'a History,
+    key: &Key,
+    versions: &[Outcome],
+) -> Option<&'a Record> {
+    let is_of_key = |it: &Record| it.operation.key() == Some(key);
+    history.acknowledged_updates().map(|(_, it)| it).filter(|it| is_of_key(it)).find(|write| {
+        let Operation::Write { value, .. } = &write.operation else { return false };
+        let shows = |it: &Outcome| values(it).contains(value);
+        let sees =
+            |it: &Record| it == *write || !it.told.is_empty() || it.outcome().is_some_and(shows);
+        let mut others = history
+            .operations()
+            .filter(|(_, it)| it != write && it.operation.is_update() && is_of_key(it));
+        let is_replaced = others.any(|(id, other)| {
+            // Any other update reads the key itself.
+            let is_blind =
+                matches!(other.operation, Operation::Write { .. } | Operation::Delete { .. });
+            !is_blind || history.sessions()[id.session][..=id.index].iter().any(sees)
+        });
+        !is_replaced && !versions.iter().any(shows)
+    })
+}
+
+/// The values of a register or a counter in an answer.
+fn values(answer: &Outcome) -> &[Value] {
+    match answer {
+        Outcome::Found(value) => value.as_slice(),
+        Outcome::Siblings(values) => values,
+        _ => &[],
+    }
+}
+
+fn missing_in<'u, 'a>(version: &Outcome, updates: &'u [Update<'a>]) -> Option<&'u Update<'a>> {
+    let values = values(version);
+    let elements = if let Outcome::Elements(elements) = version { &elements[..] } else { &[] };
+    let is_current = values.iter().any(|it| is_result(Some(it), updates))
+        || values.is_empty() && is_result(None, updates);
+    let is_missing = |update: &&Update<'_>| match &update.effect {
+        Effect::Put(_) | Effect::Add(_) => !is_current,
+        Effect::Include(it) => !elements.contains(it) && !may_be_removed(update, it, updates),
+        Effect::Exclude(Some(it)) => elements.contains(it) && !may_remain(update, it, updates),
+        Effect::Exclude(None) | Effect::Expire => false,
+    };
+    updates.iter().filter(|it| it.is_certain).filter(is_missing).max_by_key(|it| it.record.invoked)
+}
+
+/// Whether a register or counter can end with `value`: after a write that may be the last one, and
+/// the additions that may follow it.
+fn is_result(value: Option<&Value>, updates: &[Update<'_>]) -> bool {
+    let writes =
+        || updates.iter().filter(|it| it.is_certain && matches!(it.effect, Effect::Put(_)));
+    let mut last_writes = updates.iter().filter_map(|last| match &last.effect {
+        Effect::Put(_) if writes().any(|it| last.record.precedes(it.record)) => None,
+        Effect::Put(written) => Some((written.as_ref(), last.record.clone())),
+        Effect::Expire => Some((None, Record { returned: None, ..last.record.clone() })),
+        Effect::Add(_) | Effect::Include(_) | Effect::Exclude(_) => None,
+    });
+    writes().next().is_none() && is_sum(value, None, None, updates)
+        || last_writes.any(|(written, last)| is_sum(value, written, Some(&last), updates))
+}
+
+/// Whether `value` is `base` plus the additions after the `write` of `base`.
+fn is_sum(
+    value: Option<&Value>,
+    base: Option<&Value>,
+    write: Option<&Record>,
+    updates: &[Update<'_>],
+) -> bool {
+    let additions = updates.iter().filter_map(|it| {
+        let Effect::Add(amount) = it.effect else { return None };
+        let is_required = it.is_certain && write.is_none_or(|write| write.precedes(it.record));
+        let is_replaced = write.is_some_and(|write| it.record.precedes(write));
+        (!is_replaced).then_some((i128::from(amount), is_required))
+    });
+    let additions: Vec<_> = additions.collect();
+    if value == base && additions.iter().all(|(amount, is_required)| *amount == 0 || !is_required) {
+        return true;
+    }
+    let numbers = value.and_then(number).zip(base.map_or(Some(0), number));
+    let Some((value, base)) = numbers.filter(|_| !additions.is_empty()) else { return false };
+    let (value, mut sums) = (i128::from(value), BTreeSet::from([i128::from(base)]));
+    for (amount, is_required) in &additions {
+        let without = sums.iter().copied().filter(|_| !is_required);
+        sums = sums.iter().map(|sum| sum + amount).chain(without).collect();
+    }
+    // An addition that counts twice violates `exactly-once`, but is not lost.
+    let is_exceeded =
+        |sum: &i128| additions.iter().all(|(it, _)| it.signum() == (value - sum).signum());
+    sums.iter().any(|sum| value == *sum.clamp(&i64::MIN.into(), &i64::MAX.into()))
+        || sums.iter().all(is_exceeded)
+}
+
+fn may_be_removed(inclusion: &Update<'_>, element: &Value, updates: &[Update<'_>]) -> bool {
+    updates.iter().filter(|it| !it.record.precedes(inclusion.record)).any(|it| match &it.effect {
+        Effect::Exclude(removed) => removed.as_ref().is_none_or(|it| it == element),
+        Effect::Put(_) | Effect::Expire => true,
+        Effect::Add(_) | Effect::Include(_) => false,
+    })
+}
+
+/// A removal takes only the inclusions that its replica has seen, so one of several may remain.
+fn may_remain(removal: &Update<'_>, element: &Value, updates: &[Update<'_>]) -> bool {
+    let mut inclusions = updates.iter().filter(|it| it.effect == Effect::Include(element.clone()));
+    inclusions.next().is_some_and(|it| !it.record.precedes(removal.record))
+        || inclusions.next().is_some()
+}
+
+fn updates<'a>(record: &'a Record, key: &Key) -> impl Iterator<Item = Update<'a>> + use<'a> {
+    let timed = Timed::of(&record.operation).filter(|it| it.key == *key);
+    // Such a request is answered with the previous value, whether or not its condition was met.
+    let is_unclear = timed.as_ref().is_some_and(|it| it.tells && it.only != Only::Always);
+    let effects = timed.map_or_else(
+        || effects(record, key),
+        |Timed { value, until, .. }| {
+            let expires = matches!(until, Until::At(_) | Until::After(_)).then_some(Effect::Expire);
+            value.map(|it| Effect::Put(Some(it))).into_iter().chain(expires).collect()
+        },
+    );
+    let is_certain = record.is_acknowledged() && !is_unclear;
+    effects.into_iter().map(move |effect| Update { record, effect, is_certain })
+}
+
+fn effects(record: &Record, key: &Key) -> Vec<Effect> {
+    let effect = match &record.operation {
+        other if other.key().is_some_and(|it| it != key) => return Vec::new(),
+        Operation::Write { value, .. } | Operation::CompareAndSet { value, .. } => {
+            Effect::Put(Some(value.clone()))
+        }
+        Operation::Delete { .. } | Operation::Take { .. } | Operation::Clear => Effect::Put(None),
+        Operation::Add { amount, .. } => Effect::Add(*amount),
+        Operation::Edit { edit, .. } => match (edit, record.outcome()) {
+            (Edit::Include(it) | Edit::Insert { element: it, .. }, _) => {
+                Effect::Include(it.clone())
+            }
+            (Edit::Exclude(it), _) | (Edit::Erase { .. }, Some(Outcome::Found(Some(it)))) => {
+                Effect::Exclude(Some(it.clone()))
+            }
+            (Edit::Erase { .. }, _) => Effect::Exclude(None),
+        },
+        Operation::Transact { writes, .. } => {
+            let writes_to = |register| writes.iter().any(|(it, _)| Register::of(it) == register);
+            let is_flushed = database(key).is_some_and(|it| writes_to(Register::Database(it)));
+            let written = writes.iter().rfind(|(it, _)| it == key).map(|(_, it)| it.clone());
+            let put = written.or(is_flushed.then_some(None)).map(Effect::Put);
+            let expires = writes_to(Register::Ttl(key.clone())).then_some(Effect::Expire);
+            return put.into_iter().chain(expires).collect();
+        }
+        Operation::Read { .. }
+        | Operation::AddReplica(_)
+        | Operation::RemoveReplica(_)
+        | Operation::Certify(_)
+        | Operation::Custom(_) => return Vec::new(),
+    };
+    vec![effect]
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// One client for each word, in turn: `=1` writes, `-` deletes, `+1` adds, `<a` includes and `>a`
+    /// excludes. A request with `?` gets no answer.
+    fn history(words: &str) -> History {
+        let mut history = History::new(words.len());
+        for (client, word) in words.split(' ').enumerate() {
+            let (key, (kind, rest)) = (Key::from("x"), word.trim_end_matches('?').split_at(1));
+            let operation = match kind {
+                "=" => Operation::Write { key, value: rest.into() },
+                "+" => Operation::Add { key, amount: rest.parse().expect("a number") },
+                "<" => Operation::Edit { key, edit: Edit::Include(rest.into()) },
+                ">" => Operation::Edit { key, edit: Edit::Exclude(rest.into()) },
+                _ => Operation::Delete { key },
+            };
+            let id = history.invoke(client, operation);
+            if !word.ends_with('?') {
+                history.complete(id, Outcome::Done);
+            }
+        }
+        history
+    }
+
+    #[test]
+    fn a_key_has_to_show_each_acknowledged_update_or_a_later_one() {
+        let (nothing, found) =
+            (|| Outcome::Found(None), |it: &str| Outcome::Found(Some(it.into())));
+        let set = |it: &str| Outcome::Elements(it.split_whitespace().map(Value::from).collect());
+        for (words, kept, lost) in [
+            ("=1", found("1"), nothing()),
+            ("=1 =2", found("2"), found("1")),
+            ("=1 =2", Outcome::Siblings(vec!["1".into(), "2".into()]), nothing()),
+            ("=1? =2", found("1"), nothing()),
+            ("=1 -", nothing(), found("1")),
+            ("- =1", found("1"), nothing()),
+            ("+1 +2", found("3"), found("2")),
+            ("+1 +4?", found("5"), found("4")),
+            ("+1", found("2"), nothing()),
+            ("+1 +-1", found("0"), found("1")),
+            ("+2 =5 +1", found("6"), found("5")),
+            ("<a <b", set("a b"), set("b")),
+            ("<a >a", set(""), set("a")),
+            ("<a >a <a", set("a"), set("")),
+        ] {
+            let is_lost = |it| missing_update(&history(words), &"x".into(), &[it]).is_some();
+            assert_eq!([kept, lost].map(is_lost), [false, true], "{words}");
+        }
+    }
+
+    #[test]
+    fn a_sibling_is_replaced_only_by_a_client_that_has_seen_it() {
+        let (mut history, key) = (history("=1 =2"), Key::from("x"));
+        let second = [Outcome::Found(Some("2".into()))];
+        assert!(missing_sibling(&history, &key, &second).is_some());
+        history.invoke(0, Operation::Delete { key: key.clone() });
+        assert!(missing_sibling(&history, &key, &second).is_none());
+    }
+}
