@@ -6,23 +6,17 @@
 //! | Step | Where |
 //! |---|---|
 //! | `main` hands the command line to [`run()`], which parses it. The default command is `run` | `main.rs`, `command/mod.rs` |
-//! | `Run::execute` drives all the following steps | `command/run.rs` |
-//! | The protocols and their scenarios are listed, and a filter selects some of them | [`catalog`], `filter.rs` |
-//! | Flags limit time, memory and threads | `resources.rs` |
-//! | Protocols with edited files are checked first | `change/order.rs` |
-//! | The single-replica check and the random runs come first | `single_replica.rs`, `random.rs` |
-//! | The hand-written scenarios follow, then the generated ones | `scenarios.rs`, [`generated`] |
+//! | The flags of `run` are read | `command/run.rs` |
+//! | A filter selects from the protocols and their scenarios | [`catalog`], `filter.rs`, `run/plan.rs` |
+//! | The stages run one after the other | `run/mod.rs`, `run/stages/` |
 //! | Each scenario becomes a job, whose states the package `holdfast-search` explores | [`schedule`], [`explore`] |
-//! | The findings of each search are compared with the claimed verdicts | [`verdict`] |
-//! | A scenario that is too large is explored with smaller bounds, and by random walks | `fallback.rs` |
-//! | The theorems are proved, and messages that no search delivered are collected | `theorems.rs`, `deliveries.rs` |
-//! | All results give one exit code and one headline, in every format | `report/run.rs` |
-//! | Differences are ranked, located and summarised | `report/differences.rs`, `change/locate.rs`, `report/summary.rs` |
+//! | The results of each search are compared with the claimed verdicts | [`verdict`], `outcome/` |
+//! | The findings give the exit code, the headline, and what `--accept` may write | `run/findings.rs` |
+//! | The findings are printed | [`report`] |
 //!
 //! Each of the other commands has a module of its name in [`command`]. A package with a protocol of
 //! its own gets all the commands by calling [`main`].
 
-mod single_replica;
 #[cfg(feature = "documents")]
 pub mod atlas;
 #[cfg(feature = "documents")]
@@ -31,27 +25,28 @@ pub mod catalog;
 mod change;
 pub mod command;
 pub mod decide;
-mod deliveries;
 mod designs;
 pub mod describe;
 mod explorer;
-mod fallback;
 mod files;
 mod filter;
-pub mod generated;
-mod larger;
 pub mod mutation;
+mod markdown;
+mod outcome;
 mod partition;
-mod random;
 pub mod report;
 mod resources;
+mod run;
 mod scenarios;
+mod since;
 #[cfg(feature = "documents")]
 pub mod staleness;
 mod syntax;
-mod theorems;
 #[doc(hidden)]
 pub mod vectors;
+
+/// A path of earlier releases, which had no public items.
+pub mod generated {}
 
 /// The lines that differ from a commit.
 pub mod changed {

@@ -1,88 +1,22 @@
-//! Explores the hand-written scenarios of the protocols.
+//! Searches of scenarios outside a run of `check`: for one trace, or in a user's test.
 
-use std::time::Duration;
-
-use holdfast_cluster::diagnosis::Concern;
-use holdfast_cluster::traffic::Traffic;
-use holdfast_cluster::{Tier, Verdict};
 use holdfast_family::guided;
 
 use crate::catalog::{Entry, Family, is_own};
-use crate::deliveries::Deliveries;
-use crate::explore::{Reductions, Sought, Storage, Supervisor};
-use crate::report::differences::has_harm;
-use crate::report::gaps::Stage;
-use crate::report::{Outcome, status};
+use crate::explore::{Sought, Storage, Supervisor};
+use crate::outcome::{Outcome, status};
 use crate::resources::Limits;
-use crate::schedule::{self, Allowance, Caller, Job, Observer, Resources};
-use crate::verdict::{Judgement, Kind, Status};
-use crate::{fallback, random};
-
-/// The scenarios that are explored again with every message get 15 seconds in total, or 5 after the
-/// first violation. `--time` replaces that with a limit for each.
-const RELAXED: Allowance =
-    Allowance::Shared { time: Duration::from_secs(15), once_violated: Duration::from_secs(5) };
-
-/// The time for all quick scenarios that have exploded. `--time` replaces it with a limit for each.
-const EXPLODED: Duration = Duration::from_secs(30);
-
-/// How `check run` explores scenarios.
-#[derive(Clone)]
-pub(crate) struct Exploring<'a> {
-    pub(crate) limits: &'a Limits,
-    /// Whether the run ends at the first panic, broken guarantee or broken proof.
-    pub(crate) fail_fast: bool,
-    /// Whether a failure goes to standard error at once.
-    pub(crate) reports_progressively: bool,
-    /// Whether the guided search takes turns with a large search.
-    pub(crate) is_guided: bool,
-    pub(crate) storage: Storage,
-    pub(crate) deliveries: &'a Deliveries,
-}
-
-/// The scenarios of one call, as the scheduler asks about them.
-struct Batch<'a> {
-    entries: &'a [&'a Entry],
-    deliveries: &'a Deliveries,
-    is_guided: bool,
-}
-
-impl Caller for Batch<'_> {
-    fn is_failure(&self, job: usize, judgement: &Judgement) -> bool {
-        has_harm(self.entries[job], judgement)
-    }
-
-    fn decisive(&self, job: usize) -> Vec<usize> {
-        let entry = self.entries[job];
-        let is_excluded = |at: &usize| {
-            entry.claims[*at].1 == Verdict::Unreachable || entry.promised().contains(at)
-        };
-        (0..entry.claims.len())
-            .filter(is_excluded)
-            .filter(|at| entry.cluster.concern(*at, None) < Concern::Behaviour)
-            .collect()
-    }
-
-    fn guided(&self, job: usize) -> Vec<usize> {
-        if self.is_guided { self.entries[job].promised() } else { Vec::new() }
-    }
-
-    fn reductions(&self) -> Reductions {
-        Reductions::USUAL
-    }
-
-    fn traffic(&self, job: usize) -> Option<&Traffic> {
-        // Only the quick tier counts, so that the result is the same with any other tier beside it.
-        let entry = Some(self.entries[job]).filter(|it| it.tier == Tier::Quick)?;
-        self.deliveries.traffic(entry.family, Stage::Scenarios)
-    }
-}
+use crate::run::deliveries::Deliveries;
+use crate::run::exploring::{Exploring, jobs, outcomes};
+use crate::run::stages::{random, too_large};
+use crate::schedule;
+use crate::verdict::{Judgement, Status};
 
 /// Explores scenarios within `limits`. With `fail_fast`, it stops at the first difference from a
 /// claim.
 pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), fail_fast);
-    outcomes(&entries, schedule::run(&jobs(&entries, limits), resources))
+    outcomes(&entries, schedule::run(&jobs(&entries, limits, is_own()), resources))
 }
 
 /// Takes the random runs of a user's `family`, and explores its `entries` as `run` does. Returns
@@ -90,104 +24,19 @@ pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) ->
 pub fn check_own<'a>(family: &Family, entries: &[&'a Entry]) -> (Vec<Outcome<'a>>, Status) {
     let limits = Limits::default();
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), false);
-    let tried = random::stage(family, None, resources.threads).unwrap_or_default();
-    let mut jobs = jobs(entries, &limits);
-    jobs.iter_mut().for_each(|job| job.ends_early = true);
-    let batch = Batch { entries, deliveries: &Deliveries::default(), is_guided: true };
-    let explored = outcomes(entries, schedule::run_for(&batch, &jobs, resources, &mut ()));
+    let tried = random::of_family(family, None, resources.threads).unwrap_or_default();
+    let exploring = Exploring {
+        limits: &limits,
+        fail_fast: false,
+        reports_progressively: false,
+        is_guided: true,
+        ends_early: true,
+        storage: Storage::PLAIN,
+        deliveries: &Deliveries::default(),
+    };
+    let explored = exploring.explore(entries, &mut ());
     let status = status(&explored).max(tried.status());
     ([explored, tried.failed].concat(), status)
-}
-
-impl Exploring<'_> {
-    pub(crate) fn explore<'a>(
-        &self,
-        entries: &[&'a Entry],
-        observer: &mut dyn Observer,
-    ) -> Vec<Outcome<'a>> {
-        self.run(entries, &jobs(entries, self.limits), observer)
-    }
-
-    /// Explores scenarios that have exploded. The quick ones share their time, so that the run ends
-    /// however many there are.
-    pub(crate) fn explore_exploded<'a>(
-        &self,
-        entries: &[&'a Entry],
-        observer: &mut dyn Observer,
-    ) -> Vec<Outcome<'a>> {
-        let mut jobs = jobs(entries, self.limits);
-        for (job, entry) in jobs.iter_mut().zip(entries) {
-            if self.limits.time.is_none() && entry.tier == Tier::Quick {
-                job.time = Allowance::Shared { time: EXPLODED, once_violated: EXPLODED };
-            }
-        }
-        self.run(entries, &jobs, observer)
-    }
-
-    fn run<'a>(
-        &self,
-        entries: &[&'a Entry],
-        jobs: &[Job<'_>],
-        observer: &mut dyn Observer,
-    ) -> Vec<Outcome<'a>> {
-        let resources = Resources { storage: self.storage.clone(), ..self.resources(entries) };
-        let batch = Batch { entries, deliveries: self.deliveries, is_guided: self.is_guided };
-        outcomes(entries, schedule::run_for(&batch, jobs, resources, observer))
-    }
-
-    /// Looks for violations that a wrong `is_obsolete` has hidden: the scenarios among `explored`
-    /// that dropped a message with an effect are explored again with all messages, smallest first.
-    /// Returns those that do not pass then.
-    pub(crate) fn explore_relaxed<'a>(
-        &self,
-        explored: impl Iterator<Item = &'a Outcome<'a>>,
-    ) -> Vec<Outcome<'static>> {
-        let has_dropped = |it: &&Outcome<'_>| {
-            it.judgement
-                .judged
-                .iter()
-                .any(|it| it.statement.kind == Kind::Foundation && it.is_wrong())
-        };
-        let mut misled: Vec<_> = explored.filter(has_dropped).collect();
-        misled.sort_by_key(|it| it.judgement.exploration.states);
-        // The leak is bounded, because the process ends after its report.
-        let relaxed = Vec::leak(misled.iter().filter_map(|it| it.entry.relaxed()).collect());
-        let entries: Vec<&Entry> = relaxed.iter().collect();
-        let mut jobs = jobs(&entries, self.limits);
-        if self.limits.time.is_none() {
-            jobs.iter_mut().for_each(|job| job.time = RELAXED);
-        }
-        let batch =
-            Batch { entries: &entries, deliveries: &Deliveries::default(), is_guided: false };
-        let mut outcomes =
-            outcomes(&entries, schedule::run_for(&batch, &jobs, self.resources(&entries), &mut ()));
-        outcomes.retain(|it| it.judgement.status() != Status::Fine);
-        outcomes
-    }
-
-    /// Whether `--fail-fast` ends the run after these outcomes.
-    pub(crate) fn is_over<'a>(&self, outcomes: impl IntoIterator<Item = &'a Outcome<'a>>) -> bool {
-        self.fail_fast && outcomes.into_iter().any(|it| has_harm(it.entry, &it.judgement))
-    }
-
-    fn resources(&self, entries: &[&Entry]) -> Resources {
-        self.limits.resources(entries.iter().map(|entry| entry.tier), self.fail_fast)
-    }
-}
-
-fn jobs<'a>(entries: &[&'a Entry], limits: &Limits) -> Vec<Job<'a>> {
-    let job = |entry: &&'a Entry| Job {
-        name: entry.name,
-        cluster: &*entry.cluster,
-        claims: entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed))).collect(),
-        time: Allowance::Own(limits.time(entry.tier)),
-        ends_early: is_own(),
-    };
-    entries.iter().map(job).collect()
-}
-
-fn outcomes<'a>(entries: &[&'a Entry], judgements: Vec<Judgement>) -> Vec<Outcome<'a>> {
-    entries.iter().zip(judgements).map(|(entry, judgement)| Outcome { entry, judgement }).collect()
 }
 
 /// Searches for the trace to a violation or witness of `property` that `run` reports.
@@ -207,41 +56,7 @@ pub(crate) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgem
     }));
     let mut outcome = Outcome { entry, judgement };
     if entry.promised().contains(&property) && outcome.judgement.judged[property].trace.is_none() {
-        fallback::cover(std::iter::once(&mut outcome), limits);
+        too_large::cover(std::iter::once(&mut outcome), limits);
     }
     outcome.judgement
-}
-
-#[cfg(all(test, feature = "single-leader"))]
-mod tests {
-    use super::*;
-    use crate::catalog::{families, find};
-    use crate::explore::Cause;
-
-    #[test]
-    fn fail_fast_stops_inside_a_scenario() {
-        let mut entry = find(&families(), "asynchronous-failover").expect("a scenario").clone();
-        entry
-            .claims
-            .iter_mut()
-            .filter(|it| it.0.kind.is_safety())
-            .for_each(|it| it.1 = Verdict::Holds);
-        let (limits, deliveries) = &Default::default();
-        let [whole, stopped] = [false, true].map(|fail_fast| {
-            let exploring = Exploring {
-                limits,
-                fail_fast,
-                reports_progressively: false,
-                is_guided: false,
-                storage: Storage::PLAIN,
-                deliveries,
-            };
-            exploring.explore(&[&entry], &mut ()).remove(0).judgement
-        });
-        assert_eq!(
-            (stopped.status(), stopped.truncated()),
-            (Status::Differs, Some(Cause::Failure))
-        );
-        assert!(stopped.exploration.states < whole.exploration.states);
-    }
 }

@@ -2,28 +2,31 @@
 
 use std::time::Duration;
 
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{entries, families, find};
 use holdfast_check::command::Limits;
 use holdfast_check::command::run::explore;
 use holdfast_check::report::{Outcome, summary};
 use holdfast_models::cluster::Verdict;
 use serde_json::Value;
 
-use crate::support::binary::check;
+use crate::support::binary::{check, command};
 
 #[test]
 fn all_designs_face_the_same_faults_with_all_their_safeguards() {
     let families = families();
-    for column in ["-write", "-convergence", "-read"] {
-        let cells: Vec<_> = entries(&families)
-            .filter(|it| it.name.starts_with("design-") && it.name.ends_with(column))
-            .collect();
-        assert_eq!(cells.len(), 12, "{column}");
-        for cell in &cells {
+    let designs = Vec::from_iter(families.iter().flat_map(|it| &it.designs));
+    assert_eq!(designs.len(), 13);
+    for trial in
+        ["write", "skew", "lost-machine", "two-writers", "convergence", "read", "skewed-read"]
+    {
+        let of =
+            |name| find(&families, &format!("design-{name}-{trial}")).expect("it is a scenario");
+        // Where convergence is checked in the calm period, retransmission happens there.
+        let conditions = |name| (of(name).environment.with_repeats(0), of(name).clients);
+        for design in &designs {
+            assert_eq!(conditions(design.name), conditions("majority"), "{} {trial}", design.name);
             assert!(
-                cell.environment == cells[0].environment && cell.without.is_empty(),
-                "{}",
-                cell.name
+                of(design.name).settings == design.settings && of(design.name).without.is_empty()
             );
         }
     }
@@ -41,10 +44,12 @@ fn the_table_fits_its_terminal_and_is_withheld_after_a_failure() {
     let mut wrong = cells[0].clone();
     wrong.claims[0].1 = Verdict::Unreachable;
     let mut outcomes = explore(cells, &Limits::default(), false);
-    for (width, cell) in [(80, "asynchronous      fails in 4"), (60, "write is lost: fails in 4")] {
+    for (width, parts) in [(100, 1), (80, 2), (60, 3)] {
         let out = printed(&outcomes, width);
         assert!(
-            out.contains(cell) && out.lines().all(|line| line.chars().count() <= width),
+            out.contains("asynchronous       no: failover")
+                && out.matches("sloppy quorums").count() == parts
+                && out.lines().all(|line| line.chars().count() <= width),
             "{out}"
         );
         assert_eq!(
@@ -74,9 +79,22 @@ fn a_run_proves_the_theorems_that_it_cites_and_no_others() {
             .collect::<Vec<_>>()
     };
     assert!(with("proved").contains(&r#""majority" "no acknowledged write is lost""#.to_owned()));
-    let without_quorums = ["home-regions", "last-writer-wins", "merging"];
-    assert_eq!(
-        with("does-not-apply"),
-        without_quorums.map(|it| format!(r#""{it}" "quorums intersect""#))
-    );
+    assert_eq!(with("proved").len(), 4);
+    assert!(with("fails").contains(&r#""merging" "quorums intersect""#.to_owned()));
+    assert!(all["stateright"].as_array().is_some_and(|it| it.len() > 40));
+}
+
+#[test]
+fn stateright_repeats_any_scenario() {
+    let ran = check(&["run", "lost-write-is-not-repaired", "--checker", "stateright"]);
+    assert!(ran.code == 0 && ran.out.contains("safety verdicts in 1 of"), "{}", ran.out);
+}
+
+#[test]
+fn a_run_goes_on_when_its_reader_has_left() {
+    let (reader, writer) = std::io::pipe().expect("a pipe");
+    drop(reader);
+    let mut run = command(&["run", "design-s"]);
+    run.stdout(writer.try_clone().expect("a pipe")).stderr(writer);
+    assert_eq!(run.status().expect("it was built").code(), Some(0));
 }

@@ -186,6 +186,7 @@ fn every_mentioned_scenario_and_property_exists() {
     for family in &families {
         known.insert(family.name.to_owned());
         known.extend(family.name.strip_prefix("multi-leader-").map(str::to_owned));
+        known.extend(family.designs.iter().map(|it| it.name.to_owned()));
         known.extend(family.safeguards.iter().cloned());
         known.extend(family.choices().into_iter().flatten().map(|choice| choice.name.to_owned()));
         known.extend(family.theorems.iter().map(|theorem| theorem.name.to_owned()));

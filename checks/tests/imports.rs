@@ -5,6 +5,12 @@ use std::path::{Path, PathBuf};
 
 use crate::support::files::{files, name, root, text};
 
+/// The cycles that only a new indirection could break.
+const CYCLES: &[(&str, &[&str])] = &[
+    // A step evaluates properties, some properties take steps, and both see through type erasure.
+    ("models/cluster/src", &["erased", "model", "properties"]),
+];
+
 /// For each module directly below `src`, its imports.
 fn imports(src: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let module = |file: &Path| {
@@ -20,14 +26,31 @@ fn imports(src: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let files: Vec<_> = files(src, "rs").into_iter().filter(is_part).collect();
     let modules: BTreeSet<_> = files.iter().filter_map(|file| module(file)).collect();
     let mut graph: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    let homes = re_exported(&text(&src.join("lib.rs")));
     for file in &files {
         let Some(of) = module(file) else { continue };
         let is_top = file.parent() == Some(src);
         let text = text(file);
-        let named = mentioned(&text, is_top).into_iter().filter(|it| modules.contains(it));
+        let named = mentioned(&text, is_top)
+            .into_iter()
+            .map(|it| homes.get(&it).filter(|_| !modules.contains(&it)).cloned().unwrap_or(it));
+        let named = named.filter(|it| modules.contains(it));
         graph.entry(of.clone()).or_default().extend(named.filter(|it| *it != of));
     }
     graph
+}
+
+/// For each name that a `lib.rs` re-exports, the module that defines it.
+fn re_exported(lib: &str) -> BTreeMap<String, String> {
+    let statements =
+        lib.split("use ").skip(1).filter_map(|it| it.split_once(';')?.0.split_once("::"));
+    let names = statements.flat_map(|(module, items)| {
+        let names = items.split(',').filter_map(|it| {
+            it.rsplit(|c: char| !c.is_alphanumeric() && c != '_').find(|it| !it.is_empty())
+        });
+        names.map(|it| (it.to_owned(), module.to_owned()))
+    });
+    names.collect()
 }
 
 /// The names after `crate::` in code, and in a top-level file also after `super::`.
@@ -93,7 +116,8 @@ fn modules_have_no_cyclic_imports() {
     for src in sources {
         let graph = imports(&src);
         let circle = in_circles(&graph);
-        if !circle.is_empty() {
+        let known = CYCLES.iter().find(|(package, _)| *package == name(&src));
+        if circle != known.map_or(&[][..], |(_, modules)| modules) {
             problems.push(format!("{}: {circle:?}", name(&src)));
         }
     }
@@ -127,6 +151,8 @@ fn cyclic_imports_are_detected() {
     };
     assert!(in_circles(&graph(&[("a", "b"), ("b", "c"), ("a", "c")])).is_empty());
     assert_eq!(in_circles(&graph(&[("a", "b"), ("b", "c"), ("c", "b")])), ["b", "c"]);
+    let homes = re_exported("pub use a::b::{C, D};\npub use e::f;");
+    assert_eq!(["C", "D", "f"].map(|it| &homes[it]), ["a", "a", "e"]);
     let code = "use crate::{one, two::Two};\n// crate::three\nfn f() { super::four::g() }";
     assert_eq!(mentioned(code, true), ["one", "two", "four"]);
 }

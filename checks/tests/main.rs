@@ -23,6 +23,7 @@ mod explain;
 mod explorer;
 mod generated;
 mod imports;
+mod invariants;
 mod layout;
 mod limits;
 mod own;

@@ -1,12 +1,13 @@
-//! Shows the progress of searches. On a terminal it draws progress bars, and otherwise it prints a
-//! line from time to time.
+//! Shows progress on standard error. A terminal gets one bar, and any other reader a line from time
+//! to time. Errors are ignored, because a result does not depend on whether anyone watches.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::io::Write;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
+use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 
 use crate::explore::Ticket;
 use crate::units::{seconds, thousands};
@@ -14,13 +15,58 @@ use crate::units::{seconds, thousands};
 /// The interval between two lines.
 const INTERVAL: Duration = Duration::from_secs(10);
 
-/// A bar for all searches, and a line for each running one. They are erased at the end.
+/// The bar of the stage that is running. There is one for the process, as there is one terminal.
+static STAGE: Mutex<Option<ProgressBar>> = Mutex::new(None);
+
+/// Runs `work` under a bar with this `label`, which all its searches share.
+#[doc(hidden)]
+pub fn labelled<T>(label: &'static str, work: impl FnOnce() -> T) -> T {
+    let set = |bar| *STAGE.lock().unwrap_or_else(PoisonError::into_inner) = bar;
+    let bar = new_bar(label);
+    if !bar.is_hidden() {
+        bar.enable_steady_tick(Duration::from_millis(250));
+    }
+    set(Some(bar.clone()));
+    let result = work();
+    set(None);
+    bar.finish_and_clear();
+    result
+}
+
+/// Lets the stage's bar count `count` pieces of work. Call the result after each.
+#[doc(hidden)]
+pub fn counting(subject: &'static str, count: usize) -> impl Fn() + Sync {
+    let bar =
+        of_the_stage().unwrap_or_else(ProgressBar::hidden).with_message(subject).with_position(0);
+    bar.set_length(count as u64);
+    move || bar.inc(1)
+}
+
+/// Writes a line that stays above the bar.
+#[doc(hidden)]
+pub fn announce(line: &str) {
+    above(&of_the_stage().unwrap_or_else(ProgressBar::hidden), line);
+}
+
+fn above(bar: &ProgressBar, line: &str) {
+    bar.suspend(|| _ = writeln!(std::io::stderr(), "{line}"));
+}
+
+fn of_the_stage() -> Option<ProgressBar> {
+    STAGE.lock().unwrap_or_else(PoisonError::into_inner).clone()
+}
+
+fn new_bar(label: &'static str) -> ProgressBar {
+    let style = ProgressStyle::with_template("{prefix} {bar:20} {pos}/{len} {elapsed} {wide_msg}");
+    let style = style.expect("the template is valid");
+    ProgressBar::new(1).with_style(style).with_prefix(label).with_finish(ProgressFinish::AndClear)
+}
+
+/// A bar for several searches, which names the one that has run longest. It is erased at the end.
 #[derive(Debug)]
 pub struct Progress {
-    // Drawn on standard error, and only on a terminal.
-    lines: MultiProgress,
-    overall: ProgressBar,
-    running: BTreeMap<usize, (ProgressBar, Arc<Ticket>)>,
+    bar: ProgressBar,
+    running: BTreeMap<usize, (String, Arc<Ticket>)>,
     begun: Instant,
     told: Cell<Instant>,
 }
@@ -29,26 +75,22 @@ impl Progress {
     /// The progress of `count` searches, before the first begins.
     #[must_use]
     pub fn new(count: usize) -> Self {
-        let lines = MultiProgress::new();
-        let overall = ProgressBar::new(count as u64).with_style(style("{bar:40} {pos}/{len}"));
-        let (overall, begun) = (lines.add(overall), Instant::now());
-        Self { overall, lines, running: BTreeMap::new(), begun, told: Cell::new(begun) }
+        let (bar, begun) = (of_the_stage().unwrap_or_else(|| new_bar("Searches")), Instant::now());
+        bar.set_position(0);
+        bar.set_length(count as u64);
+        Self { bar, running: BTreeMap::new(), begun, told: Cell::new(begun) }
     }
 
     /// Adds the search with this index.
     pub fn start(&mut self, index: usize, name: &str, ticket: Arc<Ticket>) {
-        let line = ProgressBar::new_spinner().with_style(style("  {prefix}: {msg}"));
-        let line = self.lines.add(line).with_prefix(name.to_owned());
-        self.running.insert(index, (line, ticket));
+        self.running.insert(index, (name.to_owned(), ticket));
         self.refresh();
     }
 
     /// Removes the search with this index.
     pub fn finish(&mut self, index: usize) {
-        if let Some((line, _)) = self.running.remove(&index) {
-            line.finish_and_clear();
-        }
-        self.overall.inc(1);
+        self.running.remove(&index);
+        self.bar.inc(1);
     }
 
     /// The running searches, with their indices.
@@ -56,42 +98,22 @@ impl Progress {
         self.running.iter().map(|(index, (_, ticket))| (*index, &**ticket))
     }
 
-    /// Writes a line that stays, above the bars.
+    /// Writes a line that stays above the bar.
     pub(crate) fn say(&self, line: &str) {
-        self.lines.suspend(|| eprintln!("{line}"));
+        above(&self.bar, line);
     }
 
-    /// Updates the lines of running searches.
+    /// Updates what is said about the running searches.
     pub fn refresh(&self) {
-        for (line, ticket) in self.running.values() {
-            let (states, time) = (thousands(ticket.states()), seconds(ticket.elapsed()));
-            line.set_message(format!("{states} states, {time}"));
-        }
-        self.overall.tick();
-        if self.lines.is_hidden() && self.told.get().elapsed() >= INTERVAL {
-            self.told.set(Instant::now());
-            self.tell();
-        }
-    }
-
-    /// Writes a line to standard error.
-    fn tell(&self) {
-        let (done, count) = (self.overall.position(), self.overall.length().unwrap_or_default());
         let longest = self.running.values().max_by_key(|(_, ticket)| ticket.elapsed());
-        let longest = longest.map_or_else(String::new, |(line, ticket)| {
-            format!("; exploring {}, {} states", line.prefix(), thousands(ticket.states()))
-        });
-        eprintln!("{done} of {count} explored in {}{longest}", seconds(self.begun.elapsed()));
+        let Some((name, ticket)) = longest else { return };
+        let longest = format!("{name}, {} states", thousands(ticket.states()));
+        if self.bar.is_hidden() && self.told.get().elapsed() >= INTERVAL {
+            self.told.set(Instant::now());
+            let (done, count) = (self.bar.position(), self.bar.length().unwrap_or_default());
+            let time = seconds(self.begun.elapsed());
+            self.say(&format!("{done} of {count} explored in {time}; exploring {longest}"));
+        }
+        self.bar.set_message(longest);
     }
-}
-
-impl Drop for Progress {
-    fn drop(&mut self) {
-        self.overall.finish_and_clear();
-    }
-}
-
-fn style(template: &str) -> ProgressStyle {
-    // An invalid template would be a mistake in this file; the default is good enough.
-    ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_spinner())
 }

@@ -10,11 +10,11 @@ use super::clock::watched;
 use super::floor::fill_a_set;
 use super::measurement::Measurement;
 use crate::catalog::{Entry, Family, entries, families, find};
-use crate::deliveries::Deliveries;
 use crate::error::Failure;
 use crate::explore::{End, Exploration, Reductions, Sought, Storage, Supervisor, Ticket};
 use crate::resources::Limits;
-use crate::scenarios::Exploring;
+use crate::run::deliveries::Deliveries;
+use crate::run::exploring::Exploring;
 
 /// A measurement with its limits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -138,6 +138,7 @@ impl Request {
         let (entries, deliveries) = (Vec::from_iter(quick(&families)), &Deliveries::default());
         let exploring = Exploring {
             is_guided: false,
+            ends_early: false,
             limits: &limits,
             fail_fast: false,
             reports_progressively: false,

@@ -11,8 +11,8 @@ use super::row::{Claims, margin};
 use crate::catalog::Entry;
 use crate::error::Failure;
 use crate::files;
-use crate::report::Outcome;
-use crate::report::differences::{Difference, Gravity};
+use crate::outcome::Outcome;
+use crate::outcome::differences::{Difference, Gravity};
 use crate::verdict::{Finding, Kind, Status};
 
 /// New texts by file and range of bytes.

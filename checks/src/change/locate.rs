@@ -11,7 +11,7 @@ use holdfast_cluster::diagnosis::Trigger;
 
 use super::Sources;
 use crate::catalog::{Entry, Family};
-use crate::report::locate::{Handler, Locate};
+use crate::outcome::locate::{Handler, Locate};
 use crate::syntax::{Function, Syntax, files_below};
 
 /// The folder of a protocol's handlers.

@@ -10,7 +10,7 @@ use super::diff::Changed;
 use crate::mutation::recorded::RareFunctions;
 
 /// The scenarios that reach one of the rare functions among the `changed` lines below `root`.
-pub(super) fn reaching(root: &Path, changed: &Changed) -> BTreeSet<String> {
+pub(crate) fn reaching(root: &Path, changed: &Changed) -> BTreeSet<String> {
     let RareFunctions(mut scenarios) = RareFunctions::read(root);
     let edited = if scenarios.is_empty() { BTreeSet::new() } else { functions(root, changed) };
     scenarios.retain(|_, reached| !reached.is_disjoint(&edited));

@@ -8,17 +8,17 @@ use proc_macro2::{TokenStream, TokenTree};
 
 /// The row of a scenario.
 #[derive(Debug)]
-pub(super) struct Row {
+pub(crate) struct Row {
     /// The line of its name, from 1.
-    pub(super) line: usize,
-    pub(super) claims: Claims,
+    pub(crate) line: usize,
+    pub(crate) claims: Claims,
 }
 
 /// Claims as they are written. All ranges are bytes of the file.
 #[derive(Debug)]
-pub(super) struct Claims {
+pub(crate) struct Claims {
     /// The bytes from the first keyword to the last semicolon.
-    pub(super) range: Range<usize>,
+    pub(crate) range: Range<usize>,
     each: Vec<Claim>,
 }
 
@@ -34,7 +34,7 @@ struct Claim {
 
 impl Row {
     /// The row in `text` whose name is `quoted`.
-    pub(super) fn find(text: &str, quoted: &str) -> Option<Self> {
+    pub(crate) fn find(text: &str, quoted: &str) -> Option<Self> {
         invocations(text.parse().ok()?, "scenarios").iter().find_map(|(_, body)| {
             let mut statements = statements(body);
             let head = statements.find(|it| it[0].to_string() == quoted && it.len() > 2)?;
@@ -46,7 +46,7 @@ impl Row {
 
 impl Claims {
     /// The list in `text` that the constant `name` stands for.
-    pub(super) fn constant(text: &str, name: &str) -> Option<Self> {
+    pub(crate) fn constant(text: &str, name: &str) -> Option<Self> {
         let all = invocations(text.parse().ok()?, "claims");
         Self::of(statements(&all.iter().find(|(constant, _)| constant == name)?.1))
     }
@@ -69,20 +69,20 @@ impl Claims {
     }
 
     /// The name of the constant, without its path, if the claims have the form `claims CONSTANT;`.
-    pub(super) fn shared<'a>(&self, text: &'a str) -> Option<&'a str> {
+    pub(crate) fn shared<'a>(&self, text: &'a str) -> Option<&'a str> {
         let only = self.each.first().filter(|claim| claim.word == "claims")?;
         text[only.property.clone()].rsplit("::").next()
     }
 
     /// Whether the written claims equal `verdicts`.
-    pub(super) fn are(&self, verdicts: &[Verdict]) -> bool {
+    pub(crate) fn are(&self, verdicts: &[Verdict]) -> bool {
         let written = self.each.iter().map(|claim| (claim.word.as_str(), claim.steps));
         written.eq(verdicts.iter().map(|verdict| spelt(*verdict)))
     }
 
     /// Rewrites the claims with new `verdicts`. Keeps comments, and keeps line breaks where no
     /// keyword changes.
-    pub(super) fn with(&self, text: &str, verdicts: &[Verdict]) -> String {
+    pub(crate) fn with(&self, text: &str, verdicts: &[Verdict]) -> String {
         let margin = margin(text, self.range.start);
         let mut written = String::new();
         for (index, (claim, verdict)) in self.each.iter().zip(verdicts).enumerate() {
@@ -110,7 +110,7 @@ impl Claims {
 }
 
 /// The white space with which the line of the byte `at` begins.
-pub(super) fn margin(text: &str, at: usize) -> &str {
+pub(crate) fn margin(text: &str, at: usize) -> &str {
     let line = &text[text[..at].rfind('\n').map_or(0, |end| end + 1)..at];
     &line[..line.len() - line.trim_start().len()]
 }

@@ -40,7 +40,7 @@ impl Sources {
     }
 
     /// The row of a scenario, with the path and the text of its file.
-    pub(super) fn row(&self, entry: &Entry) -> Option<(&Path, &str, Row)> {
+    pub(crate) fn row(&self, entry: &Entry) -> Option<(&Path, &str, Row)> {
         let quoted = format!("{:?}", entry.name);
         let mut naming = self.tables().iter().filter(|(_, text)| text.contains(&quoted));
         naming.find_map(|(file, text)| {
@@ -49,18 +49,18 @@ impl Sources {
     }
 
     /// The folder of the package that has `file`. Both are below the root.
-    pub(super) fn package<'a>(&self, file: &'a Path) -> &'a Path {
+    pub(crate) fn package<'a>(&self, file: &'a Path) -> &'a Path {
         let is_package = |folder: &&Path| self.root.join(folder).join("Cargo.toml").is_file();
         file.ancestors().find(is_package).unwrap_or(file)
     }
 
     /// The folder of the package that has the scenarios of `family`, below the root.
-    pub(super) fn package_of(&self, family: &Family) -> Option<&Path> {
+    pub(crate) fn package_of(&self, family: &Family) -> Option<&Path> {
         let (file, ..) = self.row(family.entries().next()?)?;
         Some(self.package(file))
     }
 
-    pub(super) fn tables(&self) -> &[(PathBuf, String)] {
+    pub(crate) fn tables(&self) -> &[(PathBuf, String)] {
         self.tables.get_or_init(|| {
             let mut tables = Vec::new();
             self.gather(Path::new(if is_own() { "" } else { "models" }), &mut tables);
@@ -88,12 +88,12 @@ impl Sources {
     }
 
     /// The file with the numbers of states, below the root.
-    pub(super) fn counts() -> PathBuf {
+    pub(crate) fn counts() -> PathBuf {
         Path::new(if is_own() { "" } else { RECORDED }).join("states.tsv")
     }
 
     /// A folder for uncommitted files, inside Cargo's target folder.
-    pub(super) fn scratch(&self) -> PathBuf {
+    pub(crate) fn scratch(&self) -> PathBuf {
         let target = env::var_os("CARGO_TARGET_DIR").and_then(|it| std::path::absolute(it).ok());
         target.unwrap_or_else(|| self.root.join("target")).join("holdfast")
     }

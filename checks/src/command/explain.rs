@@ -15,18 +15,19 @@ use crate::describe::{clients, configuration, faults, network};
 use crate::designs::{cell, context};
 use crate::error::Failure;
 use crate::explore::{End, Exploration, interrupt};
+use crate::files;
 use crate::literature::sources;
+use crate::outcome::differences::Difference;
+use crate::outcome::locate::Locate;
 use crate::report::diagnosis::Diagnosed;
-use crate::report::differences::Difference;
-use crate::report::locate::Locate;
 use crate::report::{
     Fitted, Outcome, Tone, draw, itf, marked, page, replicas, rule, steps, steps_to, styled,
     to_show, width,
 };
+use crate::run::stages::random;
 use crate::scenarios::nearest;
 use crate::units::thousands;
 use crate::verdict::{Judged, Judgement, Status, qualified, words};
-use crate::{files, random};
 
 /// Options of `check explain`.
 #[derive(Args, Debug)]

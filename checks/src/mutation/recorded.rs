@@ -131,7 +131,7 @@ impl Seeded {
             })
         };
         let heads = ["code", "mutants", "detected by anything", "detected by the vectors", "share"];
-        Ok(crate::report::markdown_table(&heads, 1..5, self.0.iter().filter_map(row)))
+        Ok(crate::markdown::table(&heads, 1..5, self.0.iter().filter_map(row)))
     }
 }
 

@@ -17,6 +17,13 @@ pub(crate) const LEGEND: [(&str, &str); 3] = [
 pub(crate) const CALM: &str =
     "After a failover, and for * always, convergence is checked in a few fault-free schedules.";
 
+/// The same for a terminal, in which the table and the stages have to fit 30 lines.
+pub(super) const SHORT_LEGEND: [&str; 3] = [
+    "holds: in every state with 3 copies. proved: for any number, in an abstraction of the code.",
+    "no: a limit of the design, not a bug. Round trips are those between replicas.",
+    CALM,
+];
+
 pub(crate) const FAULTS: &str = "Messages may be late or lost. The first column tries a failover with a crash, skewed clocks, \
     the loss of one machine, and two writers with a timeout. A fresh read returns the last acknowledged write or a concurrent one. \
     Round trips are those between replicas, and depend on which replica the client asks.";

@@ -4,9 +4,9 @@
 use holdfast_cluster::diagnosis::{Diagnosis, FirstWrong, StepReport, StuckReplica, Trigger};
 use holdfast_contract::protocol::SyncPolicy;
 
-use super::differences::{Difference, Gravity};
-use super::locate::{Handler, Locate};
 use super::wrap_whole;
+use crate::outcome::differences::{Difference, Gravity};
+use crate::outcome::locate::{Handler, Locate};
 use crate::verdict::Kind;
 
 /// The length at which a message, such as a snapshot, is truncated.

@@ -7,35 +7,14 @@ use holdfast_cluster::Client;
 use serde_json::{Value, json};
 
 use super::Tone;
-use super::locate::Locate;
 use super::prose::{indented, paragraph};
-use crate::catalog::{Entry, program};
+use crate::catalog::program;
 use crate::describe::faults;
-use crate::explore::Shrunk;
+use crate::outcome::locate::Locate;
+use crate::run::stages::too_large::{Fallback, Smaller};
 use crate::source;
 use crate::units::thousands;
-use crate::verdict::{Judgement, words};
-
-/// What was done instead of finishing a scenario.
-#[derive(Debug)]
-pub(crate) struct Fallback<'a> {
-    pub(crate) entry: &'a Entry,
-    /// The number of states that its search had visited.
-    pub(crate) states: usize,
-    /// The largest reduced version of the scenario that was explored completely.
-    pub(crate) smaller: Option<Smaller>,
-    /// The number of random walks at the full bounds.
-    pub(crate) walks: u64,
-    /// Whether any of these searches has found a violation or a panic.
-    pub(crate) has_failed: bool,
-}
-
-/// A scenario with fewer faults or requests, and its results.
-#[derive(Debug)]
-pub(crate) struct Smaller {
-    pub(crate) bounds: Shrunk,
-    pub(crate) judgement: Judgement,
-}
+use crate::verdict::words;
 
 impl Fallback<'_> {
     pub(super) fn write(
@@ -51,7 +30,8 @@ impl Fallback<'_> {
             thousands(self.states)
         );
         paragraph(Tone::Open, &heading, width, out)?;
-        let edit = locator.row(self.entry).zip(self.smaller.as_ref()).filter(|_| !self.has_failed);
+        let edit =
+            locator.row(self.entry).zip(self.smaller.as_deref()).filter(|_| !self.has_failed);
         let advice = edit.iter().map(|(row, _)| {
             format!("To record the smaller bounds, put this into the row at {row}, and run `{} --accept {name}`:", program())
         });
@@ -65,7 +45,7 @@ impl Fallback<'_> {
     }
 
     pub(super) fn json(&self) -> Value {
-        let smaller = self.smaller.as_ref().map(|it| {
+        let smaller = self.smaller.as_deref().map(|it| {
             let found = it.judgement.told().map(|it| (it.statement.name, it.finding.to_string()));
             json!({
                 "environment": it.bounds.environment,

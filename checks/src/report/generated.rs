@@ -1,120 +1,22 @@
 //! Reports the results of the generated scenarios. Those that pass are only counted, and those that
 //! fail are reported individually.
 
-use std::collections::BTreeMap;
 use std::io::{self, Write};
-use std::time::Duration;
-
-use holdfast_cluster::Tier;
-use holdfast_family::generated::Coverage;
-use serde::Serialize;
 
 use super::prose::{paragraph, sum};
-use super::{Outcome, Tone, columns, styled};
+use super::{GeneratedResult, Tone, columns, styled};
 use crate::partition::Partition;
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
 
-/// The results of the generated scenarios of one family and tier.
-#[derive(Debug)]
-pub(crate) struct Surveyed {
-    pub(crate) family: &'static str,
-    pub(crate) tier: Tier,
-    pub(crate) coverage: Coverage,
-    pub(crate) worlds: usize,
-    /// The number of scenarios that were explored completely and passed.
-    pub(crate) kept: usize,
-    pub(crate) states: usize,
-    /// The time for planning and searching.
-    pub(crate) time: Duration,
-    /// For each property, the number of scenarios in which it has to hold.
-    pub(crate) claims: BTreeMap<&'static str, usize>,
-    /// The scenarios that did not pass.
-    pub(crate) failed: Vec<Outcome<'static>>,
-    /// The number of states beyond which a scenario is dropped.
-    pub(crate) most_states: Option<usize>,
-    /// The names of the dropped scenarios. They count nowhere else, except in `time`.
-    pub(crate) dropped: Vec<&'static str>,
-    /// The features that are covered less than when a change was last accepted.
-    pub(crate) losses: Vec<Loss>,
-}
-
-/// A feature whose coverage has dropped, with its numbers of covered combinations before and now.
-#[derive(Debug, Serialize)]
-pub(crate) struct Loss {
-    pub(crate) feature: String,
-    pub(crate) before: usize,
-    pub(crate) now: usize,
-}
-
-/// The number of losses of one family that a summary lists.
-const MOST_LOSSES: usize = 6;
-
-impl Surveyed {
-    /// A survey before its first scenario.
-    pub(crate) fn new(family: &'static str, tier: Tier, most_states: Option<usize>) -> Self {
-        Self {
-            family,
-            tier,
-            coverage: Coverage::default(),
-            worlds: 0,
-            kept: 0,
-            states: 0,
-            time: Duration::ZERO,
-            claims: BTreeMap::new(),
-            failed: Vec::new(),
-            most_states,
-            dropped: Vec::new(),
-            losses: Vec::new(),
-        }
-    }
-
-    pub(crate) fn status(&self) -> Status {
-        let is_tested = self.coverage.never_acting.is_empty() && self.losses.is_empty();
-        super::status(&self.failed).max(if is_tested { Status::Fine } else { Status::Differs })
-    }
-
-    /// Describes the lost coverage, if there is any.
-    pub(crate) fn lost(&self) -> Option<String> {
-        let told =
-            |Loss { feature, before, now }: &Loss| format!("{feature} ({now}, from {before})");
-        let mut listed: Vec<_> = self.losses.iter().take(MOST_LOSSES).map(told).collect();
-        let others = self.losses.len() - listed.len();
-        listed.extend((others > 0).then(|| format!("and {others} more")));
-        let (family, combinations) = (self.family, self.combinations());
-        (!listed.is_empty()).then(|| {
-            format!(
-                "The generated scenarios of {family} cover fewer {combinations} with {}.",
-                listed.join(", ")
-            )
-        })
-    }
-
-    /// Names the features that never took effect, if there are any.
-    pub(super) fn never_acting(&self) -> Option<String> {
-        let features = Some(self.coverage.never_acting.join(", ")).filter(|it| !it.is_empty())?;
-        Some(format!(
-            "These features had no effect in any generated scenario of {}: {features}.",
-            self.family
-        ))
-    }
-
-    pub(crate) const fn combinations(&self) -> &'static str {
-        match self.tier {
-            Tier::Quick => "pairs",
-            Tier::Thorough => "triples",
-        }
-    }
-}
-
 /// The worst status of all `surveys`.
-pub(crate) fn status_of(surveys: &[Surveyed]) -> Status {
-    surveys.iter().map(Surveyed::status).max().unwrap_or(Status::Fine)
+pub(crate) fn status_of(surveys: &[GeneratedResult]) -> Status {
+    surveys.iter().map(GeneratedResult::status).max().unwrap_or(Status::Fine)
 }
 
 /// Prints, for each tier, a line for each family and a verdict.
 pub(crate) fn write(
-    surveys: &[Surveyed],
+    surveys: &[GeneratedResult],
     partition: Option<Partition>,
     width: usize,
     out: &mut dyn Write,
@@ -153,7 +55,7 @@ pub(crate) fn write(
     Ok(())
 }
 
-fn row(of: &Surveyed) -> Vec<String> {
+fn row(of: &GeneratedResult) -> Vec<String> {
     let counts = [of.worlds, of.kept, of.coverage.covered, of.states].map(thousands);
     [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
 }

@@ -6,21 +6,22 @@ use holdfast_cluster::Verdict;
 use serde_json::{Value, json};
 
 use super::diagnosis::Diagnosed;
-use super::differences::{Difference, Gravity};
-use super::fallback::Fallback;
-use super::locate::Locate;
-use super::single_replica::Isolated;
-use super::theorems::Attempt;
-use super::{Outcome, Results, Surveyed};
+use super::stages::lines;
+use super::{Findings, GeneratedResult, Outcome};
 use crate::describe::configuration;
 use crate::explore::{End, Trace};
+use crate::outcome::differences::{Difference, Gravity};
+use crate::outcome::locate::Locate;
+use crate::run::stages::single_replica::SingleReplicaResult;
+use crate::run::stages::theorems::TheoremResult;
+use crate::run::stages::too_large::Fallback;
 use crate::verdict::{Finding, Judged, Status};
 
 /// The width of the text of a diagnosis.
 const WIDTH: usize = 120;
 
 pub(super) fn write(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -28,9 +29,19 @@ pub(super) fn write(
     writeln!(out)
 }
 
-pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
+pub(crate) fn report(results: &Findings<'_>, locator: &dyn Locate) -> Value {
     let gaps = results.gaps.iter().map(|gap| {
         json!({ "family": gap.family, "missing": gap.to_string(), "explanation": gap.explained(locator) })
+    });
+    let stages = lines(results)
+        .map(|it| json!({ "stage": it.name, "status": word(it.status), "summary": it.text }));
+    let stateright = results.stateright.iter().map(|it| {
+        json!({
+            "scenario": it.scenario,
+            "status": word(it.status()),
+            "confirmed": it.confirmed,
+            "disagreements": it.disagreements,
+        })
     });
     let mut report = json!({
         "status": word(results.status()),
@@ -39,6 +50,8 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
         "theorems": results.theorems.iter().map(|it| theorem(it, locator)).collect::<Value>(),
         "never_delivered": gaps.collect::<Value>(),
         "excused": results.excused,
+        "stages": stages.collect::<Value>(),
+        "stateright": stateright.collect::<Value>(),
     });
     if !results.vectors.is_empty() {
         report["vectors"] = results.vectors.iter().map(|it| it.json(word(it.status()))).collect();
@@ -46,8 +59,8 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
     if let Some(designs) = results.designs() {
         report["designs"] = super::designs::json(&designs);
     }
-    if !results.surveys.is_empty() {
-        report["generated"] = results.surveys.iter().map(survey).collect();
+    if !results.generated.is_empty() {
+        report["generated"] = results.generated.iter().map(survey).collect();
     }
     if !results.fallbacks.is_empty() {
         report["too_large"] = results.fallbacks.iter().map(Fallback::json).collect();
@@ -55,14 +68,14 @@ pub(crate) fn report(results: &Results<'_>, locator: &dyn Locate) -> Value {
     if !results.random.is_empty() {
         report["random"] = results.random.iter().map(|it| it.json(word(it.status()))).collect();
     }
-    if !results.isolated.is_empty() {
-        report["alone"] = results.isolated.iter().map(single_replica_check).collect();
+    if !results.single_replica.is_empty() {
+        report["alone"] = results.single_replica.iter().map(single_replica_check).collect();
     }
     report
 }
 
-fn theorem(attempt: &Attempt, locator: &dyn Locate) -> Value {
-    let Attempt { family, theorem, time, .. } = attempt;
+fn theorem(attempt: &TheoremResult, locator: &dyn Locate) -> Value {
+    let TheoremResult { family, theorem, time, .. } = attempt;
     json!({
         "theorem": theorem.name,
         "family": family,
@@ -194,8 +207,8 @@ pub(crate) fn told(trace: Option<&Trace>) -> Value {
     steps.collect()
 }
 
-fn survey(survey: &Surveyed) -> Value {
-    let Surveyed { family, coverage, worlds, kept, states, time, .. } = survey;
+fn survey(survey: &GeneratedResult) -> Value {
+    let GeneratedResult { family, coverage, worlds, kept, states, time, .. } = survey;
     json!({
         "family": family,
         "combinations": survey.combinations(),
@@ -216,14 +229,14 @@ fn survey(survey: &Surveyed) -> Value {
     })
 }
 
-fn single_replica_check(isolated: &Isolated) -> Value {
-    let Isolated { family, worlds, right, states, time, whole, .. } = isolated;
+fn single_replica_check(isolated: &SingleReplicaResult) -> Value {
+    let SingleReplicaResult { family, worlds, passed, states, time, whole, .. } = isolated;
     let run = whole.as_ref().and_then(|it| it.found.as_ref());
     json!({
         "family": family,
         "status": word(isolated.status()),
         "worlds": worlds,
-        "right": right,
+        "right": passed.len(),
         "random_steps": isolated.random_steps,
         "states": states,
         "seconds": time.as_secs_f64(),

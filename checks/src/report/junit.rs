@@ -6,10 +6,12 @@ use std::io::{self, Write};
 use holdfast_text::escaped;
 
 use super::diagnosis::Diagnosed;
-use super::differences::Difference;
-use super::locate::Locate;
-use super::theorems::Attempt;
-use super::{Outcome, Results, Surveyed, by_section, trace, verdict};
+use super::stages::lines;
+use super::{Findings, GeneratedResult, Outcome, by_section, trace, verdict};
+use crate::outcome::differences::Difference;
+use crate::outcome::locate::Locate;
+use crate::run::Stage;
+use crate::run::stages::theorems::TheoremResult;
 use crate::verdict::{Finding, Status, words};
 
 /// The width of the text of a failure.
@@ -36,7 +38,7 @@ const FAILURE: &str = "failure";
 const ERROR: &str = "error";
 
 pub(super) fn write(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -44,8 +46,12 @@ pub(super) fn write(
     let sections = by_section(&outcomes)
         .map(|(name, all)| (name, all.iter().flat_map(|it| cases(it, locator)).collect()));
     let theorems = results.theorems.iter().map(|it| of_theorem(it, locator)).collect();
-    let others =
-        [("theorems".to_owned(), theorems), ("coverage".to_owned(), of_coverage(results, locator))];
+    let others = [
+        ("theorems".to_owned(), theorems),
+        ("coverage".to_owned(), of_coverage(results, locator)),
+        ("single replica".to_owned(), of_single_replicas(results)),
+        ("stages".to_owned(), of_stages(results)),
+    ];
     let mut suites: Vec<(String, Vec<Case>)> = sections.chain(others).collect();
     suites.retain(|(_, cases)| !cases.is_empty());
     writeln!(out, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>")?;
@@ -112,13 +118,8 @@ fn cases(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) -> Ve
     told.into_iter().map(case).collect()
 }
 
-fn of_theorem(attempt: &Attempt, locator: &dyn Locate) -> Case {
-    let kind = match attempt.status() {
-        Status::Fine => None,
-        Status::Truncated => Some(ERROR),
-        Status::Differs | Status::Panicked => Some(FAILURE),
-    };
-    let problem = kind.map(|kind| {
+fn of_theorem(attempt: &TheoremResult, locator: &dyn Locate) -> Case {
+    let problem = kind(attempt.status()).map(|kind| {
         let steps = Some(attempt.reasons(locator).join("\n"));
         Problem { kind, message: attempt.verdict().to_owned(), steps }
     });
@@ -126,10 +127,42 @@ fn of_theorem(attempt: &Attempt, locator: &dyn Locate) -> Case {
     Case { name, class, seconds: attempt.time.as_secs_f64(), problem }
 }
 
+/// The cases that have passed. One that has failed is listed like a scenario.
+fn of_single_replicas(results: &Findings<'_>) -> Vec<Case> {
+    let passed =
+        results.single_replica.iter().flat_map(|of| of.passed.iter().map(move |it| (of, *it)));
+    passed
+        .map(|(of, name)| {
+            let seconds = of.time.as_secs_f64() / of.explored as f64;
+            Case { name, class: format!("{}.single-replica", of.family), seconds, problem: None }
+        })
+        .collect()
+}
+
+/// A case for each stage that does not list all its results, so that none is missing.
+fn of_stages(results: &Findings<'_>) -> Vec<Case> {
+    let summed =
+        lines(results).filter(|it| !it.stage.explores_scenarios() && it.stage != Stage::Theorems);
+    summed
+        .map(|it| {
+            let problem = kind(it.status).map(|kind| Problem::plain(kind, it.text));
+            Case { name: it.name, class: "stages".to_owned(), seconds: 0.0, problem }
+        })
+        .collect()
+}
+
+const fn kind(status: Status) -> Option<&'static str> {
+    match status {
+        Status::Fine => None,
+        Status::Truncated => Some(ERROR),
+        Status::Differs | Status::Panicked => Some(FAILURE),
+    }
+}
+
 /// A failed case for each kind of result that belongs to no scenario and no theorem.
-fn of_coverage(results: &Results<'_>, locator: &dyn Locate) -> Vec<Case> {
-    let lost = results.surveys.iter().filter_map(Surveyed::lost).collect();
-    let cut = Vec::from_iter(results.is_cut_short.then(|| "The run was interrupted.".to_owned()));
+fn of_coverage(results: &Findings<'_>, locator: &dyn Locate) -> Vec<Case> {
+    let lost = results.generated.iter().filter_map(GeneratedResult::lost).collect();
+    let cut = Vec::from_iter(results.is_interrupted.then(|| "The run was interrupted.".to_owned()));
     let kinds = [
         ("all-behaviour-is-exercised", FAILURE, results.unexercised(locator)),
         ("no-recorded-step-changes", FAILURE, results.changed_behaviour()),

@@ -2,13 +2,14 @@
 //! number of threads.
 
 use std::io::{self, Write};
-use std::ops::Range;
 
 use super::diagnosis::Diagnosed;
-use super::locate::Locate;
-use super::{Outcome, Results, by_section};
+use super::stages::lines;
+use super::{Findings, Outcome, by_section};
 use crate::describe::{configuration, faults};
 use crate::explore::End;
+use crate::markdown::{cell, table};
+use crate::outcome::locate::Locate;
 use crate::units::thousands;
 use crate::verdict::{Finding, Judgement, qualified};
 
@@ -16,7 +17,7 @@ use crate::verdict::{Finding, Judgement, qualified};
 const MOST_FINDINGS: usize = 10;
 
 pub(super) fn write(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -33,11 +34,14 @@ pub(super) fn write(
             table(&["theorem", "protocol", "verdict"], 0..0, rows)
         ));
     }
+    let stages = lines(results).filter(|it| !it.stage.explores_scenarios());
+    let stages = String::from_iter(stages.map(|it| format!("- {}\n", it.text)));
+    parts.extend((!stages.is_empty()).then(|| format!("### Stages\n\n{stages}")));
     write!(out, "{}", parts.join("\n"))
 }
 
 /// The headline with a list of what is not as claimed. `None` if everything is.
-pub(crate) fn findings(results: &Results<'_>, locator: &dyn Locate) -> Option<String> {
+pub(crate) fn findings(results: &Findings<'_>, locator: &dyn Locate) -> Option<String> {
     let (headline, differences) = (results.headline()?, results.differences());
     let mut items = Vec::new();
     for difference in differences.iter().take(MOST_FINDINGS) {
@@ -90,32 +94,4 @@ pub fn verdict(finding: Finding, judgement: &Judgement) -> String {
             qualified(finding, &judgement.exploration)
         }
     }
-}
-
-/// A table. The columns in `numbers` are aligned on the right.
-pub(crate) fn table(
-    heads: &[impl AsRef<str>],
-    numbers: Range<usize>,
-    rows: impl IntoIterator<Item: AsRef<[String]>>,
-) -> String {
-    let side = |column| if numbers.contains(&column) { "--:|" } else { "---|" };
-    let rule: String = (0..heads.len()).map(side).collect();
-    let heads: Vec<_> = heads.iter().map(|head| cell(head.as_ref())).collect();
-    let rows: String = rows.into_iter().map(|cells| line(cells.as_ref())).collect();
-    format!("{}|{rule}\n{rows}", line(&heads))
-}
-
-/// One row of a table.
-pub fn row<const COLUMNS: usize>(cells: [String; COLUMNS]) -> String {
-    line(&cells)
-}
-
-fn line(cells: &[String]) -> String {
-    format!("| {} |\n", cells.join(" | "))
-}
-
-/// Text with escaped cell separators.
-#[must_use]
-pub fn cell(text: &str) -> String {
-    text.replace('|', "\\|").replace('\n', " ")
 }

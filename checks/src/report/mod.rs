@@ -1,15 +1,12 @@
-//! Reports of results in several formats.
+//! Prints findings in several formats. No report decides anything.
 
 pub(crate) mod single_replica;
 mod columns;
 mod coverage;
 pub(crate) mod diagnosis;
 mod diagram;
-pub(crate) mod differences;
 pub(crate) mod fallback;
-mod finding;
 mod fitted;
-pub(crate) mod gaps;
 pub(crate) mod generated;
 pub(crate) mod html;
 mod itf;
@@ -17,11 +14,9 @@ pub(crate) mod json;
 mod junit;
 mod known_for;
 mod length;
-pub(crate) mod locate;
 mod markdown;
 mod prose;
 pub(crate) mod random;
-mod run;
 pub(crate) mod designs;
 pub(crate) mod stages;
 mod summary;
@@ -29,8 +24,10 @@ mod table;
 pub(crate) mod theorems;
 mod tone;
 mod trace;
-pub(crate) mod vanished;
 pub(crate) mod vectors;
+
+#[cfg(all(test, feature = "home-region"))]
+mod tests;
 
 use std::io::{self, Write};
 use std::time::Duration;
@@ -40,18 +37,15 @@ use clap::ValueEnum;
 pub(crate) use columns::columns;
 pub use coverage::{Covered, coverage, covered};
 pub use diagram::draw;
-pub use finding::{happened, marked, rule};
 pub use fitted::Fitted;
-pub(crate) use generated::Surveyed;
 pub use holdfast_family::progress::Progress;
 pub use html::{page, site};
 pub(crate) use itf::itf;
 pub use known_for::known_for;
 pub(crate) use known_for::to_show;
 pub(crate) use length::Length;
-pub use markdown::{cell, row as markdown_row, states, verdict, verdicts};
-pub(crate) use markdown::{findings as markdown_findings, table as markdown_table};
-pub(crate) use run::Results;
+pub(crate) use markdown::findings as markdown_findings;
+pub use markdown::{states, verdict, verdicts};
 pub(crate) use summary::Remarks;
 pub(crate) use summary::in_full;
 pub use summary::summary;
@@ -59,8 +53,12 @@ pub use tone::{Tone, styled};
 pub(crate) use trace::replicas;
 pub use trace::{list, steps, steps_to};
 
-use crate::catalog::Entry;
-use crate::verdict::{Judgement, Status};
+pub(crate) use crate::markdown::table as markdown_table;
+pub use crate::markdown::{cell, row as markdown_row};
+pub use crate::outcome::{Outcome, happened, marked, rule, status};
+use crate::run::findings::Findings;
+use crate::run::stages::generated::GeneratedResult;
+use crate::verdict::Status;
 
 /// The width of text without a terminal.
 const USUAL_WIDTH: usize = 100;
@@ -93,27 +91,18 @@ pub enum Format {
     Markdown,
 }
 
-/// A scenario with its results.
-#[derive(Clone, Debug)]
-pub struct Outcome<'a> {
-    /// The scenario that was explored.
-    pub entry: &'a Entry,
-    /// The results of its search, compared with its claims.
-    pub judgement: Judgement,
-}
-
 /// Writes `outcomes`, which are in the order of the catalogue.
 ///
 /// # Errors
 /// If `out` cannot be written.
 pub fn write(outcomes: &[Outcome<'_>], format: Format, out: &mut dyn Write) -> io::Result<()> {
     let took = outcomes.iter().map(|outcome| outcome.judgement.exploration.time).sum();
-    write_results(&Results::of(outcomes), &Remarks::NONE, (format, took), out)
+    write_results(&Findings::of(outcomes), &Remarks::NONE, (format, took), out)
 }
 
 /// Writes all results of a run. `took` is its duration.
 pub(crate) fn write_results(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     remarks: &Remarks<'_>,
     (format, took): (Format, Duration),
     out: &mut dyn Write,
@@ -137,13 +126,6 @@ pub fn terminal_width() -> Option<usize> {
 #[must_use]
 pub fn width() -> usize {
     terminal_width().unwrap_or(USUAL_WIDTH)
-}
-
-/// The worst status of all outcomes.
-#[must_use]
-pub fn status(outcomes: &[Outcome<'_>]) -> Status {
-    let statuses = outcomes.iter().map(|outcome| outcome.judgement.status());
-    statuses.max().unwrap_or(Status::Fine)
 }
 
 /// The number of outcomes with this status.

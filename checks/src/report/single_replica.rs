@@ -2,72 +2,20 @@
 //! peers.
 
 use std::io::{self, Write};
-use std::time::Duration;
 
 use super::prose::{paragraph, sum};
-use super::{Length, Outcome, Tone, generated, trace, wrap_whole};
-use crate::explore::Trace;
+use super::{Length, Tone, generated, trace, wrap_whole};
+use crate::run::stages::single_replica::{SingleReplicaResult, WholeRun};
 use crate::units::{seconds, thousands};
 use crate::verdict::Status;
 
-/// The results of one family's single-replica check, which stops when a scenario has a serious
-/// failure or ends early.
-#[derive(Debug)]
-pub(crate) struct Isolated {
-    pub(crate) family: &'static str,
-    pub(crate) worlds: usize,
-    /// The number of scenarios that were explored completely and passed.
-    pub(crate) right: usize,
-    pub(crate) states: usize,
-    pub(crate) time: Duration,
-    /// The number of scenarios that were explored.
-    pub(crate) explored: usize,
-    /// The number of steps of random runs through the scenarios that are too large to exhaust.
-    pub(crate) random_steps: usize,
-    /// The scenarios that did not pass, and their relaxed versions if these did not pass either.
-    pub(crate) failed: Vec<Outcome<'static>>,
-    /// The attempt to reproduce the most serious failure in a whole cluster, if it is a violation
-    /// or a panic.
-    pub(crate) whole: Option<WholeRun>,
-}
-
-/// The search for a run of a whole cluster with the same violation.
-#[derive(Debug)]
-pub(crate) struct WholeRun {
-    /// The name of the single-replica scenario that failed.
-    pub(crate) failed: &'static str,
-    pub(crate) walks: u64,
-    /// The name of the scenario and the trace, if the violation was reproduced.
-    pub(crate) found: Option<(&'static str, Trace)>,
-}
-
-impl Isolated {
-    pub(crate) const fn of(family: &'static str, worlds: usize) -> Self {
-        Self {
-            family,
-            worlds,
-            right: 0,
-            states: 0,
-            time: Duration::ZERO,
-            explored: 0,
-            random_steps: 0,
-            failed: Vec::new(),
-            whole: None,
-        }
-    }
-
-    pub(crate) fn status(&self) -> Status {
-        super::status(&self.failed)
-    }
-}
-
-pub(crate) fn status_of(isolated: &[Isolated]) -> Status {
-    isolated.iter().map(Isolated::status).max().unwrap_or(Status::Fine)
+pub(crate) fn status_of(isolated: &[SingleReplicaResult]) -> Status {
+    isolated.iter().map(SingleReplicaResult::status).max().unwrap_or(Status::Fine)
 }
 
 /// Prints for each violation whether it was reproduced in a whole cluster.
 pub(crate) fn write_whole_runs(
-    isolated: &[Isolated],
+    isolated: &[SingleReplicaResult],
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -96,8 +44,8 @@ pub(crate) fn write_whole_runs(
 }
 
 /// The result of the stage in one sentence.
-pub(super) fn line(isolated: &[Isolated]) -> String {
-    let (right, all) = (sum(isolated, |it| it.right), sum(isolated, |it| it.worlds));
+pub(super) fn line(isolated: &[SingleReplicaResult]) -> String {
+    let (right, all) = (sum(isolated, |it| it.passed.len()), sum(isolated, |it| it.worlds));
     let end = if isolated.iter().any(|it| it.explored < it.worlds) {
         ", and it stopped early"
     } else {
@@ -107,12 +55,16 @@ pub(super) fn line(isolated: &[Isolated]) -> String {
 }
 
 /// Prints a line for each family, and a verdict.
-pub(crate) fn write(isolated: &[Isolated], width: usize, out: &mut dyn Write) -> io::Result<()> {
+pub(crate) fn write(
+    isolated: &[SingleReplicaResult],
+    width: usize,
+    out: &mut dyn Write,
+) -> io::Result<()> {
     if isolated.is_empty() {
         return Ok(());
     }
-    let row = |of: &Isolated| {
-        let counts = [of.worlds, of.right, of.states].map(thousands);
+    let row = |of: &SingleReplicaResult| {
+        let counts = [of.worlds, of.passed.len(), of.states].map(thousands);
         [&[of.family.to_owned()][..], &counts, &[seconds(of.time)]].concat()
     };
     let heads = ["single replica", "cases", "passed", "states", "time"];

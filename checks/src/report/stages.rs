@@ -1,114 +1,161 @@
 //! Sums up each stage of a run in one line.
 
-use std::io::{self, Write};
+use std::io::{self, IsTerminal, Write};
+
+use holdfast_cluster::Verdict;
 
 use super::prose::{paragraph, sum};
-use super::theorems::not_tied;
-use super::{Length, Results, Tone, generated, random, single_replica};
+use super::{Findings, Length, Tone, designs, random, single_replica, width};
+use crate::designs::{Cell, Designs};
+use crate::run::plan::Plan;
+use crate::run::stages::scenarios::Part;
+use crate::run::{STAGES, Stage};
 use crate::verdict::Status;
 
-type Line = Option<(Status, String)>;
+/// A run of up to this many scenarios ends so soon that its stages get no lines on the way.
+const FEW: usize = 20;
 
-fn vectors(Results { vectors, .. }: &Results<'_>) -> Line {
-    let status = vectors.iter().map(|it| it.status()).max()?;
+/// The result of one stage.
+pub(super) struct Line {
+    pub(super) stage: Stage,
+    pub(super) name: &'static str,
+    pub(super) status: Status,
+    pub(super) text: String,
+}
+
+/// A line for each stage that has results.
+pub(super) fn lines(findings: &Findings<'_>) -> impl Iterator<Item = Line> {
+    STAGES.into_iter().filter_map(|(stage, name)| {
+        let status = findings.status_of(stage)?;
+        let scenarios = |part| {
+            let fine = findings.part(part).filter(|it| it.judgement.status() == Status::Fine);
+            format!(
+                "{name}: {} of {} scenarios as claimed.",
+                fine.count(),
+                findings.part(part).count()
+            )
+        };
+        let text = match stage {
+            Stage::Vectors => vectors(findings),
+            Stage::Table => scenarios(Part::Table),
+            Stage::SingleReplica => single_replica::line(&findings.single_replica),
+            Stage::RandomRuns => random::line(&findings.random),
+            Stage::CheapScenarios => scenarios(Part::Cheap),
+            Stage::Theorems => theorems(findings),
+            Stage::SlowScenarios => scenarios(Part::Slow),
+            Stage::Generated => generated(findings),
+            Stage::FollowUp => format!(
+                "{name}: {} inputs were never delivered, and {} repeated searches did not pass.",
+                findings.gaps.len(),
+                findings.relaxed.len()
+            ),
+            Stage::Stateright => stateright(findings),
+        };
+        Some(Line { stage, name, status, text })
+    })
+}
+
+fn vectors(Findings { vectors, .. }: &Findings<'_>) -> String {
     let changed: Vec<_> = vectors.iter().filter(|it| !it.is_empty()).map(|it| it.family).collect();
-    let said = match changed[..] {
+    match changed[..] {
         [] => {
             format!("No recorded step changed in the {} test vectors.", sum(vectors, |it| it.cases))
         }
         _ => format!("Test vectors: the behaviour of {} changed.", changed.join(", ")),
-    };
-    Some((status, said))
-}
-
-fn single_replica(Results { isolated, .. }: &Results<'_>) -> Line {
-    isolated.first()?;
-    Some((single_replica::status_of(isolated), single_replica::line(isolated)))
-}
-
-fn random(Results { random, .. }: &Results<'_>) -> Line {
-    let status = random.iter().map(|it| it.status()).max()?;
-    Some((status, random::line(random)))
-}
-
-fn theorems(results: &Results<'_>) -> Line {
-    let status = results.theorems.iter().map(|it| it.status()).max()?;
-    let skipped = results.theorems.iter().filter(|it| it.proof.is_none()).count();
-    if skipped == results.theorems.len() {
-        return Some((status, "Theorems: not tried, because the run ended first.".to_owned()));
     }
-    let skipped = match skipped {
-        0 => String::new(),
-        count => format!(" The run ended before {count} of them were tried."),
-    };
-    let proved = sum(&results.theorems, |it| (it.status() == Status::Fine).into());
-    let doubt =
-        if results.is_refinement_checked() { "" } else { ", but the code may not refine them" };
-    let untied =
-        not_tied(results.untied.iter().copied()).map(|it| format!(" {it}")).unwrap_or_default();
-    Some((
-        status,
-        format!("Theorems: {proved} of {} proved{doubt}.{skipped}{untied}", results.theorems.len()),
-    ))
 }
 
-fn generated(Results { surveys, .. }: &Results<'_>) -> Line {
-    surveys.first()?;
-    let (kept, all) = (sum(surveys, |it| it.kept), sum(surveys, |it| it.worlds));
-    let left = sum(surveys, |it| it.coverage.idle.len() + it.coverage.too_large.len());
+fn theorems(findings: &Findings<'_>) -> String {
+    let all = findings.theorems.len();
+    let skipped = match findings.theorems.iter().filter(|it| it.proof.is_none()).count() {
+        0 => String::new(),
+        count if count < all => format!(" The run ended before {count} of them were tried."),
+        _ => return "Theorems: not tried, because the run ended first.".to_owned(),
+    };
+    let proved = sum(&findings.theorems, |it| (it.status() == Status::Fine).into());
+    let doubt =
+        if findings.is_refinement_checked() { "" } else { ", but the code may not refine them" };
+    let untied = findings.untied().map(|it| format!(" {it}")).unwrap_or_default();
+    format!("Theorems: {proved} of {all} proved{doubt}.{skipped}{untied}")
+}
+
+fn generated(Findings { generated, .. }: &Findings<'_>) -> String {
+    let (kept, all) = (sum(generated, |it| it.kept), sum(generated, |it| it.worlds));
+    let left = sum(generated, |it| it.coverage.idle.len() + it.coverage.too_large.len());
     let mut said = format!(
         "Generated scenarios: {kept} of {all} passed; {left} combinations are not covered."
     );
-    if surveys.iter().any(|it| !it.dropped.is_empty()) {
+    if generated.iter().any(|it| !it.dropped.is_empty()) {
         said += &format!(
             " {} further scenarios were dropped as too large.",
-            sum(surveys, |it| it.dropped.len())
+            sum(generated, |it| it.dropped.len())
         );
     }
-    Some((generated::status_of(surveys), said))
+    said
 }
 
-/// The lines of all stages that have run, except the hand-written scenarios. A shortened report
-/// leaves out those that passed.
+pub(super) fn stateright(findings: &Findings<'_>) -> String {
+    let all = &findings.stateright;
+    let (verdicts, scenarios) = (sum(all, |it| it.confirmed.len()), all.len());
+    let mut said =
+        format!("Stateright confirms {verdicts} safety verdicts in {scenarios} of the scenarios");
+    let is_confirmed = |Cell { trials, property, scenario, .. }: &Cell| {
+        let fails = trials.iter().any(|(_, it)| *it != Verdict::Holds);
+        let mut needed = trials.iter().filter(|(it, _)| !fails || it == scenario);
+        needed.all(|(name, _)| {
+            all.iter().any(|it| it.scenario == *name && it.confirmed.contains(property))
+        })
+    };
+    if let Some(table) = findings.designs() {
+        said += &format!(
+            ", and so {} cells of the table",
+            table.cells().filter(|(_, it)| is_confirmed(it)).count()
+        );
+    }
+    if findings.status_of(Stage::Stateright) != Some(Status::Fine) {
+        let (wrong, open) =
+            (findings.disagreements().count(), sum(all, |it| (!it.is_complete).into()));
+        said += &format!(". It disagrees on {wrong}, and {open} of its searches ended early");
+    }
+    said + "."
+}
+
+/// The lines of all stages, except that the handwritten scenarios get a common verdict. A shortened
+/// report leaves out those that passed.
 pub(super) fn write(
-    results: &Results<'_>,
+    findings: &Findings<'_>,
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let lines = [
-        vectors(results),
-        single_replica(results),
-        random(results),
-        theorems(results),
-        generated(results),
-    ];
-    lines
-        .into_iter()
-        .flatten()
-        .filter(|(status, _)| length == Length::Whole || *status != Status::Fine)
-        .try_for_each(|(status, said)| paragraph(Tone::of(status), &said, width, out))
+    lines(findings)
+        .filter(|it| !it.stage.explores_scenarios())
+        .filter(|it| length == Length::Whole || it.status != Status::Fine)
+        .try_for_each(|it| paragraph(Tone::of(it.status), &it.text, width, out))
 }
 
-/// Prints the results that are known before the scenarios start.
-pub(crate) fn preliminary(
-    results: &Results<'_>,
-    width: usize,
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    write(results, (width, Length::Whole), out)?;
-    for gap in &results.gaps {
-        paragraph(Tone::Bad, &gap.explained(&()), width, out)?;
-    }
-    let verdict = match results.gravities(&results.differences()).first() {
-        Some(gravity) => gravity.heading(),
-        None if results.status() == Status::Fine => "Nothing was found so far",
-        None => "A search or a proof ended early",
+/// Prints the line of a `stage` that has ended to standard error, and the table of designs if a
+/// person is waiting for it.
+pub(crate) fn ended(plan: &Plan<'_>, stage: Stage, findings: &Findings<'_>) {
+    let line = lines(findings).find(|it| it.stage == stage);
+    let Some(line) = line.filter(|_| plan.options.announces && plan.scenarios.len() > FEW) else {
+        return;
     };
-    paragraph(
-        Tone::of(results.status()),
-        &format!("Preliminary verdict: {verdict}. The scenarios follow."),
-        width,
-        out,
-    )?;
-    writeln!(out)
+    let out = &mut anstream::stderr();
+    // Errors are ignored, because the report follows even if standard error is closed.
+    _ = paragraph(Tone::of(line.status), &line.text, width(), out);
+    let is_awaited = io::stderr().is_terminal() && plan.scenarios.len() > findings.scenarios.len();
+    if stage == Stage::Table
+        && line.status == Status::Fine
+        && is_awaited
+        && let Some(table) =
+            Designs::of(&Vec::from_iter(findings.scenarios.iter().map(|it| it.entry)), &|_| false)
+    {
+        _ = paragraph(
+            Tone::Open,
+            "This table is preliminary. The other checks and the proofs follow.",
+            width(),
+            out,
+        );
+        _ = designs::write(&table, width(), out);
+    }
 }

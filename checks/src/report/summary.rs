@@ -9,18 +9,18 @@ use std::time::Duration;
 use holdfast_family::generated::RANDOM_RUNS;
 
 use super::diagnosis::Diagnosed;
-use super::differences::{Difference, Gravity};
 use super::known_for::known_for;
 use super::length::{Length, fit};
-use super::locate::Locate;
 use super::prose::{indented, paragraph};
 use super::{
-    Outcome, Results, Surveyed, Tone, count, designs, rule, single_replica, stages, status, styled,
-    trace, wrap_whole as wrap,
+    Findings, GeneratedResult, Outcome, Tone, count, designs, rule, single_replica, stages, status,
+    styled, trace, wrap_whole as wrap,
 };
 use crate::catalog::{Entry, program};
 use crate::describe::configuration;
 use crate::explore::{Cause as Ending, Trace};
+use crate::outcome::differences::{Difference, Gravity};
+use crate::outcome::locate::Locate;
 use crate::units::{seconds, thousands};
 use crate::verdict::{Judged, Status};
 
@@ -39,7 +39,7 @@ pub fn summary(
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    write(&Results::of(outcomes), &Remarks::NONE, took, width, out)
+    write(&Findings::of(outcomes), &Remarks::NONE, took, width, out)
 }
 
 /// What a report says beyond the results.
@@ -55,7 +55,7 @@ impl Remarks<'_> {
 
 /// The summary of a whole run.
 pub(super) fn write(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     remarks: &Remarks<'_>,
     took: Duration,
     width: usize,
@@ -72,13 +72,13 @@ pub(super) fn write(
 }
 
 fn write_at(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     remarks: &Remarks<'_>,
     took: Duration,
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let Results { scenarios, partition, .. } = results;
+    let Findings { scenarios, partition, .. } = results;
     let differences = results.differences();
     write_findings(results, &differences, remarks, (width, length), out)?;
     let endless = results.outcomes().filter_map(|Outcome { entry, judgement }| {
@@ -101,10 +101,7 @@ fn write_at(
             out,
         )?;
         designs::write(&table, width, out)?;
-        for (word, meaning) in designs::LEGEND {
-            paragraph(Tone::Quiet, &format!("{word}: {meaning}"), width, out)?;
-        }
-        paragraph(Tone::Quiet, designs::CALM, width, out)?;
+        designs::SHORT_LEGEND.iter().try_for_each(|it| paragraph(Tone::Quiet, it, width, out))?;
     }
     stages::write(results, (width, length), out)?;
     if !scenarios.is_empty() {
@@ -126,7 +123,7 @@ fn write_at(
 
 /// Prints the headline, and then every unexpected result in order of severity.
 fn write_findings(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     differences: &[Difference<'_>],
     remarks: &Remarks<'_>,
     (width, length): (usize, Length),
@@ -136,7 +133,7 @@ fn write_findings(
     let omitted: Vec<_> =
         gravities.extract_if(.., |it| length != Length::Whole && !it.is_harm()).collect();
     if let Some(headline) = results.headline() {
-        let is_bad = gravities.first().is_some_and(|it| it.is_harm());
+        let is_bad = gravities.first().is_some_and(|it| it.is_violation());
         paragraph(if is_bad { Tone::Bad } else { Tone::Open }, &headline, width, out)?;
         if gravities.is_empty() {
             writeln!(out)?;
@@ -144,7 +141,7 @@ fn write_findings(
     }
     for (index, &gravity) in gravities.iter().enumerate() {
         if index > 0 {
-            let tone = if gravity.is_harm() { Tone::Bad } else { Tone::Open };
+            let tone = if gravity.is_violation() { Tone::Bad } else { Tone::Open };
             paragraph(tone, &format!("{}, too:", gravity.heading()), width, out)?;
         }
         if gravity == Gravity::Proof {
@@ -167,7 +164,7 @@ fn write_findings(
     let mut undecided =
         results.theorems.iter().filter(|it| it.proof.is_some() && it.status() == Status::Truncated);
     undecided.try_for_each(|it| it.write(remarks.locator, width, out))?;
-    single_replica::write_whole_runs(&results.isolated, (width, length), out)?;
+    single_replica::write_whole_runs(&results.single_replica, (width, length), out)?;
     if length == Length::Whole {
         return Ok(());
     }
@@ -182,17 +179,15 @@ fn write_findings(
 
 /// What is said under the heading of `gravity` besides differences of scenarios: other results, and
 /// what to do.
-fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> Vec<String> {
+fn remaining(results: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) -> Vec<String> {
     let mut sentences = Vec::new();
     match gravity {
         Gravity::Panic | Gravity::Guarantee | Gravity::Proof | Gravity::Length => {}
+        Gravity::Disagreement => sentences.extend(results.disagreements()),
         Gravity::Behaviour => {
-            if results.differences().iter().any(|it| it.gravity == gravity) {
-                sentences.push(
-                    "These checks state what the rules of the protocol are meant to achieve, so a failure may well be a bug. First compare the effects \
-                     of each step with what you intended. If your change reaches the same goal in another way, edit the check and run again."
-                        .to_owned(),
-                );
+            sentences.extend(results.generated.iter().filter_map(GeneratedResult::lost));
+            if !sentences.is_empty() && !results.has_violation() {
+                sentences.push(format!("If that is intended: {} --accept", program()));
             }
             if !results.changed_behaviour().is_empty()
                 && results.why_behaviour_is_unacceptable().is_none()
@@ -201,6 +196,15 @@ fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> V
                     "If the behaviour diff is what you intended: {} --accept",
                     program()
                 ));
+            }
+        }
+        Gravity::Check => {
+            if results.differences().iter().any(|it| it.gravity == gravity) {
+                sentences.push(
+                    "These checks state what the rules of the protocol are meant to achieve, so a failure may well be a bug. First compare the effects \
+                     of each step with what you intended. If your change reaches the same goal in another way, edit the check and run again."
+                        .to_owned(),
+                );
             }
             let open =
                 results.relaxed.iter().filter(|it| it.judgement.truncated().is_some()).count();
@@ -225,10 +229,6 @@ fn remaining(results: &Results<'_>, gravity: Gravity, locator: &dyn Locate) -> V
             }));
         }
         Gravity::Gone => {
-            sentences.extend(results.surveys.iter().filter_map(Surveyed::lost));
-            if !sentences.is_empty() && !results.has_harm() {
-                sentences.push(format!("If that is intended: {} --accept", program()));
-            }
             sentences.extend(results.vanished.iter().map(ToString::to_string));
         }
     }
@@ -241,7 +241,7 @@ fn grouped<'a>(
     alike: impl Iterator<Item = &'a Difference<'a>>,
 ) -> Vec<(&'a Difference<'a>, usize)> {
     let key = |it: &Difference<'a>| {
-        let is_of_steps = it.gravity == Gravity::Behaviour && it.name == "steps-are-right";
+        let is_of_steps = it.gravity == Gravity::Check && it.name == "steps-are-right";
         let violation = it.trace.and_then(|trace| trace.violation.as_ref());
         (it.entry.family, it.name, violation.filter(|_| is_of_steps))
     };
@@ -343,7 +343,7 @@ fn listed(
 }
 
 /// Names the searches that ran out of time or memory.
-fn unfinished(results: &Results<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
+fn unfinished(results: &Findings<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
     let mut names: Vec<_> =
         results.outcomes().filter(|it| is_open(it)).map(|it| it.entry.name.to_owned()).collect();
     let others = names.split_off(names.len().min(MOST_LISTED)).len();
@@ -355,7 +355,7 @@ fn unfinished(results: &Results<'_>, width: usize, out: &mut dyn Write) -> io::R
 }
 
 fn verdict(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     took: Duration,
     width: usize,
     out: &mut dyn Write,
@@ -368,10 +368,7 @@ fn verdict(
     let truncated = count(outcomes, Status::Truncated);
     let (total, verb) = scenarios(outcomes.len(), "is", "are");
     let mut said = if is_fine {
-        format!(
-            "{total} {verb} as claimed{after}: every guarantee holds or breaks where it should, in every order of \
-             messages and faults within the bounds."
-        )
+        format!("{total} {verb} as claimed{after}, in every order of events within their bounds.")
     } else {
         format!("{} of {total} as claimed{after}", thousands(count(outcomes, Status::Fine)))
     };
@@ -393,7 +390,7 @@ fn verdict(
 
 /// Suggests further commands.
 fn next(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     gravest: Option<&Difference<'_>>,
     width: usize,
     out: &mut dyn Write,
@@ -405,6 +402,8 @@ fn next(
             Gravity::Panic
             | Gravity::Guarantee
             | Gravity::Proof
+            | Gravity::Disagreement
+            | Gravity::Check
             | Gravity::Behaviour
             | Gravity::Unexercised => {
                 (format!("{check} explain {address}"), "show this trace as a diagram")
@@ -426,14 +425,12 @@ fn next(
     } else if results.status() != Status::Fine {
         return Ok(());
     } else if results.designs().is_some() {
-        commands.extend([
-            (format!("{check} explain {}", designs::EXAMPLE), "print the first cell"),
-            (format!("{check} explore {}", designs::EXAMPLE), "open it in a browser"),
-        ]);
-        if check == "check" {
-            writeln!(out, "\nIn a checkout, `check` is `cargo run --bin check --`.")?;
-            return suggest(commands, width, out);
-        }
+        let program = if check == "check" { "cargo run --bin check --" } else { check };
+        let said = format!(
+            "To see why a cell says so: {program} explore (or explain {})",
+            designs::EXAMPLE
+        );
+        return paragraph(Tone::Loud, &said, width, out);
     } else {
         let broken = results.scenarios.iter().find(|outcome| {
             outcome.judgement.judged[known_for(outcome.entry)].finding.is_violation()

@@ -7,19 +7,19 @@ use console::measure_text_width;
 use holdfast_cluster::Verdict;
 
 use super::diagnosis::Diagnosed;
-use super::differences::Difference;
-use super::locate::Locate;
 use super::tone::{Tone, styled};
 use super::{
-    Outcome, Results, by_family, by_section, columns, count, generated, rule, single_replica,
+    Findings, Outcome, by_family, by_section, columns, count, generated, rule, single_replica,
     status, terminal_width, theorems, trace, width, wrap_whole,
 };
 use crate::explore::{End, Exploration, Kept};
+use crate::outcome::differences::Difference;
+use crate::outcome::locate::Locate;
 use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Judged, Judgement, Status, qualified, words};
 
 pub(super) fn write(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
@@ -40,13 +40,17 @@ pub(super) fn write(
     results.fallbacks.iter().try_for_each(|it| it.write(locator, width, out))?;
     families(&results.scenarios, width, out)?;
     summary(outcomes, out)?;
-    single_replica::write_whole_runs(&results.isolated, (width, super::Length::Whole), out)?;
-    single_replica::write(&results.isolated, width, out)?;
+    single_replica::write_whole_runs(&results.single_replica, (width, super::Length::Whole), out)?;
+    single_replica::write(&results.single_replica, width, out)?;
     super::random::write(&results.random, width, out)?;
-    generated::write(&results.surveys, results.partition, width, out)?;
+    generated::write(&results.generated, results.partition, width, out)?;
     theorems::write(&results.theorems, results.is_refinement_checked(), width, out)?;
-    let untied = theorems::not_tied(results.untied.iter().copied());
-    for said in untied.into_iter().chain(results.other_findings(locator)).chain(results.headline())
+    let stateright = results.stateright.first().map(|_| super::stages::stateright(results));
+    for said in stateright
+        .into_iter()
+        .chain(results.untied())
+        .chain(results.other_findings(locator))
+        .chain(results.headline())
     {
         writeln!(out, "\n{}", wrap_whole(&said, width).join("\n"))?;
     }

@@ -7,6 +7,10 @@ use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use holdfast_models::leaderless::Leaderless;
+use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
+use holdfast_models::settings::Deployed;
+use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::config::Cluster;
 
 use crate::processes::cluster::{LIMIT, ask, node};
@@ -212,4 +216,67 @@ fn the_log_of_a_demo_follows_its_instructions_and_names_replicas() {
     assert!(demo.0.wait().expect("it is ours").success());
     std::fs::remove_dir_all(&folder).expect("it is ours");
     std::fs::remove_file(&file).expect("it is ours");
+}
+
+/// Starts a design, and stops its replica 0. Returns the column *writes with one replica down*, as
+/// the nodes show it. They get time to reach the `expected` answer.
+fn writes_with_one_replica_down(design: &str, expected: &str) -> &'static str {
+    let folder = std::env::temp_dir().join(format!("holdfast-{design}-{}", std::process::id()));
+    let (demo, _, _output) =
+        Demo::start(node().args(["demo", "--design", design, "--port", "0", "--dir"]).arg(&folder));
+    let cluster = Cluster::load(&folder.join("cluster.toml")).expect("it was written");
+    let address = cluster.members[1].resp.expect("it has one");
+    let attempt = || {
+        let write = |key| ask(address, &["SET", key, "1"]).is_ok_and(|it| it == "+OK");
+        let writers = std::thread::scope(|scope| {
+            ["x", "y", "z", "n", "a"]
+                .map(|key| scope.spawn(move || write(key)))
+                .map(|it| it.join().expect("it ends"))
+        });
+        match (writers.contains(&true), writers.contains(&false)) {
+            (true, false) => "yes",
+            (true, true) => "some keys",
+            (false, _) => "no",
+        }
+    };
+    let until = |expected| {
+        let started = Instant::now();
+        std::iter::repeat_with(attempt).find(|it| *it == expected || started.elapsed() > LIMIT)
+    };
+    assert_eq!(until("yes"), Some("yes"), "{design}, with all replicas");
+    // The demo would restart the replica.
+    assert_eq!(shell(&format!("kill -STOP {}", demo.0.id()), &folder), "");
+    assert_eq!(shell("kill -9 $(cat replica-0.pid)", &folder), "");
+    // A failover may take longer than the first attempt.
+    attempt();
+    let found = until(expected);
+    drop(demo);
+    // The replicas may still be stopping.
+    let _ = std::fs::remove_dir_all(&folder);
+    found.expect("there are attempts")
+}
+
+#[test]
+fn nodes_write_with_one_replica_down_as_the_table_of_designs_says() {
+    fn designs<P: Deployed>() -> Vec<(&'static str, &'static str)> {
+        P::DESIGNS.iter().map(|it| (it.name, it.title)).collect()
+    }
+    let all = [
+        designs::<SingleLeader>(),
+        designs::<locking::Locking>(),
+        designs::<certification::Certification>(),
+        designs::<home_region::HomeRegion>(),
+        designs::<convergent::Convergent>(),
+        designs::<Leaderless>(),
+    ];
+    let readme = include_str!("../../../README.md");
+    for (design, title) in
+        all.concat().into_iter().step_by(if cfg!(feature = "long-tests") { 1 } else { 12 })
+    {
+        let row = readme.lines().find(|it| it.contains(&format!("| {title} |"))).expect("a row");
+        let cell =
+            row.rsplit(" | ").nth(1).and_then(|it| it.trim_start_matches('[').split(']').next());
+        let cell = cell.expect("a column");
+        assert_eq!(writes_with_one_replica_down(design, cell), cell, "{design}");
+    }
 }

@@ -55,6 +55,8 @@ impl Memos {
 pub(super) struct Tried<'a> {
     pub(super) features: &'a Features,
     pub(super) set: Set,
+    /// Whether `set` has one of the [`Event::IMPAIRING`].
+    pub(super) is_impaired: bool,
     pub(super) setup: &'a Setup,
     pub(super) cluster: &'a AnyCluster,
     /// For each setting, a twin of the cluster that has the default value. A setting without a twin
@@ -100,11 +102,11 @@ impl Tried<'_> {
         let twins =
             self.twins.iter().filter_map(|(at, twin)| Some((*at, twin.as_ref()?, state.clone())));
         let mut twins: Vec<_> = twins.collect();
+        let mut awaited = Vec::from_iter(self.features.events(self.set.difference(acted)));
         for _ in 0..LONGEST {
             let Some((action, next)) = self.step(&state, calm, &mut random) else { break };
-            let events = self.features.events(self.set.difference(acted));
-            let events =
-                events.filter(|(_, it)| self.shows(it.event, it.sign, &state, &action, &next));
+            let events = awaited
+                .extract_if(.., |(_, it)| self.shows(it.event, it.sign, &state, &action, &next));
             let events: Set = events.map(|(at, _)| at).collect();
             let parted =
                 twins.extract_if(.., |(_, twin, own)| !keeps_up(twin, own, &action, &next));
@@ -176,7 +178,7 @@ impl Tried<'_> {
         after: &State<Erased>,
     ) -> bool {
         let mut requests = self.setup.requests.iter().filter(|(of, ..)| *of == event);
-        let is_impaired = Event::IMPAIRING.iter().any(|event| self.features.has(self.set, *event));
+        let is_impaired = self.is_impaired;
         let request = if is_impaired { requests.next() } else { requests.next_back() };
         let Some(&(_, client, step)) = request else { return false };
         if self.setup.clients[client].script[step].directive().is_some() && !is_impaired {

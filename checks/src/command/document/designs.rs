@@ -41,6 +41,14 @@ pub(super) fn table(outcomes: &[&Outcome<'_>]) -> String {
     format!("{text}\n{}\n{FAULTS} {CALM}\n", legend.concat())
 }
 
+/// The name of each design, and the settings that decide its row.
+pub(super) fn settings(outcomes: &[&Outcome<'_>]) -> String {
+    let rows = designs(outcomes).0.into_iter().map(|Row { design, .. }| {
+        [design.title.to_owned(), format!("`{}`", design.name), design.about.to_owned()]
+    });
+    crate::markdown::table(&["design", "name", "settings"], 0..0, rows)
+}
+
 /// The definitions of the references in [`table`].
 pub(super) fn links(outcomes: &[&Outcome<'_>]) -> String {
     let link = |(number, (row, cell))| {

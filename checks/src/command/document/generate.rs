@@ -75,6 +75,7 @@ impl Generator {
             ("answers", [_, ..]) => Ok(Self::Table(answers, scenarios()?)),
             ("comparison", [_, ..]) => Ok(Self::Table(comparison, scenarios()?)),
             ("designs", []) => Ok(of_designs(designs::table)),
+            ("designs", [part]) if part == "settings" => Ok(of_designs(designs::settings)),
             ("designs", [part]) if part == "links" => Ok(of_designs(designs::links)),
             ("designs", [part]) if part == "diagrams" => Ok(of_designs(designs::diagrams)),
             ("costs", [_, ..]) => Ok(Self::Table(costs, scenarios()?)),

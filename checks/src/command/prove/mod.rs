@@ -16,8 +16,8 @@ use super::Limits;
 use crate::catalog::{Entry, Family, families, program};
 use crate::error::Failure;
 use crate::files::{self, failed};
-use crate::report::theorems::{not_tied, status_of};
 use crate::report::{Fitted, Tone, styled, width, wrap_whole};
+use crate::run::stages::theorems::{not_tied, status_of};
 use crate::suggest::unknown;
 use crate::units::seconds;
 use crate::verdict::Status;
@@ -192,7 +192,8 @@ fn write_untied(
     theorems: &[&Theorem],
     out: &mut dyn Write,
 ) -> Result<(), Failure> {
-    let untied = families.iter().flat_map(|family| crate::theorems::untied(family, theorems));
+    let untied =
+        families.iter().flat_map(|family| crate::run::stages::theorems::untied(family, theorems));
     if let Some(said) = not_tied(untied) {
         writeln!(out, "{}", styled(Tone::Open, &said))?;
     }

@@ -14,12 +14,12 @@ use crate::command::{Limits, saved};
 use crate::error::Failure;
 use crate::explore::{Supervisor, interrupt};
 use crate::explorer::open;
-use crate::random::Runs;
-use crate::report::differences::differences;
+use crate::outcome::differences::differences;
+use crate::outcome::locate::Locate;
 use crate::report::html::trace::Exhibit;
-use crate::report::locate::Locate;
-use crate::report::random::{Tried, undecided};
+use crate::report::random::undecided;
 use crate::report::{Remarks, in_full, width};
+use crate::run::stages::random::{RandomResult, Runs};
 use crate::schedule::cores;
 use crate::suggest::unknown;
 use crate::units::{seconds, thousands};
@@ -61,7 +61,7 @@ impl Simulate {
         out: &mut dyn Write,
     ) -> Result<Status, Failure> {
         let tried = self.tried(chosen)?;
-        let status = tried.iter().map(Tried::status).max().unwrap_or(Status::Fine);
+        let status = tried.iter().map(RandomResult::status).max().unwrap_or(Status::Fine);
         let differences = differences(tried.iter().flat_map(|it| &it.failed));
         let violation = differences.iter().find_map(|it| Some((it.entry, it.judged?)));
         if let Some(name) = self.save.as_ref().filter(|_| status != Status::Panicked) {
@@ -86,7 +86,7 @@ impl Simulate {
         }
     }
 
-    fn tried(&self, chosen: &[(&Family, RandomRuns)]) -> Result<Vec<Tried>, Failure> {
+    fn tried(&self, chosen: &[(&Family, RandomRuns)]) -> Result<Vec<RandomResult>, Failure> {
         let properties: Vec<_> = self.property.iter().map(String::as_str).collect();
         let generated = || chosen.iter().filter_map(|(it, _)| it.generated());
         let is_checked = |name: &str| chosen.iter().any(|(_, runs)| runs.checks(name));
@@ -127,8 +127,8 @@ impl Simulate {
     }
 }
 
-fn summarise(tried: &[Tried], out: &mut dyn Write) -> Result<(), Failure> {
-    for Tried { family, failed_seeds, .. } in tried {
+fn summarise(tried: &[RandomResult], out: &mut dyn Write) -> Result<(), Failure> {
+    for RandomResult { family, failed_seeds, .. } in tried {
         for (property, seeds) in failed_seeds {
             let listed: Vec<_> = seeds.iter().take(LISTED).map(u64::to_string).collect();
             let more = if seeds.len() > LISTED {
@@ -139,8 +139,8 @@ fn summarise(tried: &[Tried], out: &mut dyn Write) -> Result<(), Failure> {
             writeln!(out, "{property} violated  {family}:seed={}{more}", listed.join(", "))?;
         }
     }
-    let sum = |of: fn(&Tried) -> usize| tried.iter().map(of).sum::<usize>();
-    let result = match sum(Tried::failures) {
+    let sum = |of: fn(&RandomResult) -> usize| tried.iter().map(of).sum::<usize>();
+    let result = match sum(RandomResult::failures) {
         0 => "no violation found, which proves nothing".to_owned(),
         failures => format!("{} failed", thousands(failures)),
     };

@@ -10,8 +10,8 @@ use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::filter::meant;
 use crate::literature::sources;
-use crate::report::Results;
-use crate::report::locate::Locate;
+use crate::outcome::locate::Locate;
+use crate::report::Findings;
 use crate::report::{Outcome, count, known_for, states};
 use crate::units::thousands;
 use crate::verdict::{Finding, Statement, Status};
@@ -34,13 +34,13 @@ struct Row<'a> {
 /// # Errors
 /// If a file cannot be written.
 pub fn site(outcomes: &[Outcome<'_>], folder: &Path) -> Result<(), Failure> {
-    site_of(&Results::of(outcomes), &(), folder)
+    site_of(&Findings::of(outcomes), &(), folder)
 }
 
 /// Like [`site`], but for all results of a run. The index begins with the headline, and with the
 /// results that belong to no scenario.
 pub(crate) fn site_of(
-    results: &Results<'_>,
+    results: &Findings<'_>,
     locator: &dyn Locate,
     folder: &Path,
 ) -> Result<(), Failure> {

@@ -123,25 +123,9 @@ function stepRow(number, step, isCycle = false) {
   return element("li", { className: `${breaks ? "violated" : ""} ${isCycle ? "cycle" : ""}` }, button);
 }
 
-/** The numbers of the steps that happen before step `number`: those of the same participant, those that sent it a message, and so on. */
-function causes(number) {
-  const [found, places] = [new Set([0, number]), new Set()];
-  for (let at = number; at > 0; at--) {
-    const { place, arrow } = shown.film.steps[at - 1];
-    // A step without a place, such as a tick or a loss, can concern everybody.
-    if (!found.has(at) && place !== null && !places.has(place)) continue;
-    found.add(at);
-    if (place === null && at === number) world.participants.forEach((_, lane) => places.add(lane));
-    places.add(place);
-    if (arrow) found.add(arrow.sent);
-  }
-  return found;
-}
-
 /** Lifelines beside the steps, with an arrow from the step that sends a message to the one that receives it. */
 function drawArrows() {
   const { film, at } = shown;
-  const lit = causes(at);
   const top = byId("drawn").getBoundingClientRect().top;
   const ys = [...byId("steps").querySelectorAll("button")].map((row) => row.getBoundingClientRect().top - top + 12);
   const x = (lane) => lane * LANE + LANE / 2;
@@ -149,7 +133,7 @@ function drawArrows() {
   const drawn = world.participants.map((_, lane) => shape("path", { class: "life", d: `M${x(lane)},0V${ys.at(-1) + 10}` }));
   film.steps.forEach((step, index) => {
     const [number, y] = [index + 1, ys[index + 1]];
-    const when = number === at ? "now" : lit.has(number) ? "cause" : "aside";
+    const when = number === at ? "now" : "";
     film.frames[number].replicas.forEach((replica, id) => {
       if (replica.down) drawn.push(shape("path", { class: "down", d: `M${x(clients + id)},${y}V${ys[number + 1] ?? y + 10}` }));
     });
@@ -169,9 +153,7 @@ function drawArrows() {
 function showStep() {
   const { film, at } = shown;
   const frame = film.frames[at];
-  const lit = causes(at);
   byId("steps").querySelectorAll("button").forEach((row, number) => {
-    row.className = lit.has(number) ? "cause" : "aside";
     row.tabIndex = number === at ? 0 : -1;
     if (number !== at) return row.removeAttribute("aria-current");
     row.setAttribute("aria-current", "step");
@@ -285,7 +267,7 @@ if (world.live) byId("links").append(element("a", { id: "plain" }, "Stateright's
 byId("trace").style.setProperty("--lanes", `${world.participants.length * LANE + 8}px`);
 byId("lanes").append(
   ...world.participants.map((title) => element("abbr", { title }, title[0] + (title.match(/\d+$/)?.[0] ?? title.slice(1, 3)))),
-  element("span", { id: "controls" }, element("span", {}, "⚡ a fault or a timeout · pale: not a cause of this step"),
+  element("span", { id: "controls" }, element("span", {}, "⚡ a fault or a timeout"),
     element("button", { onclick: () => goToStep(shown.at - 1), title: "Left or up arrow" }, "← Back"),
     element("button", { onclick: () => goToStep(shown.at + 1), title: "Right or down arrow" }, "Next →")));
 addEventListener("keydown", (event) => {

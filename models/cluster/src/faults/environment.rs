@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use crate::{FaultBudget, NetworkKind, Stability};
+use crate::{FaultBudget, Stability};
 use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use serde::Serialize;
@@ -201,6 +201,18 @@ impl fmt::Debug for Environment {
         }
         written.finish()
     }
+}
+
+/// How messages travel. None of the three alters or invents a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
+pub enum NetworkKind {
+    /// UDP: a message may be delivered any number of times, in any order, or never.
+    Datagram,
+    /// A message may be delivered once, in any order, or never.
+    AtMostOnce,
+    /// Each link delivers every message once and in order, or stops: a TCP connection. Messages in
+    /// flight to a replica that crashes are lost.
+    Fifo,
 }
 
 /// Where inside a step a crash may happen.

@@ -9,15 +9,13 @@
 use serde::Serialize;
 
 use crate::faults::budget::FaultBudget;
-use crate::{Action, Cluster, State};
-use holdfast_contract::protocol::Protocol;
 
 /// What goes on after the last fault, so that liveness can rely on it.
 ///
 /// Under partial synchrony, a run is stable from some moment on: messages arrive in time, and
 /// clocks and timeouts can be trusted (Dwork, Lynch and Stockmeyer, *Consensus in the presence of
-/// partial synchrony*, 1988). Here that moment is [`Action::Stabilize`]. It may come at any time,
-/// and no fault follows. The numbers are bounds for a model, large enough if more of them change no
+/// partial synchrony*, 1988). Here that moment is [`Stabilize`](crate::Action::Stabilize). It
+/// may come at any time, and no fault follows. The numbers are bounds for a model, large enough if more of them change no
 /// verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Stability {
@@ -39,38 +37,5 @@ impl Stability {
     #[must_use]
     pub const fn budget(self) -> FaultBudget {
         FaultBudget { ticks: self.ticks, suspicions: self.timeouts, ..FaultBudget::NONE }
-    }
-}
-
-impl<P: Protocol> Cluster<P> {
-    /// Whether `action` is due in `state`: whether a run may not put it off for ever.
-    #[must_use]
-    pub fn is_due(&self, state: &State<P>, action: &Action<P>) -> bool {
-        state.stable || !action.is_fault(self)
-    }
-
-    /// Ends the faults. Messages and requests that are repeated without end still are.
-    pub(crate) fn stabilize(&self, state: &mut State<P>) {
-        let FaultBudget { repeats, retries, .. } = state.budget;
-        let retries = if retries == FaultBudget::UNLIMITED { retries } else { 0 };
-        state.budget = FaultBudget { repeats, retries, ..self.environment.stability.budget() };
-        state.stable = true;
-    }
-
-    /// Adds the moment from which a run is stable, or lets ticks and timeouts wait until nothing
-    /// else is left to do.
-    pub(crate) fn stability(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
-        if !state.stable {
-            if self.environment.stability != Stability::NONE {
-                actions.push(Action::Stabilize);
-            }
-        } else if !self.environment.stability.is_hasty {
-            let is_busy = |action: &Action<P>| {
-                !action.is_fault(self) && self.next_state(state, action).is_some()
-            };
-            if actions.iter().any(is_busy) {
-                actions.retain(|action| !action.is_fault(self));
-            }
-        }
     }
 }

@@ -3,24 +3,10 @@
 use std::fmt;
 use std::hash::Hash;
 
-use serde::Serialize;
-
-use crate::Shared;
-use holdfast_contract::protocol::{Choices, Input, Protocol};
+use crate::{NetworkKind, Shared};
+use holdfast_contract::protocol::{Input, Protocol};
 use holdfast_contract::renaming::Rename;
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Reply, Request, RequestId};
-
-/// How messages travel. None of the three alters or invents a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
-pub enum NetworkKind {
-    /// UDP: a message may be delivered any number of times, in any order, or never.
-    Datagram,
-    /// A message may be delivered once, in any order, or never.
-    AtMostOnce,
-    /// Each link delivers every message once and in order, or stops: a TCP connection. Messages in
-    /// flight to a replica that crashes are lost.
-    Fifo,
-}
 
 /// An endpoint: a client or a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Rename)]

@@ -6,6 +6,7 @@ pub(crate) mod common;
 pub(crate) mod guarantee;
 pub mod invariants;
 pub mod judging;
+pub(crate) mod narrate;
 pub(crate) mod observed;
 pub(crate) mod property;
 pub(crate) mod subject;

@@ -9,7 +9,6 @@ pub(crate) mod first_wrong;
 pub(crate) mod frame;
 pub(crate) mod growth;
 pub(crate) mod instructions;
-pub(crate) mod narrate;
 pub(crate) mod rows;
 pub(crate) mod titles;
 pub(crate) mod trace;

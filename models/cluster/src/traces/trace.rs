@@ -8,7 +8,7 @@ use crate::{
     preparation,
 };
 use holdfast_contract::protocol::{Effects, Input, Protocol};
-use holdfast_contract::vocabulary::{ClientId, ReplicaId};
+use holdfast_contract::vocabulary::{ClientId, ReplicaId, Request};
 
 /// A path in words: its participants and steps.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -197,7 +197,14 @@ pub(crate) fn refusal<P: Narrate>(
 /// A message in a few words.
 pub(crate) fn label<P: Narrate>(envelope: &Envelope<P::Message>) -> String {
     match &envelope.body {
-        Body::Request(request) => request.operation.to_string(),
+        Body::Request(Request { operation, terms, .. }) => {
+            let quorums = [("w", terms.write_quorum), ("r", terms.read_quorum)];
+            let own = quorums
+                .iter()
+                .filter(|_| operation.concerns_data())
+                .filter_map(|(name, size)| Some(format!(" ({name} = {})", (*size)?)));
+            operation.to_string() + &String::from_iter(own)
+        }
         Body::Reply(reply) => reply.outcome.to_string(),
         Body::Message(message) => P::message(message),
     }

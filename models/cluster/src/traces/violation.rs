@@ -3,6 +3,7 @@
 
 use crate::inspection::notes::{self, Notes};
 use crate::model::state::ACTED_ON_OBSOLETE;
+use crate::properties::calm::REPLICAS_RECOVER;
 use crate::reductions::dropped::Dropping;
 use crate::traces::cause::Stuck;
 use crate::traces::rows::{columns, heard, or_nothing, rows};
@@ -58,13 +59,17 @@ pub fn violation<P: Narrate>(
                 .or_else(|| P::violation_after(property.name, &past))
         }
     };
-    if told.is_some() {
+    if told.is_some() && property.name != REPLICAS_RECOVER {
         return told;
     }
     let alone = Cluster { properties: vec![*property], ..cluster.clone() };
     let Notes { mut violation, pair, stuck_in, .. } =
         notes::collected(|| _ = alone.judge_end(0, state));
     let settled = stuck_in.as_ref().and_then(|it| it.downcast_ref());
+    if let Some(mut told) = told {
+        told.what.extend(settled.and_then(|it| first_difference(&rows(cluster, it), |_| true)));
+        return Some(told);
+    }
     if let Some(settled) = settled.filter(|_| property.is_shared_invariant()) {
         violation = violation.map(|it| it + &calm_changes(cluster, state, settled));
     }
@@ -168,7 +173,7 @@ fn stuck<P: Narrate>(
     let when = if is_cycle && open.is_none() { "Again and again" } else { "For ever" };
     let rows = rows(cluster, state);
     let place =
-        open.is_none().then(|| first_difference(&rows, false)).flatten().unwrap_or_default();
+        open.is_none().then(|| first_difference(&rows, |_| true)).flatten().unwrap_or_default();
     let stays = open.unwrap_or_else(|| describe_replicas(&rows, &differing(&rows)));
     let after = cause.as_ref().map_or_else(String::new, |cause| format!(", because {cause}"));
     Violation { what: format!("{when}: {stays}{after}{place}"), why: cause }
@@ -193,10 +198,7 @@ fn last_change<P: Narrate>(
         let mut both = before.iter().zip(&after);
         both.any(|(was, is)| !is.is_down && was.description.get(name) != is.description.get(name))
     });
-    // Two replicas may violate a property that is not about their lists. Then only a conflict is
-    // worth telling.
-    let place = first_difference(&after, !changed.is_empty())
-        .filter(|_| pair.is_some() || changed.is_empty());
+    let place = first_difference(&after, |name| changed.is_empty() || changed.contains(&name));
     let told = if changed.is_empty() {
         format!("{}; {}", describe_clients(state), describe_replicas(&after, &differing(&after)))
     } else {
@@ -206,8 +208,8 @@ fn last_change<P: Narrate>(
 }
 
 /// A further sentence on the first item in which two running replicas' logs or stores differ,
-/// unless these have only one. With `needs_conflict`, both replicas must have an item there.
-fn first_difference(rows: &[Row], needs_conflict: bool) -> Option<String> {
+/// unless these have only one. A replica that merely lags counts only in a list that `is_printed`.
+fn first_difference(rows: &[Row], is_printed: impl Fn(&str) -> bool + Copy) -> Option<String> {
     let running = Vec::from_iter(rows.iter().filter(|it| !it.is_down));
     let pairs = (0..running.len()).flat_map(|at| running[at + 1..].iter().map(move |it| (at, *it)));
     let differences = pairs.flat_map(|(at, other)| {
@@ -221,14 +223,19 @@ fn first_difference(rows: &[Row], needs_conflict: bool) -> Option<String> {
             let items = [own, theirs].map(|it| it.get(same));
             // The items of logs that were compacted differently do not correspond.
             let is_shifted = items.iter().flatten().any(|it| it.text.starts_with("snapshot"));
-            let is_worth_telling = items.iter().flatten().count() > usize::from(needs_conflict)
+            let is_conflict = !is_shifted && !items.contains(&None);
+            let is_worth_telling = (is_conflict || is_printed(name) && items != [None, None])
                 && own.len().max(theirs.len()) > 1;
-            (is_worth_telling && !is_shifted).then_some((same + 1, name, [one, other], items))
+            is_worth_telling.then_some((
+                (!is_conflict, is_shifted, same + 1),
+                name,
+                [one, other],
+                items,
+            ))
         })
     });
     // A conflict says more than a replica that lags behind.
-    let (number, name, rows, items) =
-        differences.min_by_key(|(number, .., items)| (items.contains(&None), *number))?;
+    let ((.., number), name, rows, items) = differences.min_by_key(|(rank, ..)| *rank)?;
     let [one, other] = [0, 1].map(|at| {
         let item =
             items[at].map_or("nothing".to_owned(), |it| Field::Items(vec![it.clone()]).to_string());

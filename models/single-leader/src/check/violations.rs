@@ -2,7 +2,7 @@
 
 use super::describe::content;
 use super::predicates::{
-    agree_up_to, is_complete, is_on_disk, logs_match, promised_disks, replicas,
+    agree_up_to, is_complete, is_on_disk, logs_match, promised_disks, replicas, state_at,
 };
 use super::predicates::{authorities, holds, is_anywhere, leaders, leads, replica_of};
 use super::properties::{
@@ -11,7 +11,7 @@ use super::properties::{
 };
 use crate::machine::state::{FIRST_EPOCH, FIRST_LEADER};
 use crate::{Replica, Role, SingleLeader};
-use holdfast_cluster::{Past, Property, View, Violation, named};
+use holdfast_cluster::{Description, Past, Property, View, Violation, named};
 use holdfast_contract::consistency::{OperationId, writers_of};
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId};
 
@@ -60,7 +60,7 @@ pub(crate) fn of_logs(property: &str, past: &Past<'_, SingleLeader>) -> Option<V
     let mut pairs = replicas(view).flat_map(|one| replicas(view).map(move |other| (one, other)));
     let what = pairs.find_map(|((id, one), (other_id, other))| {
         let position = (1..=one.durable.log.last_position().0).map(LogPosition).find(|at| !agree_up_to(one, other, *at))?;
-        let (own, theirs) = (entry(one, position), entry(other, position));
+        let (own, theirs) = (entry(one, other, position), entry(other, one, position));
         let has_committed = |view: &View<'_, _>| replica_of(view, id).is_some_and(|it| it.commit_position >= position);
         let committed = || format!("{id} committed {own} in step {}", past.since(has_committed));
         if property == LEADERS_ARE_COMPLETE.name && !is_complete(other, one) {
@@ -76,12 +76,21 @@ pub(crate) fn of_logs(property: &str, past: &Past<'_, SingleLeader>) -> Option<V
     Some(Violation { what, why: None })
 }
 
-fn entry(replica: &Replica, position: LogPosition) -> String {
-    let entry = replica.durable.log.get(position);
-    entry.map_or_else(
-        || format!("the snapshot of entry {position}"),
-        |entry| format!("{} of {}", content(&entry.command), entry.epoch),
-    )
+/// What `replica` has at `position`. Of a snapshot, that is the first part in which the `other`
+/// replica's store differs.
+fn entry(replica: &Replica, other: &Replica, position: LogPosition) -> String {
+    if let Some(entry) = replica.durable.log.get(position) {
+        return format!("{} of {}", content(&entry.command), entry.epoch);
+    } else if position > replica.durable.log.last_position() {
+        return "nothing".to_owned();
+    }
+    let at =
+        position.max(replica.durable.log.base().position).max(other.durable.log.base().position);
+    let [own, theirs] =
+        [replica, other].map(|it| Description::of_debug(&state_at(&it.durable, at)));
+    let first = own.fields().find(|(name, field)| theirs.get(name) != Some(field));
+    let first = first.map(|(name, field)| format!(" with {name} {field}")).unwrap_or_default();
+    format!("a snapshot up to entry {at}{first}")
 }
 
 fn lost(view: &View<'_, SingleLeader>) -> Option<Violation> {

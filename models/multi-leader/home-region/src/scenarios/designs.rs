@@ -52,5 +52,5 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Well-known designs
         "Does replica 0 return the later of two writes despite clock skew if each key has a fixed home?"
         HOME_REGIONS.settings, CLOCK_SKEW, TWO_WRITERS_AND_A_READ;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
-        violated REGULAR 14;
+        violated REGULAR 12;
 };

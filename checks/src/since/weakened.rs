@@ -8,8 +8,8 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::since::{named, scenarios};
-use super::{Changed, Sources};
+use super::{named, scenarios};
+use crate::change::{Changed, Sources};
 use crate::report::{width, wrap_whole};
 
 /// The number of scenarios or files that one item names.

@@ -1,21 +1,120 @@
 //! Runs the generated scenarios (`worlds` in the code): plans them, explores each one, and shrinks
 //! those that violate a guarantee.
 
-use std::collections::BTreeSet;
-use std::time::Instant;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
 
 use holdfast_cluster::{Tier, Verdict};
-use holdfast_family::generated::{Generated, Plan, SEPARATOR};
+use holdfast_family::generated::{Coverage, Generated, Plan, SEPARATOR};
+use holdfast_family::progress::counting;
+use serde::Serialize;
 
 use crate::catalog::{Entry, Family};
-use crate::explore::{Cause, Ticket};
+use crate::explore::{Cause, Storage, Ticket};
+use crate::outcome::Outcome;
+use crate::outcome::differences::Difference;
 use crate::partition::Partition;
-use crate::report::differences::Difference;
-use crate::report::{Outcome, Surveyed};
-use crate::resources::Limits;
-use crate::scenarios::{Exploring, explore};
+use crate::run::deliveries::Deliveries;
+use crate::run::exploring::Exploring;
+use crate::run::plan;
 use crate::schedule::{Observer, on_threads};
 use crate::verdict::{Judgement, Status};
+
+/// The results of the generated scenarios of one family and tier.
+#[derive(Clone, Debug)]
+pub(crate) struct GeneratedResult {
+    pub(crate) family: &'static str,
+    pub(crate) tier: Tier,
+    pub(crate) coverage: Coverage,
+    pub(crate) worlds: usize,
+    /// The number of scenarios that were explored completely and passed.
+    pub(crate) kept: usize,
+    pub(crate) states: usize,
+    /// The time for planning and searching.
+    pub(crate) time: Duration,
+    /// For each property, the number of scenarios in which it has to hold.
+    pub(crate) claims: BTreeMap<&'static str, usize>,
+    /// The scenarios that did not pass.
+    pub(crate) failed: Vec<Outcome<'static>>,
+    /// The number of states beyond which a scenario is dropped.
+    pub(crate) most_states: Option<usize>,
+    /// The names of the dropped scenarios. They count nowhere else, except in `time`.
+    pub(crate) dropped: Vec<&'static str>,
+    /// The features that are covered less than when a change was last accepted.
+    pub(crate) losses: Vec<Loss>,
+}
+
+/// A feature whose coverage has dropped, with its numbers of covered combinations before and now.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Loss {
+    pub(crate) feature: String,
+    pub(crate) before: usize,
+    pub(crate) now: usize,
+}
+
+/// The number of losses of one family that a summary lists.
+const MOST_LOSSES: usize = 6;
+
+impl GeneratedResult {
+    /// A survey before its first scenario.
+    pub(crate) fn new(family: &'static str, tier: Tier, most_states: Option<usize>) -> Self {
+        Self {
+            family,
+            tier,
+            coverage: Coverage::default(),
+            worlds: 0,
+            kept: 0,
+            states: 0,
+            time: Duration::ZERO,
+            claims: BTreeMap::new(),
+            failed: Vec::new(),
+            most_states,
+            dropped: Vec::new(),
+            losses: Vec::new(),
+        }
+    }
+
+    pub(crate) fn status(&self) -> Status {
+        let is_tested = self.coverage.never_acting.is_empty() && self.losses.is_empty();
+        crate::outcome::status(&self.failed).max(if is_tested {
+            Status::Fine
+        } else {
+            Status::Differs
+        })
+    }
+
+    /// Describes the lost coverage, if there is any.
+    pub(crate) fn lost(&self) -> Option<String> {
+        let told =
+            |Loss { feature, before, now }: &Loss| format!("{feature} ({now}, from {before})");
+        let mut listed: Vec<_> = self.losses.iter().take(MOST_LOSSES).map(told).collect();
+        let others = self.losses.len() - listed.len();
+        listed.extend((others > 0).then(|| format!("and {others} more")));
+        let (family, combinations) = (self.family, self.combinations());
+        (!listed.is_empty()).then(|| {
+            format!(
+                "The generated scenarios of {family} cover fewer {combinations} with {}.",
+                listed.join(", ")
+            )
+        })
+    }
+
+    /// Names the features that never took effect, if there are any.
+    pub(crate) fn never_acting(&self) -> Option<String> {
+        let features = Some(self.coverage.never_acting.join(", ")).filter(|it| !it.is_empty())?;
+        Some(format!(
+            "These features had no effect in any generated scenario of {}: {features}.",
+            self.family
+        ))
+    }
+
+    pub(crate) const fn combinations(&self) -> &'static str {
+        match self.tier {
+            Tier::Quick => "pairs",
+            Tier::Thorough => "triples",
+        }
+    }
+}
 
 /// The number of scenarios that are explored before the next ones are made.
 const BATCH: usize = 4_096;
@@ -27,27 +126,49 @@ const MOST_THOROUGH_STATES: usize = 200_000;
 /// The number of broken guarantees of one family for which a smaller scenario is sought.
 const SHRUNK: usize = 3;
 
+/// Explores the generated scenarios of the plan, tier by tier.
+pub(crate) fn run(plan: &plan::Plan<'_>) -> Vec<GeneratedResult> {
+    let exploring = Exploring { storage: Storage::PLAIN, ..plan.exploring() };
+    let mut all: Vec<GeneratedResult> = Vec::new();
+    for tier in [Tier::Quick, Tier::Thorough] {
+        if plan.options.tiers.include(tier)
+            && !exploring.is_over(all.iter().flat_map(|it| &it.failed))
+        {
+            all.extend(survey(
+                &plan.edited_first(&plan.generating),
+                tier,
+                plan.options.partition,
+                &exploring,
+            ));
+        }
+    }
+    all
+}
+
 /// Explores the generated scenarios of `families` in `tier`, or those in `partition`. With
 /// `fail_fast`, none is begun after a serious failure.
-pub(crate) fn survey(
+fn survey(
     families: &[&Family],
     tier: Tier,
     partition: Option<Partition>,
     exploring: &Exploring<'_>,
-) -> Vec<Surveyed> {
+) -> Vec<GeneratedResult> {
     let limits = exploring.limits;
     let generated: Vec<_> =
         families.iter().filter_map(|family| Some((family.name, family.generated()?))).collect();
+    let advance = counting("planning", generated.len());
     let plans = on_threads(&generated, limits.of_a_question().threads, |(_, generated)| {
         let begun = Instant::now();
-        (generated.plan(tier), begun.elapsed())
+        let plan = generated.plan(tier);
+        advance();
+        (plan, begun.elapsed())
     });
     let mut surveys = Vec::new();
     for ((family, generated), (plan, planning)) in generated.iter().zip(plans) {
         let most_states = (tier == Tier::Thorough).then_some(MOST_THOROUGH_STATES);
         let mut survey = explore_all((family, tier), &plan, partition, most_states, exploring);
         survey.time += planning;
-        shrink(&mut survey.failed, generated, limits);
+        shrink(&mut survey.failed, generated, exploring);
         let is_over = exploring.is_over(&survey.failed);
         surveys.push(survey);
         if is_over {
@@ -65,8 +186,8 @@ fn explore_all(
     partition: Option<Partition>,
     most_states: Option<usize>,
     exploring: &Exploring<'_>,
-) -> Surveyed {
-    let mut survey = Surveyed::new(family, tier, most_states);
+) -> GeneratedResult {
+    let mut survey = GeneratedResult::new(family, tier, most_states);
     let mut worlds = plan.worlds().filter(|world| partition.is_none_or(|it| it.has(world.name)));
     let mut told = BTreeSet::new();
     while !exploring.is_over(&survey.failed) {
@@ -95,7 +216,7 @@ fn explore_all(
             }
         }
     }
-    Surveyed { coverage: plan.coverage_without(&survey.dropped), ..survey }
+    GeneratedResult { coverage: plan.coverage_without(&survey.dropped), ..survey }
 }
 
 /// Follows the searches of a batch while they run.
@@ -129,7 +250,7 @@ impl Observer for Watch<'_> {
 
 /// For the first few violated guarantees, replaces the scenario with the shortest trace by one with
 /// fewer features.
-fn shrink(failed: &mut [Outcome<'static>], generated: &Generated, limits: &Limits) {
+fn shrink(failed: &mut [Outcome<'static>], generated: &Generated, exploring: &Exploring<'_>) {
     let violations = failed.iter().enumerate().flat_map(|(at, outcome)| {
         let wrong = outcome.judgement.judged.iter().filter(|judged| judged.is_wrong());
         wrong.filter_map(move |judged| {
@@ -140,7 +261,7 @@ fn shrink(failed: &mut [Outcome<'static>], generated: &Generated, limits: &Limit
     for (_, at, property) in violations.collect::<BTreeSet<_>>() {
         if worlds.len() < SHRUNK && properties.insert(property) && worlds.insert(at) {
             while let Some(smaller) =
-                without_a_feature(failed[at].entry, property, generated, limits)
+                without_a_feature(failed[at].entry, property, generated, exploring)
             {
                 failed[at] = smaller;
             }
@@ -153,7 +274,7 @@ fn without_a_feature(
     world: &Entry,
     property: &str,
     generated: &Generated,
-    limits: &Limits,
+    exploring: &Exploring<'_>,
 ) -> Option<Outcome<'static>> {
     let features: Vec<_> = world.name.split_once(SEPARATOR)?.1.split_terminator('+').collect();
     // Settings come last, and are the first to go.
@@ -161,7 +282,10 @@ fn without_a_feature(
         let smaller =
             generated.world(&[&features[..at], &features[at + 1..]].concat().join("+")).ok()?;
         let judged = smaller.property(property).ok()?;
-        let Outcome { judgement, .. } = explore(vec![&smaller], limits, false).pop()?;
+        let Outcome { judgement, .. } =
+            Exploring { fail_fast: false, deliveries: &Deliveries::default(), ..exploring.clone() }
+                .explore(&[&smaller], &mut ())
+                .pop()?;
         judgement.judged[judged]
             .finding
             .is_violation()
@@ -178,8 +302,9 @@ fn kept(world: Entry) -> &'static Entry {
 mod tests {
     use super::*;
     use crate::catalog::{families, family};
-    use crate::deliveries::Deliveries;
     use crate::explore::Storage;
+    use crate::resources::Limits;
+    use crate::run::deliveries::Deliveries;
 
     #[test]
     fn a_dropped_scenario_neither_passes_nor_covers_anything() {
@@ -191,6 +316,7 @@ mod tests {
             let deliveries = Deliveries::default();
             let exploring = Exploring {
                 is_guided: false,
+                ends_early: false,
                 limits: &limits,
                 fail_fast: false,
                 reports_progressively: false,

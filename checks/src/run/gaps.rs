@@ -5,11 +5,11 @@ use std::fmt;
 
 use holdfast_cluster::traffic::Form;
 
-use super::locate::Locate;
+use crate::outcome::locate::Locate;
 
 /// A stage of a run that has to deliver everything that a protocol sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Stage {
+pub(crate) enum Deliverer {
     /// The single-replica check.
     SingleReplica,
     /// The handwritten and the generated scenarios.
@@ -20,7 +20,7 @@ pub(crate) enum Stage {
 #[derive(Clone, Debug)]
 pub(crate) struct Gap {
     pub(crate) family: &'static str,
-    pub(crate) stage: Stage,
+    pub(crate) stage: Deliverer,
     pub(crate) form: Form,
     /// Whether the code was seen to send it, or declares it. Otherwise the field only ever had its
     /// blank value.
@@ -31,8 +31,8 @@ pub(crate) struct Gap {
 impl fmt::Display for Gap {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let stage = match self.stage {
-            Stage::SingleReplica => "single-replica",
-            Stage::Scenarios => "scenarios",
+            Deliverer::SingleReplica => "single-replica",
+            Deliverer::Scenarios => "scenarios",
         };
         write!(f, "{stage}: {}", self.form)
     }
@@ -42,8 +42,8 @@ impl Gap {
     /// What is missing, and where to add it.
     pub(crate) fn explained(&self, locator: &dyn Locate) -> String {
         let stage = match self.stage {
-            Stage::SingleReplica => "The single-replica check",
-            Stage::Scenarios => "The scenarios",
+            Deliverer::SingleReplica => "The single-replica check",
+            Deliverer::Scenarios => "The scenarios",
         };
         let missing = match &self.form {
             Form::Message(kind) => format!("delivered the message `{kind}`"),
@@ -59,18 +59,18 @@ impl Gap {
     fn remedy(&self, locator: &dyn Locate) -> String {
         let at = |place: Option<String>| place.map(|it| format!(", at {it}")).unwrap_or_default();
         match (self.stage, &self.form) {
-            (Stage::Scenarios, _) => {
+            (Deliverer::Scenarios, _) => {
                 let table = locator.path(self.family, "scenarios").map(|it| format!(" to {it}"));
                 format!(
                     "Add a scenario{} whose settings and faults reach it.",
                     table.unwrap_or_default()
                 )
             }
-            (Stage::SingleReplica, Form::Timer(_)) => {
+            (Deliverer::SingleReplica, Form::Timer(_)) => {
                 let cases = at(locator.function(self.family, "single_replica", "cases"));
                 format!("Add a single-replica scenario in which the timer is armed{cases}.")
             }
-            (Stage::SingleReplica, form @ (Form::Message(_) | Form::Field { .. })) => {
+            (Deliverer::SingleReplica, form @ (Form::Message(_) | Form::Field { .. })) => {
                 let places = match form {
                     Form::Field { field, .. } => locator.naming(
                         self.family,

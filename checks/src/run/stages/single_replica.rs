@@ -5,21 +5,73 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;
 
 use holdfast_cluster::{Tier, Verdict};
+use holdfast_family::progress::counting;
 use holdfast_space::explore::Reductions;
 
 use crate::catalog::{Entry, Family};
 use crate::explore::{Exploration, Sought, Supervisor, Trace};
-use crate::fallback::{harm_of, take};
+use crate::outcome::Outcome;
+use crate::outcome::differences::{Difference, Gravity, has_harm};
 use crate::partition::Partition;
-use crate::report::Outcome;
-use crate::report::differences::{Difference, Gravity, has_harm};
-use crate::report::gaps::Stage;
-use crate::report::single_replica::{Isolated, WholeRun};
 use crate::resources::{Limits, Tiers};
-use crate::scenarios::Exploring;
+use crate::run::exploring::Exploring;
+use crate::run::gaps::Deliverer;
+use crate::run::plan::Plan;
+use crate::run::stages::too_large::{harm_of, take};
 use crate::schedule::on_threads;
 use crate::verdict::{Judgement, Statement, Status};
 use crate::walks::{Gait, Place, walk};
+
+/// The results of one family's single-replica check, which stops when a scenario has a serious
+/// failure or ends early.
+#[derive(Clone, Debug)]
+pub(crate) struct SingleReplicaResult {
+    pub(crate) family: &'static str,
+    pub(crate) worlds: usize,
+    /// The scenarios that were explored completely and passed.
+    pub(crate) passed: Vec<&'static str>,
+    pub(crate) states: usize,
+    pub(crate) time: Duration,
+    /// The number of scenarios that were explored.
+    pub(crate) explored: usize,
+    /// The number of steps of random runs through the scenarios that are too large to exhaust.
+    pub(crate) random_steps: usize,
+    /// The scenarios that did not pass, and their relaxed versions if these did not pass either.
+    pub(crate) failed: Vec<Outcome<'static>>,
+    /// The attempt to reproduce the most serious failure in a whole cluster, if it is a violation
+    /// or a panic.
+    pub(crate) whole: Option<WholeRun>,
+}
+
+/// The search for a run of a whole cluster with the same violation.
+#[derive(Clone, Debug)]
+pub(crate) struct WholeRun {
+    /// The name of the single-replica scenario that failed.
+    pub(crate) failed: &'static str,
+    pub(crate) walks: u64,
+    /// The name of the scenario and the trace, if the violation was reproduced.
+    pub(crate) found: Option<(&'static str, Trace)>,
+}
+
+impl SingleReplicaResult {
+    pub(crate) const fn of(family: &'static str, worlds: usize) -> Self {
+        Self {
+            family,
+            worlds,
+            passed: Vec::new(),
+            states: 0,
+            time: Duration::ZERO,
+            explored: 0,
+            random_steps: 0,
+            failed: Vec::new(),
+            whole: None,
+        }
+    }
+
+    pub(crate) fn status(&self) -> Status {
+        crate::outcome::status(&self.failed)
+    }
+}
 
 /// The number of random steps in each scenario that is too large to exhaust: in the quick tier, and
 /// in the thorough one.
@@ -33,19 +85,41 @@ const RUNS: u64 = 6;
 /// How long an exhaustive search then looks for a shorter one.
 const SHORTENING: Duration = Duration::from_secs(3);
 
+/// Checks each family of the plan.
+pub(crate) fn run(plan: &Plan<'_>) -> Vec<SingleReplicaResult> {
+    let (exploring, mut all) = (plan.exploring(), Vec::<SingleReplicaResult>::new());
+    for family in plan.edited_first(&plan.isolating) {
+        let Some(mut result) =
+            explore(family, plan.options.tiers, plan.options.partition, &exploring)
+        else {
+            continue;
+        };
+        if let Some(gravest) = plan.announce(&result.failed) {
+            result.whole = Some(in_a_whole_cluster(family, &gravest, exploring.limits));
+        }
+        let is_over = exploring.is_over(&result.failed);
+        all.push(result);
+        if is_over {
+            break;
+        }
+    }
+    all.sort_by_key(|it| plan.position(it.family));
+    all
+}
+
 /// Runs the single-replica scenarios of `family` in order, until one has a serious failure or ends
 /// early. `None` if `tiers` has none.
-pub(crate) fn explore(
+fn explore(
     family: &Family,
     tiers: Tiers,
     partition: Option<Partition>,
     Exploring { limits, deliveries, .. }: &Exploring<'_>,
-) -> Option<Isolated> {
+) -> Option<SingleReplicaResult> {
     let mut worlds = family.alone();
     worlds.retain(|it| tiers.include(it.tier) && partition.is_none_or(|part| part.has(it.name)));
     let resources = limits.resources(worlds.iter().map(|world| world.tier), false);
     let (supervisor, last) = (Supervisor::new(resources.memory), AtomicUsize::new(usize::MAX));
-    let traffic = deliveries.traffic(family.name, Stage::SingleReplica);
+    let traffic = deliveries.traffic(family.name, Deliverer::SingleReplica);
     let search = |world: &Entry| {
         let holding = (0..world.claims.len()).filter(|it| world.claims[*it].1 == Verdict::Holds);
         let (sought, ticket) =
@@ -59,7 +133,9 @@ pub(crate) fn explore(
         ))
     };
     let numbered: Vec<_> = worlds.iter().enumerate().collect();
+    let advance = counting(family.name, worlds.len());
     let explored = on_threads(&numbered, resources.threads, |(at, world)| {
+        advance();
         (*at < last.load(Relaxed)).then(|| {
             let explored = explore_one(world, search);
             if explored.iter().any(|(world, it)| ends_the_check(world, it)) {
@@ -68,11 +144,13 @@ pub(crate) fn explore(
             explored
         })
     });
-    let mut isolated = Isolated::of(family.name, worlds.len());
+    let mut isolated = SingleReplicaResult::of(family.name, worlds.len());
     // Ignore the scenarios that other threads have explored after the one that ended the stage.
     for explored in explored.into_iter().take(last.into_inner().saturating_add(1)).flatten() {
         isolated.explored += 1;
-        isolated.right += usize::from(explored.iter().all(|(_, it)| it.status() == Status::Fine));
+        if explored.iter().all(|(_, it)| it.status() == Status::Fine) {
+            isolated.passed.push(explored[0].0.name);
+        }
         for (world, judgement) in explored {
             isolated.states += judgement.exploration.states;
             isolated.time += judgement.exploration.time;
@@ -110,7 +188,7 @@ fn try_at_random(
     worlds: &[Entry],
     steps: u64,
     (supervisor, threads): (&Supervisor, usize),
-    isolated: &mut Isolated,
+    isolated: &mut SingleReplicaResult,
 ) {
     let run = |world: &Entry| {
         let ticket = supervisor.watch(Duration::MAX);
@@ -132,12 +210,12 @@ fn try_at_random(
     }
 }
 
-/// Explores `world`. A search ends at its first violation, so if that is only changed behaviour,
+/// Explores `world`. A search ends at its first violation, so if that is only a postcondition,
 /// [`Entry::relaxed`] is explored too.
 fn explore_one(world: &Entry, search: impl Fn(&Entry) -> Judgement) -> Vec<(Entry, Judgement)> {
     let judgement = search(world);
     let gravity = Difference::gravest(world, &judgement).map(|it| it.gravity);
-    let relaxed = (gravity == Some(Gravity::Behaviour)).then(|| world.relaxed()).flatten();
+    let relaxed = (gravity == Some(Gravity::Check)).then(|| world.relaxed()).flatten();
     let relaxed = relaxed.map(|relaxed| {
         let judgement = search(&relaxed);
         (relaxed, judgement)
@@ -147,11 +225,7 @@ fn explore_one(world: &Entry, search: impl Fn(&Entry) -> Judgement) -> Vec<(Entr
 
 /// Looks for a short run of a whole cluster in which the property of `difference` fails, or in
 /// which a handler panics.
-pub(crate) fn in_a_whole_cluster(
-    family: &Family,
-    difference: &Difference<'_>,
-    limits: &Limits,
-) -> WholeRun {
+fn in_a_whole_cluster(family: &Family, difference: &Difference<'_>, limits: &Limits) -> WholeRun {
     // To find a panic, search for any property.
     let property =
         difference.judged.map_or(difference.entry.claims[0].0.name, |it| it.statement.name);

@@ -14,24 +14,27 @@ use crate::verdict::{Finding, Judged, Judgement, words};
 pub(crate) enum Gravity {
     /// A handler or a property panicked.
     Panic,
+    /// Stateright's checker has found another verdict than our search.
+    Disagreement,
     /// A guarantee is broken: data is lost, comes back or counts twice, a read is stale, or the
     /// cluster never recovers.
     Guarantee,
     /// A step is not one that the theorem allows, or a theorem is refuted.
     Proof,
-    /// A restatement of a rule disagrees with the code.
-    Behaviour,
+    /// A postcondition or an internal invariant is violated.
+    Check,
     /// A message, a timer, a field value or a feature was never exercised.
     Unexercised,
     /// A witness or a known counterexample is gone.
     Gone,
+    /// A test vector or a recorded count has changed.
+    Behaviour,
     /// A known counterexample has another length.
     Length,
 }
 
 impl Gravity {
-    /// Whether this is *harm*: a panic, a broken guarantee or a broken proof. Only harm ends a run
-    /// early.
+    /// Whether this is *harm*: a panic, a broken guarantee or a broken proof.
     pub(crate) fn is_harm(self) -> bool {
         self <= Self::Proof
     }
@@ -39,7 +42,7 @@ impl Gravity {
     /// Whether a difference of this gravity is a violation that no row claims, so that its trace is
     /// of interest.
     pub(crate) fn is_violation(self) -> bool {
-        self <= Self::Behaviour
+        self <= Self::Check
     }
 
     /// The heading in reports, which is a sentence without a full stop.
@@ -48,6 +51,8 @@ impl Gravity {
             Self::Panic => "A handler panics",
             Self::Guarantee => "A guarantee to clients is broken",
             Self::Proof => "The proof no longer covers the code",
+            Self::Disagreement => "Stateright disagrees with the search",
+            Self::Check => "A check is violated",
             Self::Behaviour => "Behaviour changed",
             Self::Unexercised => "New behaviour was never exercised",
             Self::Gone => "Something can no longer happen",
@@ -61,7 +66,8 @@ impl Gravity {
             Self::Panic => "panic",
             Self::Guarantee => "guarantee",
             Self::Proof => "proof",
-            Self::Behaviour => "behaviour",
+            Self::Disagreement => "disagreement",
+            Self::Check | Self::Behaviour => "behaviour",
             Self::Unexercised => "unexercised",
             Self::Gone => "gone",
             Self::Length => "length",
@@ -74,7 +80,7 @@ impl From<Concern> for Gravity {
         match concern {
             Concern::Guarantee => Self::Guarantee,
             Concern::Proof => Self::Proof,
-            Concern::Behaviour => Self::Behaviour,
+            Concern::Behaviour => Self::Check,
         }
     }
 }
@@ -128,6 +134,14 @@ impl<'a> Difference<'a> {
     pub(crate) fn diagnosis(&self) -> Diagnosis {
         let trace = self.trace.filter(|_| self.gravity.is_violation());
         trace.map(|it| self.entry.cluster.diagnosis(self.property, &it.path)).unwrap_or_default()
+    }
+
+    /// The property, unless this is a panic. A property of steps is followed by its failed condition.
+    pub(crate) fn check(&self) -> Option<String> {
+        let name = self.judged?.statement.name;
+        let violation = self.trace.and_then(|it| it.violation.as_ref());
+        let condition = violation.and_then(|it| it.what.strip_prefix("Wrong step: "));
+        Some(condition.map_or_else(|| name.to_owned(), |it| format!("{name} ({it})")))
     }
 
     /// What was found, and what was claimed.
@@ -190,4 +204,9 @@ pub(crate) fn differences<'a>(
 /// proof.
 pub(crate) fn has_harm(entry: &Entry, judgement: &Judgement) -> bool {
     Difference::gravest(entry, judgement).is_some_and(|it| it.gravity.is_harm())
+}
+
+/// Whether the results of a scenario show a panic, or violate any check that is claimed to hold.
+pub(crate) fn has_violation(entry: &Entry, judgement: &Judgement) -> bool {
+    Difference::gravest(entry, judgement).is_some_and(|it| it.gravity.is_violation())
 }

@@ -11,26 +11,28 @@ use std::collections::{BTreeMap, BTreeSet};
 use holdfast_cluster::traffic::{Form, Forms, Traffic};
 
 use crate::catalog::Family;
-use crate::report::gaps::{Gap, Stage};
+use crate::run::gaps::{Deliverer, Gap};
 
 /// The traffic of each family in each stage.
 #[derive(Debug, Default)]
-pub(crate) struct Deliveries(BTreeMap<(&'static str, Stage), Traffic>);
+pub(crate) struct Deliveries(BTreeMap<(&'static str, Deliverer), Traffic>);
 
 impl Deliveries {
     /// Records the traffic of these `families`, and of no others.
     pub(crate) fn of(families: &[&Family]) -> Self {
-        let stages = |it: &&Family| [(it.name, Stage::SingleReplica), (it.name, Stage::Scenarios)];
+        let stages =
+            |it: &&Family| [(it.name, Deliverer::SingleReplica), (it.name, Deliverer::Scenarios)];
         Self(families.iter().flat_map(stages).map(|key| (key, Traffic::default())).collect())
     }
 
-    pub(crate) fn traffic(&self, family: &'static str, stage: Stage) -> Option<&Traffic> {
+    pub(crate) fn traffic(&self, family: &'static str, stage: Deliverer) -> Option<&Traffic> {
         self.0.get(&(family, stage))
     }
 
     /// The gaps in the `complete` stages of `family`, except those that it lists with a reason.
-    pub(crate) fn gaps(&self, family: &Family, complete: &[Stage]) -> Vec<Gap> {
-        let all = [Stage::SingleReplica, Stage::Scenarios].map(|it| self.traffic(family.name, it));
+    pub(crate) fn gaps(&self, family: &Family, complete: &[Deliverer]) -> Vec<Gap> {
+        let all = [Deliverer::SingleReplica, Deliverer::Scenarios]
+            .map(|it| self.traffic(family.name, it));
         let produced: Forms = all.into_iter().flatten().flat_map(Traffic::produced).collect();
         let mut gaps = Vec::new();
         for &stage in complete {

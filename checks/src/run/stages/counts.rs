@@ -13,13 +13,13 @@ use std::fs;
 use holdfast_cluster::{Kind, Tier};
 use holdfast_family::generated::SEPARATOR;
 
-use super::Sources;
 use crate::catalog::Entry;
+use crate::change::Sources;
 use crate::error::Failure;
 use crate::explore::{Exploration, Ticket};
 use crate::files;
-use crate::report::generated::Loss;
-use crate::report::{Outcome, Surveyed};
+use crate::outcome::Outcome;
+use crate::run::stages::generated::{GeneratedResult, Loss};
 use crate::units::thousands;
 use crate::verdict::{Judgement, Status};
 
@@ -41,7 +41,7 @@ const MOST_LISTED: usize = 3;
 type Numbers = BTreeMap<String, usize>;
 
 /// The recorded and the current state counts, by scenario.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Counts {
     recorded: BTreeMap<String, Count>,
     /// By family and tier, such as `leaderless:pairs`: the covered combinations, and those with
@@ -53,7 +53,7 @@ pub(crate) struct Counts {
     visited: BTreeMap<&'static str, usize>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Count {
     states: usize,
     deliveries: Numbers,
@@ -87,7 +87,7 @@ impl Counts {
 
     /// The features that `survey` covers in fewer combinations than recorded, the greatest loss
     /// first.
-    pub(crate) fn losses(&self, survey: &Surveyed) -> Vec<Loss> {
+    pub(crate) fn losses(&self, survey: &GeneratedResult) -> Vec<Loss> {
         let recorded = self.plans.get(&plan_name(survey)).into_iter().flat_map(|(_, of)| of);
         let losses = recorded.map(|(feature, before)| {
             let now = survey.coverage.covered_with.get(&**feature).copied().unwrap_or_default();
@@ -100,7 +100,7 @@ impl Counts {
 
     /// Records the coverage of `surveys` as the baseline for later runs. Returns the number of
     /// plans that differ.
-    fn accept_plans(&mut self, surveys: &mut [Surveyed]) -> usize {
+    fn accept_plans(&mut self, surveys: &mut [GeneratedResult]) -> usize {
         let mut changed = 0;
         for survey in surveys {
             let each = survey.coverage.covered_with.iter().map(|(it, n)| ((*it).to_owned(), *n));
@@ -113,7 +113,7 @@ impl Counts {
 
     /// Notes how many states a search and each of its replicas had. Of two searches, the larger one
     /// counts.
-    pub(super) fn observe(&mut self, entry: &Entry, ticket: &Ticket) {
+    pub(crate) fn observe(&mut self, entry: &Entry, ticket: &Ticket) {
         let visited = self.visited.entry(entry.name).or_default();
         *visited = ticket.states().max(*visited);
         for (title, states) in ticket.replica_states() {
@@ -138,12 +138,12 @@ impl Counts {
 
     /// The expected number of states. A new quick scenario counts as 0, so that its author gets the
     /// result first.
-    pub(super) fn expected(&self, entry: &Entry) -> usize {
+    pub(crate) fn expected(&self, entry: &Entry) -> usize {
         let unknown = if entry.tier == Tier::Quick { 0 } else { usize::MAX };
         self.recorded.get(entry.name).map_or(unknown, |count| count.states)
     }
 
-    pub(super) fn has_exploded(&self, entry: &Entry, states: usize) -> bool {
+    pub(crate) fn has_exploded(&self, entry: &Entry, states: usize) -> bool {
         self.recorded
             .get(entry.name)
             .is_some_and(|count| states > FEW.max(count.states.saturating_mul(FACTOR)))
@@ -151,7 +151,7 @@ impl Counts {
 
     /// If the search has exploded, describes the growth and names the replica and the kind of
     /// message that have grown most.
-    pub(super) fn explosion(&self, entry: &Entry, judgement: &Judgement) -> Option<String> {
+    pub(crate) fn explosion(&self, entry: &Entry, judgement: &Judgement) -> Option<String> {
         let (before, now) = (self.recorded.get(entry.name)?, self.count(entry, judgement));
         let replica = most_multiplied(&before.replicas, &now.replicas)
             .filter(|_| !before.replicas.is_empty())
@@ -189,7 +189,7 @@ impl Counts {
         mut self,
         sources: &Sources,
         outcomes: &[Outcome<'_>],
-        surveys: &mut [Surveyed],
+        surveys: &mut [GeneratedResult],
         all: Option<&[&Entry]>,
     ) -> Result<Option<String>, Failure> {
         let known = self.recorded.len();
@@ -236,7 +236,7 @@ impl Counts {
     }
 }
 
-fn plan_name(survey: &Surveyed) -> String {
+fn plan_name(survey: &GeneratedResult) -> String {
     format!("{}{SEPARATOR}{}", survey.family, survey.combinations())
 }
 

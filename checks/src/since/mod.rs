@@ -1,6 +1,8 @@
 //! Implements `--since`: gets the results of another commit, and compares the current results with
 //! them. Both sets of results are in the JSON format of `check run`.
 
+mod weakened;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -9,12 +11,13 @@ use std::{env, fs};
 use holdfast_family::generated::SEPARATOR;
 use serde_json::Value;
 
-use super::Sources;
 use crate::catalog::is_own;
+use crate::change::Sources;
 use crate::error::Failure;
 use crate::files::{self, failed};
 use crate::report::{cell, columns, markdown_table};
 use crate::units::thousands;
+pub(crate) use weakened::weakened;
 
 /// The number of rows of a table.
 const MOST_ROWS: usize = 20;

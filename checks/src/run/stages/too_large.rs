@@ -4,6 +4,7 @@
 
 use std::iter::successors;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_cluster::Verdict;
@@ -15,11 +16,31 @@ use crate::explore::{
     Cause, End, Guided, Reductions, Shrunk, Sought, Strategy, Supervisor, Ticket, Trace, Walked,
     interrupt, silently,
 };
-use crate::report::Outcome;
-use crate::report::fallback::{Fallback, Smaller};
+use crate::outcome::Outcome;
 use crate::resources::Limits;
 use crate::schedule::on_threads;
 use crate::verdict::{Finding, Judged, Judgement, Status};
+
+/// What was done instead of finishing a scenario.
+#[derive(Clone, Debug)]
+pub(crate) struct Fallback<'a> {
+    pub(crate) entry: &'a Entry,
+    /// The number of states that its search had visited.
+    pub(crate) states: usize,
+    /// The largest reduced version of the scenario that was explored completely.
+    pub(crate) smaller: Option<Arc<Smaller>>,
+    /// The number of random walks at the full bounds.
+    pub(crate) walks: u64,
+    /// Whether any of these searches has found a violation or a panic.
+    pub(crate) has_failed: bool,
+}
+
+/// A scenario with fewer faults or requests, and its results.
+#[derive(Debug)]
+pub(crate) struct Smaller {
+    pub(crate) bounds: Shrunk,
+    pub(crate) judgement: Judgement,
+}
 
 /// The time limit of each smaller version, and of the walks.
 const TIME: Duration = Duration::from_secs(1);
@@ -67,7 +88,7 @@ pub(crate) fn cover<'o, 'a: 'o>(
             }
         }
         let has_failed = outcome.judgement.status() > Status::Truncated;
-        Some(Fallback { entry, states, smaller, walks, has_failed })
+        Some(Fallback { entry, states, smaller: smaller.map(Arc::new), walks, has_failed })
     });
     each.collect()
 }

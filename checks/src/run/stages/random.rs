@@ -1,21 +1,60 @@
 //! Takes the random runs of a protocol, and shrinks those that fail. They look for the bugs that no
 //! scenario has foreseen.
 
-use std::collections::BTreeMap;
-use std::time::Instant;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
 
+use holdfast_cluster::Kind;
 use holdfast_family::generated::random::{Options, RunFailure};
 use holdfast_family::generated::{SEED, SEPARATOR};
+use holdfast_family::progress::{announce, counting};
 use holdfast_family::runs::RandomRuns;
 
 use crate::catalog::Family;
 use crate::explore::{End, Exploration, interrupt};
-use crate::fallback::take;
+use crate::outcome::Outcome;
+use crate::outcome::differences::Difference;
 use crate::partition::Partition;
-use crate::report::Outcome;
-use crate::report::differences::Difference;
-use crate::report::random::Tried;
+use crate::run::plan::Plan;
+use crate::run::stages::too_large::take;
 use crate::schedule::on_threads;
+use crate::verdict::Status;
+
+/// The random runs of one protocol.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RandomResult {
+    pub(crate) family: &'static str,
+    /// Whether the runs extend the scenarios of a user's protocol, and are not generated.
+    pub(crate) is_extended: bool,
+    pub(crate) runs: usize,
+    pub(crate) steps: usize,
+    pub(crate) kinds: BTreeSet<Kind>,
+    /// The number of requests that succeeded.
+    pub(crate) answers: usize,
+    /// The number of runs that neither failed nor passed, because the reference could not decide a
+    /// history.
+    pub(crate) undecided: usize,
+    pub(crate) time: Duration,
+    /// The seeds of all failed runs, by their most serious violation.
+    pub(crate) failed_seeds: BTreeMap<&'static str, Vec<u64>>,
+    /// Shrunk counterexamples for some of the failed runs.
+    pub(crate) failed: Vec<Outcome<'static>>,
+}
+
+impl RandomResult {
+    pub(crate) fn status(&self) -> Status {
+        // A run that is not deterministic may fail without leaving a counterexample.
+        crate::outcome::status(&self.failed).max(if self.failures() > 0 {
+            Status::Differs
+        } else {
+            Status::Fine
+        })
+    }
+
+    pub(crate) fn failures(&self) -> usize {
+        self.failed_seeds.values().map(Vec::len).sum()
+    }
+}
 
 /// The number of runs in a batch. A user's protocol gets no further batch after a failure.
 const BATCH: usize = 2;
@@ -31,25 +70,40 @@ pub(crate) struct Runs<'a> {
     source: &'a RandomRuns,
     options: Options<'a>,
     threads: usize,
-    tried: Tried,
+    tried: RandomResult,
     /// The failures, each with the seed of its run.
     failures: Vec<(RunFailure, u64)>,
 }
 
+/// Takes the runs of the families that are checked as a whole, or `only` those of one.
+pub(crate) fn run(plan: &Plan<'_>, only: Option<&str>) -> Vec<RandomResult> {
+    let mut all: Vec<RandomResult> = Vec::new();
+    for family in plan.edited_first(&plan.whole()) {
+        if only.is_none_or(|it| it == family.name)
+            && !plan.exploring().is_over(all.iter().flat_map(|it| &it.failed))
+        {
+            let result = of_family(family, plan.options.partition, plan.threads());
+            all.extend(result.inspect(|it| _ = plan.announce(&it.failed)));
+        }
+    }
+    all.sort_by_key(|it| plan.position(it.family));
+    all
+}
+
 /// Takes the random runs of `check`. The seeds are fixed, so every machine gets the same result.
 /// `None` if there is nothing to check.
-pub(crate) fn stage(
+pub(crate) fn of_family(
     family: &Family,
     partition: Option<Partition>,
     threads: usize,
-) -> Option<Tried> {
+) -> Option<RandomResult> {
     let source = RandomRuns::of(family)?;
     let mut runs = Runs::of((family, &source), Options::USUAL, threads);
     let is_own = |seed: &u64| {
         partition.is_none_or(|it| it.has(&format!("{}{SEPARATOR}{SEED}{seed}", family.name)))
     };
     let seeds = Vec::from_iter((0..source.usual_count()).filter(is_own));
-    for batch in seeds.chunks(if runs.is_extended() { BATCH } else { usize::MAX }) {
+    for batch in seeds.chunks(if runs.tried.is_extended { BATCH } else { usize::MAX }) {
         if !runs.is_over() {
             runs.take(batch);
         }
@@ -63,24 +117,23 @@ impl<'a> Runs<'a> {
         options: Options<'a>,
         threads: usize,
     ) -> Self {
-        let tried = Tried { family: family.name, ..Tried::default() };
+        let is_extended = matches!(source, RandomRuns::Extended(_));
+        let tried = RandomResult { family: family.name, is_extended, ..RandomResult::default() };
         Self { source, options, threads, tried, failures: Vec::new() }
-    }
-
-    const fn is_extended(&self) -> bool {
-        matches!(self.source, RandomRuns::Extended(_))
     }
 
     /// Whether a run of a user's protocol has failed. Such runs are slow, so the user should not
     /// wait for more.
     pub(crate) const fn is_over(&self) -> bool {
-        self.is_extended() && !self.failures.is_empty()
+        self.tried.is_extended && !self.failures.is_empty()
     }
 
     /// Takes the runs of these seeds, unless Ctrl-C is pressed.
     pub(crate) fn take(&mut self, seeds: &[u64]) {
         let begun = Instant::now();
+        let advance = counting(self.tried.family, seeds.len());
         let run = |seed: &u64| {
+            advance();
             (!interrupt::is_raised()).then(|| (*seed, self.source.run(*seed, self.options)))
         };
         for (seed, run) in on_threads(seeds, self.threads, run).into_iter().flatten() {
@@ -95,7 +148,7 @@ impl<'a> Runs<'a> {
     }
 
     /// Shrinks the most serious failures.
-    pub(crate) fn finish(mut self) -> Tried {
+    pub(crate) fn finish(mut self) -> RandomResult {
         self.failures.sort();
         let mut seeds: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (failure, seed) in &self.failures {
@@ -103,7 +156,7 @@ impl<'a> Runs<'a> {
         }
         if self.is_over() {
             self.failures.truncate(1);
-            anstream::eprintln!("{}", self.failures[0].0.news());
+            announce(&self.failures[0].0.news());
         }
         let shortest = |alike: &[(RunFailure, u64)]| {
             let shrink = |(_, seed): &(_, u64)| counterexample(self.source, *seed, self.options);
@@ -115,7 +168,7 @@ impl<'a> Runs<'a> {
         };
         let by_property = self.failures.chunk_by(|one, next| one.0.property == next.0.property);
         let failed = by_property.take(REPORTED).filter_map(shortest).collect();
-        Tried { failed, failed_seeds: seeds, ..self.tried }
+        RandomResult { failed, failed_seeds: seeds, ..self.tried }
     }
 }
 

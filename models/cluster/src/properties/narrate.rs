@@ -33,7 +33,7 @@ pub trait Narrate: Protocol {
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[];
     /// The properties that only restate how the protocol works, such as an invariant about the
     /// representation of a replica. A correct change may violate them, so `check` reports their
-    /// violation as changed behaviour. Every property that is not listed counts as a guarantee to
+    /// violation as less serious. Every property that is not listed counts as a guarantee to
     /// clients.
     const RESTATEMENTS: &'static [Property<Self>] = &[];
 

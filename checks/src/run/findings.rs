@@ -1,32 +1,42 @@
-//! Collects all results of one `check run`. The exit code and the headline are computed here, so
-//! that all output formats agree on them.
+//! The results of all stages. The exit code, the headline and what `--accept` may write follow from
+//! them alone, so that all formats agree.
 
-use super::differences::{Difference, Gravity, differences};
-use super::fallback::Fallback;
+use std::collections::BTreeMap;
+
 use super::gaps::Gap;
-use super::locate::Locate;
-use super::random::Tried;
-use super::single_replica::Isolated;
-use super::theorems::Attempt;
-use super::vanished::Vanished;
-use super::vectors::BehaviourDiff;
-use super::{Outcome, Surveyed, status};
-use crate::catalog::is_own;
+use super::plan::Plan;
+use super::stages::counts::Counts;
+use super::stages::generated::GeneratedResult;
+use super::stages::random::RandomResult;
+use super::stages::scenarios::Part;
+use super::stages::single_replica::SingleReplicaResult;
+use super::stages::stateright::StaterightResult;
+use super::stages::theorems::{self, TheoremResult};
+use super::stages::too_large::Fallback;
+use super::stages::vanished::Vanished;
+use super::stages::vectors::BehaviourDiff;
+use super::{STAGES, Stage};
 use crate::designs::Designs;
+use crate::outcome::differences::{Difference, Gravity, differences};
+use crate::outcome::locate::Locate;
+use crate::outcome::{Outcome, status};
 use crate::partition::Partition;
-use crate::units::thousands;
 use crate::verdict::Status;
 
-const HARM: &str = "a guarantee or a proof is broken, or a handler panics";
+const HARM: &str = "a check is violated, or a handler panics";
 
 /// The results of a run.
-#[derive(Debug, Default)]
-pub(crate) struct Results<'a> {
+#[derive(Clone, Default)]
+pub(crate) struct Findings<'a> {
     pub(crate) vectors: Vec<BehaviourDiff>,
     pub(crate) scenarios: Vec<Outcome<'a>>,
-    pub(crate) isolated: Vec<Isolated>,
-    pub(crate) random: Vec<Tried>,
-    pub(crate) surveys: Vec<Surveyed>,
+    /// The stage of each handwritten scenario, by its name.
+    pub(crate) parts: BTreeMap<&'static str, Part>,
+    /// The recorded numbers of states, and those that this run has seen.
+    pub(crate) counts: Counts,
+    pub(crate) single_replica: Vec<SingleReplicaResult>,
+    pub(crate) random: Vec<RandomResult>,
+    pub(crate) generated: Vec<GeneratedResult>,
     /// The scenarios that were explored again without dropping obsolete messages, and that did not
     /// pass then.
     pub(crate) relaxed: Vec<Outcome<'a>>,
@@ -34,24 +44,31 @@ pub(crate) struct Results<'a> {
     pub(crate) fallbacks: Vec<Fallback<'a>>,
     /// The known counterexamples that have disappeared, with what larger bounds show.
     pub(crate) vanished: Vec<Vanished>,
-    pub(crate) theorems: Vec<Attempt>,
-    /// The theorems of a user's protocol that have no refinement mapping.
-    pub(crate) untied: Vec<&'static str>,
+    pub(crate) theorems: Vec<TheoremResult>,
+    pub(crate) stateright: Vec<StaterightResult>,
     pub(crate) gaps: Vec<Gap>,
     /// The entries of `NEVER_DELIVERED` of the families in the run, each after the name of its
     /// family.
     pub(crate) excused: Vec<String>,
-    /// Whether `--fail-fast` or Ctrl-C has ended the run, so that scenarios may be missing here.
+    /// Whether `--fail-fast` or Ctrl-C has ended the run.
     pub(crate) has_stopped: bool,
-    /// Whether Ctrl-C has ended the run before some stage began.
-    pub(crate) is_cut_short: bool,
+    /// Whether Ctrl-C has ended the run.
+    pub(crate) is_interrupted: bool,
     /// A sentence for each scenario with many more states than before.
     pub(crate) explosions: Vec<String>,
     /// The part of the run that was explored, unless all of it was.
     pub(crate) partition: Option<Partition>,
 }
 
-impl<'a> Results<'a> {
+impl<'a> Findings<'a> {
+    pub(super) fn before(plan: &Plan<'_>) -> Self {
+        Self {
+            theorems: theorems::relied_on(plan),
+            partition: plan.options.partition,
+            ..Self::default()
+        }
+    }
+
     /// The results of these scenarios alone.
     pub(crate) fn of(scenarios: &[Outcome<'a>]) -> Self {
         Self { scenarios: scenarios.to_vec(), ..Self::default() }
@@ -60,25 +77,45 @@ impl<'a> Results<'a> {
     /// The handwritten scenarios, followed by the single-replica, random, generated and relaxed
     /// ones that did not pass.
     pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome<'a>> {
-        let isolated = self.isolated.iter().flat_map(|it| &it.failed);
-        let generated = self.surveys.iter().flat_map(|it| &it.failed);
+        let isolated = self.single_replica.iter().flat_map(|it| &it.failed);
+        let generated = self.generated.iter().flat_map(|it| &it.failed);
         let random = self.random.iter().flat_map(|it| &it.failed);
         self.scenarios.iter().chain(isolated).chain(random).chain(generated).chain(&self.relaxed)
     }
 
-    /// The worst status of all results.
+    /// The handwritten scenarios of one stage.
+    pub(crate) fn part(&self, part: Part) -> impl Iterator<Item = &Outcome<'a>> {
+        self.scenarios
+            .iter()
+            .filter(move |it| *self.parts.get(it.entry.name).unwrap_or(&Part::Cheap) == part)
+    }
+
+    /// The worst status of a `stage`, unless it has no results.
+    pub(crate) fn status_of(&self, stage: Stage) -> Option<Status> {
+        let of_part = |part| self.part(part).map(|it| it.judgement.status()).max();
+        match stage {
+            Stage::Vectors => self.vectors.iter().map(BehaviourDiff::status).max(),
+            Stage::Table => of_part(Part::Table),
+            Stage::SingleReplica => {
+                self.single_replica.iter().map(SingleReplicaResult::status).max()
+            }
+            Stage::RandomRuns => self.random.iter().map(RandomResult::status).max(),
+            Stage::CheapScenarios => of_part(Part::Cheap),
+            Stage::Theorems => self.theorems.iter().map(TheoremResult::status).max(),
+            Stage::SlowScenarios => of_part(Part::Slow),
+            Stage::Generated => self.generated.iter().map(GeneratedResult::status).max(),
+            Stage::FollowUp => {
+                let relaxed = self.relaxed.first().map(|_| status(&self.relaxed));
+                relaxed.max(self.gaps.first().map(|_| Status::Differs))
+            }
+            Stage::Stateright => self.stateright.iter().map(StaterightResult::status).max(),
+        }
+    }
+
+    /// The worst status of all stages, which gives the exit code.
     pub(crate) fn status(&self) -> Status {
-        let statuses = [
-            status(&self.scenarios),
-            status(&self.relaxed),
-            if self.gaps.is_empty() { Status::Fine } else { Status::Differs },
-            if self.is_cut_short { Status::Truncated } else { Status::Fine },
-        ];
-        let statuses = statuses.into_iter().chain(self.isolated.iter().map(Isolated::status));
-        let statuses = statuses.chain(self.random.iter().map(Tried::status));
-        let statuses = statuses.chain(self.surveys.iter().map(Surveyed::status));
-        let statuses = statuses.chain(self.vectors.iter().map(BehaviourDiff::status));
-        statuses.chain(self.theorems.iter().map(Attempt::status)).max().unwrap_or(Status::Fine)
+        let least = if self.is_interrupted { Status::Truncated } else { Status::Fine };
+        STAGES.iter().filter_map(|(stage, _)| self.status_of(*stage)).fold(least, Status::max)
     }
 
     /// The differences of all scenarios: the most serious first, and of these the one with the
@@ -89,7 +126,7 @@ impl<'a> Results<'a> {
 
     /// The table of designs, if the run has all its cells. After any failure, the theorems may say
     /// nothing about the code.
-    pub(super) fn designs(&self) -> Option<Designs> {
+    pub(crate) fn designs(&self) -> Option<Designs> {
         let designs =
             Designs::of(&Vec::from_iter(self.scenarios.iter().map(|it| it.entry)), &|theorem| {
                 self.theorems
@@ -99,14 +136,14 @@ impl<'a> Results<'a> {
         designs.filter(|_| self.status() == Status::Fine)
     }
 
-    pub(crate) fn refuted(&self) -> impl Iterator<Item = &Attempt> {
+    pub(crate) fn refuted(&self) -> impl Iterator<Item = &TheoremResult> {
         self.theorems.iter().filter(|it| it.status() == Status::Differs)
     }
 
     /// Sentences about what was never exercised, and where to add it.
     pub(crate) fn unexercised(&self, locator: &dyn Locate) -> Vec<String> {
         let gaps = self.gaps.iter().map(|gap| gap.explained(locator));
-        gaps.chain(self.surveys.iter().filter_map(Surveyed::never_acting)).collect()
+        gaps.chain(self.generated.iter().filter_map(GeneratedResult::never_acting)).collect()
     }
 
     /// The behaviour diffs that are not accepted, as sentences.
@@ -123,17 +160,37 @@ impl<'a> Results<'a> {
         self.gravities(&self.differences()).iter().any(|it| it.is_harm())
     }
 
+    /// Whether any check is violated, or a handler panics.
+    pub(crate) fn has_violation(&self) -> bool {
+        self.gravities(&self.differences()).iter().any(|it| it.is_violation())
+    }
+
+    /// The family with the most serious violation, if that is not known to harm clients.
+    pub(super) fn suspected_family(&self) -> Option<&'static str> {
+        let gravest = *self.differences().first()?;
+        matches!(gravest.gravity, Gravity::Proof | Gravity::Check).then_some(gravest.entry.family)
+    }
+
+    pub(crate) fn disagreements(&self) -> impl Iterator<Item = String> {
+        self.stateright.iter().flat_map(|it| &it.disagreements).cloned()
+    }
+
+    /// The theorems of a user's protocol that have no refinement mapping, as a sentence.
+    pub(crate) fn untied(&self) -> Option<String> {
+        theorems::not_tied(self.theorems.iter().filter(|it| it.is_untied).map(|it| it.theorem.name))
+    }
+
     /// Why `--accept` must write nothing at all, if it must. Naming a scenario declares that its
     /// own violations are intended.
     pub(crate) fn why_nothing_is_acceptable(&self, named: &[String]) -> Option<&'static str> {
         let is_named = |scenario: &str| named.iter().any(|it| it == scenario);
         let mut differences = self.differences();
         differences.retain(|it| it.gravity == Gravity::Panic || !is_named(it.entry.name));
-        if self.gravities(&differences).iter().any(|it| it.is_harm()) {
+        if self.gravities(&differences).iter().any(|it| it.is_violation()) {
             Some(HARM)
         } else if self.vanished.iter().any(|it| it.is_only_hidden() && is_named(it.scenario)) {
             Some("the scenario may only hide the counterexample that has disappeared")
-        } else if self.has_stopped && !named.is_empty() && !self.has_harm() {
+        } else if self.has_stopped && !named.is_empty() && !self.has_violation() {
             Some("the run was interrupted")
         } else {
             None
@@ -142,10 +199,8 @@ impl<'a> Results<'a> {
 
     /// Why `--accept` must leave the test vectors as they are, if it must.
     pub(crate) fn why_behaviour_is_unacceptable(&self) -> Option<&'static str> {
-        if self.has_harm() {
+        if self.has_violation() {
             Some(HARM)
-        } else if self.differences().iter().any(|it| it.gravity.is_violation()) {
-            Some("a hand-written check still disagrees with the code")
         } else if self.scenarios.is_empty() || !self.is_complete() {
             Some(
                 "the run has not decided all quick scenarios and theorems, so a guarantee may be broken",
@@ -165,10 +220,11 @@ impl<'a> Results<'a> {
                 it.reasons(locator).join(" ")
             )
         });
-        open.chain(self.changed_behaviour())
+        open.chain(self.disagreements())
+            .chain(self.changed_behaviour())
             .chain(self.unexercised(locator))
             .chain(self.vanished.iter().map(Vanished::to_string))
-            .chain(self.surveys.iter().filter_map(Surveyed::lost))
+            .chain(self.generated.iter().filter_map(GeneratedResult::lost))
             .collect()
     }
 
@@ -177,7 +233,17 @@ impl<'a> Results<'a> {
         let mut all: Vec<_> = differences.iter().map(|it| it.gravity).collect();
         all.extend(self.refuted().map(|_| Gravity::Proof));
         all.extend(self.unexercised(&()).iter().map(|_| Gravity::Unexercised));
-        all.extend(self.surveys.iter().filter_map(Surveyed::lost).map(|_| Gravity::Gone));
+        all.extend(
+            self.generated.iter().filter_map(GeneratedResult::lost).map(|_| Gravity::Behaviour),
+        );
+        all.extend(self.disagreements().map(|_| Gravity::Disagreement));
+        // A run that is not deterministic may fail without leaving a counterexample.
+        all.extend(
+            self.random
+                .iter()
+                .filter(|it| it.failures() > 0 && it.failed.is_empty())
+                .map(|_| Gravity::Check),
+        );
         all.extend(self.vectors.iter().filter_map(BehaviourDiff::gravity));
         all.sort();
         all.dedup();
@@ -199,33 +265,31 @@ impl<'a> Results<'a> {
 
     /// The first line of a report, unless everything is as claimed.
     pub(crate) fn headline(&self) -> Option<String> {
-        let Some(&gravity) = self.gravities(&self.differences()).first() else {
+        let differences = self.differences();
+        let Some(&gravity) = self.gravities(&differences).first() else {
+            let failed = STAGES.iter().find(|(it, _)| self.status_of(*it) >= Some(Status::Differs));
             let open =
                 "Not decided: a search or a proof ended early. Nothing was found broken so far.";
-            return (self.status() != Status::Fine).then(|| open.to_owned());
+            let failed = failed.map(|(_, name)| format!("✗ A stage has failed: {name}."));
+            return failed.or((self.status() != Status::Fine).then(|| open.to_owned()));
         };
-        let changed = "Behaviour changed, and no guarantee was found broken.";
-        let mut headline = match gravity {
-            Gravity::Panic | Gravity::Guarantee => {
-                return Some(format!("✗ {}.", gravity.heading()));
-            }
-            Gravity::Proof | Gravity::Unexercised => format!("✗ {}.", gravity.heading()),
-            Gravity::Behaviour => changed.to_owned(),
-            Gravity::Gone | Gravity::Length => format!("{changed} {}.", gravity.heading()),
-        };
-        // The run of a user's protocol ends at the step outside the proof, and so says nothing
-        // about its harm.
-        let family = self.differences().first().map(|it| it.entry.family).filter(|_| !is_own());
-        let tried =
-            self.random.iter().find(|it| gravity == Gravity::Proof && Some(it.family) == family);
-        headline.extend(tried.map(|it| {
-            format!(
-                " No guarantee was found broken in {} random runs.",
-                thousands(it.runs - it.undecided)
-            )
-        }));
+        if gravity < Gravity::Behaviour {
+            let check =
+                differences.first().filter(|it| it.gravity == gravity).and_then(Difference::check);
+            let theorem = self.refuted().find(|_| gravity == Gravity::Proof);
+            let check = check.or(theorem.map(|it| format!("the theorem {}", it.theorem.name)));
+            return Some(format!(
+                "✗ {}{}.",
+                gravity.heading(),
+                check.map(|it| format!(": {it}")).unwrap_or_default()
+            ));
+        }
+        let mut headline = "Behaviour changed, and no guarantee was found broken.".to_owned();
+        if gravity == Gravity::Length {
+            headline += &format!(" {}.", gravity.heading());
+        }
         // Only whole clusters can show that a guarantee is broken.
-        if self.scenarios.is_empty() && self.surveys.is_empty() {
+        if self.scenarios.is_empty() && self.generated.is_empty() {
             headline += " No whole cluster was searched exhaustively.";
         } else if !self.is_complete() {
             headline += " Some searches ended early.";
@@ -241,7 +305,7 @@ mod tests {
     use super::*;
     use crate::catalog::{families, find};
     use crate::explore::{Sought, Supervisor};
-    use crate::report::vanished::Beyond;
+    use crate::run::stages::vanished::Beyond;
 
     #[test]
     fn a_broken_guarantee_prevents_accepting_unless_its_scenario_is_named() {
@@ -253,7 +317,7 @@ mod tests {
             .for_each(|it| it.1 = Verdict::Holds);
         let ticket = Supervisor::new(u64::MAX).watch(std::time::Duration::MAX);
         let judgement = entry.judgement(entry.cluster.explore(&Sought::Everything, 1, &ticket));
-        let results = Results::of(&[Outcome { entry: &entry, judgement }]);
+        let results = Findings::of(&[Outcome { entry: &entry, judgement }]);
         assert_eq!(results.why_nothing_is_acceptable(&[]), Some(HARM));
         assert_eq!(results.why_nothing_is_acceptable(&["another".to_owned()]), Some(HARM));
         assert_eq!(results.why_nothing_is_acceptable(&[entry.name.to_owned()]), None);
@@ -263,7 +327,7 @@ mod tests {
     fn a_counterexample_that_returns_with_larger_bounds_is_not_accepted_as_gone() {
         let refusal = |beyond| {
             let vanished = vec![Vanished { scenario: "stale", property: "safe", beyond }];
-            Results { vanished, ..Results::default() }
+            Findings { vanished, ..Findings::default() }
                 .why_nothing_is_acceptable(&["stale".to_owned()])
         };
         assert!(refusal(Beyond::Violated(".with_repeats(1)".to_owned())).is_some());

@@ -1,0 +1,224 @@
+//! Tests that the three invariants detect bugs in the handlers of every protocol, and that all
+//! commands mean the same by their names.
+
+use holdfast_check::explore::{End, Explorable, Sought};
+use holdfast_cluster::calm::Recovering;
+use holdfast_cluster::designs::A_WRITE;
+use holdfast_cluster::invariants::Replicated;
+use holdfast_cluster::{Cluster, Environment, Narrate, Process, Property, Shared, View};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
+use holdfast_contract::settings::Deployed;
+use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId, ReplicaSet, Timestamp};
+use holdfast_space::any::AnyCluster;
+
+use crate::support::binary::check;
+use crate::support::supervised::supervised;
+
+/// A protocol with its settings, and a bug in its handlers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+struct Buggy<P>(P, Option<Bug<P>>);
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+enum Bug<P> {
+    NeverPersists,
+    NeverRetransmits,
+    /// The handlers behave as with these weaker settings, which no property can see.
+    ActsAs(P),
+}
+
+impl<P: Protocol> Buggy<P> {
+    fn handle<T>(
+        &self,
+        all: &mut Effects<Self>,
+        handler: impl FnOnce(&P, &mut Effects<P>) -> T,
+    ) -> T {
+        let mut effects = Effects::none();
+        let result = handler(
+            if let Some(Bug::ActsAs(weaker)) = &self.1 { weaker } else { &self.0 },
+            &mut effects,
+        );
+        let Effects { persist, send, reply, mut arm } = effects;
+        arm.retain(|it| {
+            self.1 != Some(Bug::NeverRetransmits) || self.purpose(*it) != Purpose::Progress
+        });
+        *all = Effects {
+            persist: persist.filter(|_| self.1 != Some(Bug::NeverPersists)),
+            send,
+            reply,
+            arm,
+        };
+        result
+    }
+}
+
+impl<P: Protocol> Protocol for Buggy<P> {
+    type Replica = P::Replica;
+    type Durable = P::Durable;
+    type Message = P::Message;
+    type Timer = P::Timer;
+
+    fn replicas(&self) -> u8 {
+        self.0.replicas()
+    }
+
+    fn purpose(&self, timer: P::Timer) -> Purpose {
+        self.0.purpose(timer)
+    }
+
+    fn start(
+        &self,
+        me: ReplicaId,
+        disk: Option<&P::Durable>,
+        now: Timestamp,
+        effects: &mut Effects<Self>,
+    ) -> P::Replica {
+        self.handle(effects, |it, effects| it.start(me, disk, now, effects))
+    }
+
+    fn step(
+        &self,
+        me: ReplicaId,
+        replica: &mut P::Replica,
+        now: Timestamp,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        let input = match input {
+            Input::Request { from, request } => Input::Request { from, request },
+            Input::Message { from, message } => Input::Message { from, message },
+            Input::Timeout(timer) => Input::Timeout(timer),
+        };
+        self.handle(effects, |it, effects| it.step(me, replica, now, input, effects));
+    }
+}
+
+fn cluster<P: Protocol>(
+    protocol: P,
+    environment: Environment,
+    properties: Vec<Property<P>>,
+) -> Cluster<P> {
+    Cluster { protocol, environment, clients: A_WRITE, properties, stop: Default::default() }
+}
+
+/// Shows the same replicas to the protocol itself.
+fn unwrapped<P: Protocol, T>(view: &View<'_, Buggy<P>>, look: impl Fn(&View<'_, P>) -> T) -> T {
+    let cluster = cluster(view.protocol().0.clone(), Environment::CALM, Vec::new());
+    let mut state = cluster.initial_state();
+    for (id, place) in view.ids().zip(&mut state.places) {
+        place.process = view
+            .replica(id)
+            .map(|it| Process { replica: Shared::new(it.clone()), timers: Vec::new() });
+        place.disk = view.disk(id).clone();
+    }
+    look(&View::new(&cluster, &state))
+}
+
+impl<P: Protocol> Narrate for Buggy<P> {}
+
+impl<P: Replicated> Recovering for Buggy<P> {
+    fn suffice(view: &View<'_, Self>, replicas: ReplicaSet) -> bool {
+        unwrapped(view, |it| P::suffice(it, replicas))
+    }
+
+    fn suspects_rightly(
+        view: &View<'_, Self>,
+        me: ReplicaId,
+        timer: P::Timer,
+        side: ReplicaSet,
+    ) -> bool {
+        unwrapped(view, |it| P::suspects_rightly(it, me, timer, side))
+    }
+
+    fn has_recovered(view: &View<'_, Self>) -> bool {
+        unwrapped(view, P::has_recovered)
+    }
+}
+
+impl<P: Replicated> Replicated for Buggy<P> {
+    fn copy(view: &View<'_, Self>, me: ReplicaId, key: &Key) -> Option<Vec<Outcome>> {
+        unwrapped(view, |it| P::copy(it, me, key))
+    }
+
+    fn on_disk(durable: &P::Durable, key: &Key) -> Vec<Outcome> {
+        P::on_disk(durable, key)
+    }
+
+    fn has_read_quorums(&self) -> bool {
+        self.0.has_read_quorums()
+    }
+}
+
+/// `weakness` is the setting that the handlers get wrong, if the design has quorums.
+fn assert_bugs_are_detected<P: Replicated + Deployed>(
+    design: &str,
+    weakness: Option<(&str, &str)>,
+) {
+    let settings = &P::DESIGNS.iter().find(|it| it.name == design).expect("a design").settings;
+    let mut cases = vec![
+        (Bug::NeverPersists, Property::NO_ACKNOWLEDGED_WRITE_IS_LOST, 3),
+        (Bug::NeverRetransmits, Property::REPLICAS_CONVERGE_WHEN_CALM, 0),
+    ];
+    cases.extend(weakness.map(|(name, value)| {
+        let mut weaker = settings.clone();
+        P::table().find(name).expect("a setting").set(&mut weaker, value).expect("a value");
+        (Bug::ActsAs(weaker), Property::QUORUMS_INTERSECT, 0)
+    }));
+    for (bug, invariant, crashes) in cases {
+        let search = |bug, crashes| {
+            let faults = Environment::CALM.in_order().with_crashes(crashes);
+            let cluster =
+                AnyCluster(cluster(Buggy(settings.clone(), bug), faults, vec![invariant]).erased());
+            supervised(|ticket| cluster.explore(&Sought::Nearest(vec![0]), 1, ticket))
+        };
+        let correct = search(None, crashes.min(1));
+        assert!(matches!(correct.end, End::Exhausted) && correct.traces[0].is_none(), "{design}");
+        assert!(search(Some(bug), crashes).traces[0].is_some(), "{design}: {}", invariant.name);
+    }
+}
+
+#[test]
+fn each_invariant_detects_a_bug_in_each_protocol() {
+    let alone = Some(("ack", "async"));
+    assert_bugs_are_detected::<holdfast_single_leader::SingleLeader>("majority", alone);
+    assert_bugs_are_detected::<holdfast_certification::Certification>("certification", alone);
+    assert_bugs_are_detected::<holdfast_locking::Locking>("locking", Some(("read", "heedless")));
+    assert_bugs_are_detected::<holdfast_home_region::HomeRegion>(
+        "home-regions",
+        Some(("disaster", "take-over")),
+    );
+    assert_bugs_are_detected::<holdfast_convergent::Convergent>("merging", None);
+    assert_bugs_are_detected::<holdfast_leaderless::Leaderless>("strict-quorums", Some(("r", "1")));
+}
+
+#[test]
+fn commands_answer_by_the_shared_predicates() {
+    let (lost, silent) = ("can lose acknowledged writes", "no surviving disk holds it");
+    for (command, code, said) in [
+        ("ask multi-leader --replicas 1 --amnesias 1", 1, lost),
+        ("ask multi-leader --permanent-crashes 1 --only-small", 1, lost),
+        ("ask multi-leader --permanent-crashes 1 --data set", 1, lost),
+        ("ask home-region --permanent-crashes 1 --data counter", 1, lost),
+        ("ask locking --replicas 1 --permanent-crashes 1", 1, silent),
+        ("ask locking --permanent-crashes 1", 0, "may never complete"),
+        ("ask leaderless --property replicas-converge --no-advice", 1, "Diverged"),
+        ("ask leaderless --clock-skew 2", 0, "--clock-skew 2 changes nothing"),
+        ("ask --design partial-quorums --no-advice", 1, "w + r ≤ n"),
+        ("ask single-leader --ack k=1", 0, "With --replicas 5, these settings do not meet"),
+        ("explain only-copy-never-returns no-acknowledged-write-is-lost", 0, silent),
+        ("explain replica-stands-for-its-clients no-acknowledged-write-is-lost", 0, "Lost"),
+        ("explain lost-updates-stay-lost replicas-converge", 0, "found: violated"),
+        ("explain red-packet no-acknowledged-write-is-lost", 0, "found: holds"),
+        (
+            "simulate --walks 50 --property replicas-converge lost-write-is-not-repaired",
+            1,
+            "Diverged",
+        ),
+        ("list relaxed quorum", 0, "design-sloppy-quorums-write"),
+        ("list MVCC", 0, "design-certification-write"),
+        ("list master-master", 0, "design-locking-write"),
+    ] {
+        let ran = check(&Vec::from_iter(command.split(' ')));
+        let out = ran.out.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(ran.code == code && out.contains(said), "{command}: {}{}", ran.out, ran.err);
+    }
+}
