@@ -24,7 +24,7 @@ pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) ->
 pub fn check_own<'a>(family: &Family, entries: &[&'a Entry]) -> (Vec<Outcome<'a>>, Status) {
     let limits = Limits::default();
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), false);
-    let tried = random::of_family(family, None, resources.threads).unwrap_or_default();
+    let tried = random::of_family(family, 0, None, resources.threads).unwrap_or_default();
     let exploring = Exploring {
         limits: &limits,
         fail_fast: false,

@@ -45,6 +45,7 @@ mod scale_out;
 mod sentences;
 mod shortest;
 mod simulate;
+mod sizes;
 mod staleness;
 mod summary;
 mod support;

@@ -115,7 +115,7 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
             let drawn =
                 generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
             let cluster = drawn.cluster.any().expect("it has a cluster");
-            cluster.inputs(seed, Options::USUAL.steps, &mut |input, readings| {
+            cluster.inputs(seed, Options::USUAL.steps, &mut |input, readings, _| {
                 shapes(input, readings).iter().for_each(|it| _ = missing.remove(it.as_str()));
             });
             if missing.is_empty() {
@@ -129,7 +129,7 @@ fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
                 continue;
             };
             for seed in 0..40 {
-                cluster.inputs(seed, 50, &mut |input, readings| {
+                cluster.inputs(seed, 50, &mut |input, readings, _| {
                     let shapes = shapes(input, readings);
                     shapes
                         .iter()

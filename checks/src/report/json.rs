@@ -21,21 +21,21 @@ use crate::verdict::{Finding, Judged, Status};
 const WIDTH: usize = 120;
 
 pub(super) fn write(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    serde_json::to_writer_pretty(&mut *out, &report(results, locator))?;
+    serde_json::to_writer_pretty(&mut *out, &report(findings, locator))?;
     writeln!(out)
 }
 
-pub(crate) fn report(results: &Findings<'_>, locator: &dyn Locate) -> Value {
-    let gaps = results.gaps.iter().map(|gap| {
+pub(crate) fn report(findings: &Findings<'_>, locator: &dyn Locate) -> Value {
+    let gaps = findings.gaps.iter().map(|gap| {
         json!({ "family": gap.family, "missing": gap.to_string(), "explanation": gap.explained(locator) })
     });
-    let stages = lines(results)
+    let stages = lines(findings)
         .map(|it| json!({ "stage": it.name, "status": word(it.status), "summary": it.text }));
-    let stateright = results.stateright.iter().map(|it| {
+    let stateright = findings.stateright.iter().map(|it| {
         json!({
             "scenario": it.scenario,
             "status": word(it.status()),
@@ -43,33 +43,37 @@ pub(crate) fn report(results: &Findings<'_>, locator: &dyn Locate) -> Value {
             "disagreements": it.disagreements,
         })
     });
+    let backlogs = findings.backlogs.iter().map(
+        |it| json!({ "family": it.family, "status": word(it.status()), "failure": it.sentences() }),
+    );
     let mut report = json!({
-        "status": word(results.status()),
-        "headline": results.headline(),
-        "scenarios": results.outcomes().map(|it| scenario(it, locator)).collect::<Value>(),
-        "theorems": results.theorems.iter().map(|it| theorem(it, locator)).collect::<Value>(),
+        "status": word(findings.status()),
+        "headline": findings.headline(),
+        "scenarios": findings.outcomes().map(|it| scenario(it, locator)).collect::<Value>(),
+        "theorems": findings.theorems.iter().map(|it| theorem(it, locator)).collect::<Value>(),
         "never_delivered": gaps.collect::<Value>(),
-        "excused": results.excused,
+        "excused": findings.excused,
         "stages": stages.collect::<Value>(),
+        "backlogs": backlogs.collect::<Value>(),
         "stateright": stateright.collect::<Value>(),
     });
-    if !results.vectors.is_empty() {
-        report["vectors"] = results.vectors.iter().map(|it| it.json(word(it.status()))).collect();
+    if !findings.vectors.is_empty() {
+        report["vectors"] = findings.vectors.iter().map(|it| it.json(word(it.status()))).collect();
     }
-    if let Some(designs) = results.designs() {
+    if let Some(designs) = findings.designs() {
         report["designs"] = super::designs::json(&designs);
     }
-    if !results.generated.is_empty() {
-        report["generated"] = results.generated.iter().map(survey).collect();
+    if !findings.generated.is_empty() {
+        report["generated"] = findings.generated.iter().map(survey).collect();
     }
-    if !results.fallbacks.is_empty() {
-        report["too_large"] = results.fallbacks.iter().map(Fallback::json).collect();
+    if !findings.fallbacks.is_empty() {
+        report["too_large"] = findings.fallbacks.iter().map(Fallback::json).collect();
     }
-    if !results.random.is_empty() {
-        report["random"] = results.random.iter().map(|it| it.json(word(it.status()))).collect();
+    if !findings.random.is_empty() {
+        report["random"] = findings.random.iter().map(|it| it.json(word(it.status()))).collect();
     }
-    if !results.single_replica.is_empty() {
-        report["alone"] = results.single_replica.iter().map(single_replica_check).collect();
+    if !findings.single_replica.is_empty() {
+        report["alone"] = findings.single_replica.iter().map(single_replica_check).collect();
     }
     report
 }

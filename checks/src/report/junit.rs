@@ -38,19 +38,19 @@ const FAILURE: &str = "failure";
 const ERROR: &str = "error";
 
 pub(super) fn write(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let outcomes: Vec<_> = results.outcomes().cloned().collect();
+    let outcomes: Vec<_> = findings.outcomes().cloned().collect();
     let sections = by_section(&outcomes)
         .map(|(name, all)| (name, all.iter().flat_map(|it| cases(it, locator)).collect()));
-    let theorems = results.theorems.iter().map(|it| of_theorem(it, locator)).collect();
+    let theorems = findings.theorems.iter().map(|it| of_theorem(it, locator)).collect();
     let others = [
         ("theorems".to_owned(), theorems),
-        ("coverage".to_owned(), of_coverage(results, locator)),
-        ("single replica".to_owned(), of_single_replicas(results)),
-        ("stages".to_owned(), of_stages(results)),
+        ("coverage".to_owned(), of_coverage(findings, locator)),
+        ("single replica".to_owned(), of_single_replicas(findings)),
+        ("stages".to_owned(), of_stages(findings)),
     ];
     let mut suites: Vec<(String, Vec<Case>)> = sections.chain(others).collect();
     suites.retain(|(_, cases)| !cases.is_empty());
@@ -128,9 +128,9 @@ fn of_theorem(attempt: &TheoremResult, locator: &dyn Locate) -> Case {
 }
 
 /// The cases that have passed. One that has failed is listed like a scenario.
-fn of_single_replicas(results: &Findings<'_>) -> Vec<Case> {
+fn of_single_replicas(findings: &Findings<'_>) -> Vec<Case> {
     let passed =
-        results.single_replica.iter().flat_map(|of| of.passed.iter().map(move |it| (of, *it)));
+        findings.single_replica.iter().flat_map(|of| of.passed.iter().map(move |it| (of, *it)));
     passed
         .map(|(of, name)| {
             let seconds = of.time.as_secs_f64() / of.explored as f64;
@@ -140,9 +140,9 @@ fn of_single_replicas(results: &Findings<'_>) -> Vec<Case> {
 }
 
 /// A case for each stage that does not list all its results, so that none is missing.
-fn of_stages(results: &Findings<'_>) -> Vec<Case> {
+fn of_stages(findings: &Findings<'_>) -> Vec<Case> {
     let summed =
-        lines(results).filter(|it| !it.stage.explores_scenarios() && it.stage != Stage::Theorems);
+        lines(findings).filter(|it| !it.stage.explores_scenarios() && it.stage != Stage::Theorems);
     summed
         .map(|it| {
             let problem = kind(it.status).map(|kind| Problem::plain(kind, it.text));
@@ -160,12 +160,13 @@ const fn kind(status: Status) -> Option<&'static str> {
 }
 
 /// A failed case for each kind of result that belongs to no scenario and no theorem.
-fn of_coverage(results: &Findings<'_>, locator: &dyn Locate) -> Vec<Case> {
-    let lost = results.generated.iter().filter_map(GeneratedResult::lost).collect();
-    let cut = Vec::from_iter(results.is_interrupted.then(|| "The run was interrupted.".to_owned()));
+fn of_coverage(findings: &Findings<'_>, locator: &dyn Locate) -> Vec<Case> {
+    let lost = findings.generated.iter().filter_map(GeneratedResult::lost).collect();
+    let cut =
+        Vec::from_iter(findings.is_interrupted.then(|| "The run was interrupted.".to_owned()));
     let kinds = [
-        ("all-behaviour-is-exercised", FAILURE, results.unexercised(locator)),
-        ("no-recorded-step-changes", FAILURE, results.changed_behaviour()),
+        ("all-behaviour-is-exercised", FAILURE, findings.unexercised(locator)),
+        ("no-recorded-step-changes", FAILURE, findings.changed_behaviour()),
         ("coverage-is-kept", FAILURE, lost),
         ("every-stage-has-run", ERROR, cut),
     ];

@@ -17,32 +17,32 @@ use crate::verdict::{Finding, Judgement, qualified};
 const MOST_FINDINGS: usize = 10;
 
 pub(super) fn write(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let mut parts = Vec::from_iter(findings(results, locator));
-    let outcomes: Vec<_> = results.outcomes().cloned().collect();
+    let mut parts = Vec::from_iter(findings(findings, locator));
+    let outcomes: Vec<_> = findings.outcomes().cloned().collect();
     parts.extend(
         by_section(&outcomes).map(|(heading, all)| format!("### {heading}\n\n{}", verdicts(all))),
     );
-    if !results.theorems.is_empty() {
+    if !findings.theorems.is_empty() {
         let rows =
-            results.theorems.iter().map(|it| [it.theorem.name, it.family, it.verdict()].map(cell));
+            findings.theorems.iter().map(|it| [it.theorem.name, it.family, it.verdict()].map(cell));
         parts.push(format!(
             "### Theorems\n\n{}",
             table(&["theorem", "protocol", "verdict"], 0..0, rows)
         ));
     }
-    let stages = lines(results).filter(|it| !it.stage.explores_scenarios());
+    let stages = lines(findings).filter(|it| !it.stage.explores_scenarios());
     let stages = String::from_iter(stages.map(|it| format!("- {}\n", it.text)));
     parts.extend((!stages.is_empty()).then(|| format!("### Stages\n\n{stages}")));
     write!(out, "{}", parts.join("\n"))
 }
 
 /// The headline with a list of what is not as claimed. `None` if everything is.
-pub(crate) fn findings(results: &Findings<'_>, locator: &dyn Locate) -> Option<String> {
-    let (headline, differences) = (results.headline()?, results.differences());
+pub(crate) fn findings(findings: &Findings<'_>, locator: &dyn Locate) -> Option<String> {
+    let (headline, differences) = (findings.headline()?, findings.differences());
     let mut items = Vec::new();
     for difference in differences.iter().take(MOST_FINDINGS) {
         let diagnosed = Diagnosed::of(difference, locator);
@@ -51,7 +51,7 @@ pub(crate) fn findings(results: &Findings<'_>, locator: &dyn Locate) -> Option<S
     }
     let others = differences.len() - items.len();
     items.extend((others > 0).then(|| format!("{others} more verdicts differ from their claims.")));
-    items.extend(results.other_findings(locator));
+    items.extend(findings.other_findings(locator));
     let list: String =
         items.iter().map(|item| format!("- {}\n", item.replace('\n', " "))).collect();
     Some(format!("**{headline}**\n{}{list}", if list.is_empty() { "" } else { "\n" }))

@@ -102,17 +102,17 @@ pub fn write(outcomes: &[Outcome<'_>], format: Format, out: &mut dyn Write) -> i
 
 /// Writes all results of a run. `took` is its duration.
 pub(crate) fn write_results(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     remarks: &Remarks<'_>,
     (format, took): (Format, Duration),
     out: &mut dyn Write,
 ) -> io::Result<()> {
     match format {
-        Format::Summary => summary::write(results, remarks, took, width(), out),
-        Format::Table => table::write(results, remarks.locator, out),
-        Format::Json => json::write(results, remarks.locator, out),
-        Format::Junit => junit::write(results, remarks.locator, out),
-        Format::Markdown => markdown::write(results, remarks.locator, out),
+        Format::Summary => summary::write(findings, remarks, took, width(), out),
+        Format::Table => table::write(findings, remarks.locator, out),
+        Format::Json => json::write(findings, remarks.locator, out),
+        Format::Junit => junit::write(findings, remarks.locator, out),
+        Format::Markdown => markdown::write(findings, remarks.locator, out),
     }
 }
 

@@ -25,35 +25,35 @@ impl RandomResult {
 }
 
 /// The result of the stage in one line.
-pub(super) fn line(tried: &[RandomResult]) -> String {
-    let (failed, all) = (sum(tried, RandomResult::failures), sum(tried, |it| it.runs));
-    let remark = if tried.iter().all(|it| it.failures() == 0 || !it.is_extended) {
+pub(super) fn line(results: &[RandomResult]) -> String {
+    let (failed, all) = (sum(results, RandomResult::failures), sum(results, |it| it.runs));
+    let remark = if results.iter().all(|it| it.failures() == 0 || !it.is_extended) {
         "Runs that pass prove nothing."
-    } else if tried.iter().all(|it| it.failed.is_empty()) {
+    } else if results.iter().all(|it| it.failed.is_empty()) {
         "The failure did not occur again, so the protocol is not deterministic."
     } else {
         "If a scenario's claims are meant only for its own requests and timeouts, list its name in `BOUNDED`."
     };
-    format!("Random runs: {failed} of {all} failed{}. {remark}", undecided(tried))
+    format!("Random runs: {failed} of {all} failed{}. {remark}", undecided(results))
 }
 
 /// A clause that counts the undecided runs, if there are any.
-pub(crate) fn undecided(tried: &[RandomResult]) -> String {
-    match tried.iter().map(|it| it.undecided).sum() {
+pub(crate) fn undecided(results: &[RandomResult]) -> String {
+    match results.iter().map(|it| it.undecided).sum() {
         0 => String::new(),
         count => format!(", and the reference could not decide {}", thousands(count)),
     }
 }
 
 /// One paragraph for all protocols.
-pub(super) fn write(tried: &[RandomResult], width: usize, out: &mut dyn Write) -> io::Result<()> {
-    let Some(status) = tried.iter().map(RandomResult::status).max() else { return Ok(()) };
+pub(super) fn write(results: &[RandomResult], width: usize, out: &mut dyn Write) -> io::Result<()> {
+    let Some(status) = results.iter().map(RandomResult::status).max() else { return Ok(()) };
     let said = format!(
         "{} The runs had {} steps and {} successful requests ({}).",
-        line(tried),
-        sum(tried, |it| it.steps),
-        sum(tried, |it| it.answers),
-        seconds(tried.iter().map(|it| it.time).sum()),
+        line(results),
+        sum(results, |it| it.steps),
+        sum(results, |it| it.answers),
+        seconds(results.iter().map(|it| it.time).sum()),
     );
     writeln!(out)?;
     paragraph(Tone::of(status), &said, width, out)

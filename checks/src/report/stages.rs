@@ -40,6 +40,12 @@ pub(super) fn lines(findings: &Findings<'_>) -> impl Iterator<Item = Line> {
             Stage::Table => scenarios(Part::Table),
             Stage::SingleReplica => single_replica::line(&findings.single_replica),
             Stage::RandomRuns => random::line(&findings.random),
+            Stage::Backlogs => format!(
+                "{name}: {} of {} runs passed, with {} requests.",
+                sum(&findings.backlogs, |it| it.answers.is_ok().into()),
+                findings.backlogs.len(),
+                sum(&findings.backlogs, |it| *it.answers.as_ref().unwrap_or(&0))
+            ),
             Stage::CheapScenarios => scenarios(Part::Cheap),
             Stage::Theorems => theorems(findings),
             Stage::SlowScenarios => scenarios(Part::Slow),

@@ -55,7 +55,7 @@ impl Remarks<'_> {
 
 /// The summary of a whole run.
 pub(super) fn write(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     remarks: &Remarks<'_>,
     took: Duration,
     width: usize,
@@ -66,34 +66,34 @@ pub(super) fn write(
     let row = |finding: (&Entry, &Judged)| row.get_or_init(|| (remarks.row)(finding)).clone();
     let remarks = &Remarks { row: &row, ..*remarks };
     let report =
-        |length, out: &mut dyn Write| write_at(results, remarks, took, (width, length), out);
+        |length, out: &mut dyn Write| write_at(findings, remarks, took, (width, length), out);
     // An author has to read all of a change that can be accepted.
-    if results.has_harm() { fit(&report, out) } else { report(Length::Whole, out) }
+    if findings.has_harm() { fit(&report, out) } else { report(Length::Whole, out) }
 }
 
 fn write_at(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     remarks: &Remarks<'_>,
     took: Duration,
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
     let Findings { scenarios, partition, .. } = results;
-    let differences = results.differences();
-    write_findings(results, &differences, remarks, (width, length), out)?;
-    let endless = results.outcomes().filter_map(|Outcome { entry, judgement }| {
+    let differences = findings.differences();
+    write_findings(findings, &differences, remarks, (width, length), out)?;
+    let endless = findings.outcomes().filter_map(|Outcome { entry, judgement }| {
         let growing = judgement.exploration.growing.as_ref()?;
         Some(format!("{} seems to have no end: {growing}", entry.name))
     });
-    for said in results.explosions.iter().cloned().chain(endless) {
+    for said in findings.explosions.iter().cloned().chain(endless) {
         paragraph(Tone::Open, &said, width, out)?;
         writeln!(out)?;
     }
-    results.fallbacks.iter().try_for_each(|it| it.write(remarks.locator, width, out))?;
-    if results.changed_behaviour().is_empty() {
-        results.vectors.iter().try_for_each(|diff| diff.write(width, out))?;
+    findings.fallbacks.iter().try_for_each(|it| it.write(remarks.locator, width, out))?;
+    if findings.changed_behaviour().is_empty() {
+        findings.vectors.iter().try_for_each(|diff| diff.write(width, out))?;
     }
-    if let Some(table) = results.designs() {
+    if let Some(table) = findings.designs() {
         paragraph(
             Tone::Good,
             "The check has passed. This is what each design guarantees:",
@@ -103,11 +103,11 @@ fn write_at(
         designs::write(&table, width, out)?;
         designs::SHORT_LEGEND.iter().try_for_each(|it| paragraph(Tone::Quiet, it, width, out))?;
     }
-    stages::write(results, (width, length), out)?;
+    stages::write(findings, (width, length), out)?;
     if !scenarios.is_empty() {
-        verdict(results, took, width, out)?;
+        verdict(findings, took, width, out)?;
     }
-    unfinished(results, width, out)?;
+    unfinished(findings, width, out)?;
     if let Some(partition) = partition {
         let said = format!(
             "This is partition {partition}. It says nothing about the scenarios and theorems in the other partitions."
@@ -116,23 +116,23 @@ fn write_at(
         paragraph(Tone::Open, &said, width, out)?;
     }
     match length {
-        Length::Whole => next(results, differences.first(), width, out),
+        Length::Whole => next(findings, differences.first(), width, out),
         Length::Short => Ok(()),
     }
 }
 
 /// Prints the headline, and then every unexpected result in order of severity.
 fn write_findings(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     differences: &[Difference<'_>],
     remarks: &Remarks<'_>,
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let mut gravities = results.gravities(differences);
+    let mut gravities = findings.gravities(differences);
     let omitted: Vec<_> =
         gravities.extract_if(.., |it| length != Length::Whole && !it.is_harm()).collect();
-    if let Some(headline) = results.headline() {
+    if let Some(headline) = findings.headline() {
         let is_bad = gravities.first().is_some_and(|it| it.is_violation());
         paragraph(if is_bad { Tone::Bad } else { Tone::Open }, &headline, width, out)?;
         if gravities.is_empty() {
@@ -145,9 +145,9 @@ fn write_findings(
             paragraph(tone, &format!("{}, too:", gravity.heading()), width, out)?;
         }
         if gravity == Gravity::Proof {
-            results.refuted().try_for_each(|it| it.write(remarks.locator, width, out))?;
+            findings.refuted().try_for_each(|it| it.write(remarks.locator, width, out))?;
         }
-        let mut diffs = results.vectors.iter().filter(|it| it.gravity() == Some(gravity));
+        let mut diffs = findings.vectors.iter().filter(|it| it.gravity() == Some(gravity));
         diffs.try_for_each(|diff| diff.write(width, out))?;
         let mut groups = grouped(differences.iter().filter(|it| it.gravity == gravity));
         if index == 0 && gravity.is_violation() && !groups.is_empty() {
@@ -155,16 +155,18 @@ fn write_findings(
             in_full(nearest, others, remarks, width, out)?;
         }
         listed(&groups, remarks.locator, (width, length), out)?;
-        let sentences = remaining(results, gravity, remarks.locator);
+        let sentences = remaining(findings, gravity, remarks.locator);
         sentences.iter().try_for_each(|line| indented(line, width, out))?;
         if !sentences.is_empty() {
             writeln!(out)?;
         }
     }
-    let mut undecided =
-        results.theorems.iter().filter(|it| it.proof.is_some() && it.status() == Status::Truncated);
+    let mut undecided = findings
+        .theorems
+        .iter()
+        .filter(|it| it.proof.is_some() && it.status() == Status::Truncated);
     undecided.try_for_each(|it| it.write(remarks.locator, width, out))?;
-    single_replica::write_whole_runs(&results.single_replica, (width, length), out)?;
+    single_replica::write_whole_runs(&findings.single_replica, (width, length), out)?;
     if length == Length::Whole {
         return Ok(());
     }
@@ -179,18 +181,22 @@ fn write_findings(
 
 /// What is said under the heading of `gravity` besides differences of scenarios: other results, and
 /// what to do.
-fn remaining(results: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) -> Vec<String> {
+fn remaining(findings: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) -> Vec<String> {
     let mut sentences = Vec::new();
     match gravity {
-        Gravity::Panic | Gravity::Guarantee | Gravity::Proof | Gravity::Length => {}
-        Gravity::Disagreement => sentences.extend(results.disagreements()),
+        Gravity::Panic | Gravity::Guarantee => {
+            let first = findings.backlogs.iter().find(|it| it.gravity() == Some(gravity));
+            sentences.extend(first.into_iter().flat_map(|it| it.sentences()));
+        }
+        Gravity::Proof | Gravity::Length => {}
+        Gravity::Disagreement => sentences.extend(findings.disagreements()),
         Gravity::Behaviour => {
-            sentences.extend(results.generated.iter().filter_map(GeneratedResult::lost));
-            if !sentences.is_empty() && !results.has_violation() {
+            sentences.extend(findings.generated.iter().filter_map(GeneratedResult::lost));
+            if !sentences.is_empty() && !findings.has_violation() {
                 sentences.push(format!("If that is intended: {} --accept", program()));
             }
-            if !results.changed_behaviour().is_empty()
-                && results.why_behaviour_is_unacceptable().is_none()
+            if !findings.changed_behaviour().is_empty()
+                && findings.why_behaviour_is_unacceptable().is_none()
             {
                 sentences.push(format!(
                     "If the behaviour diff is what you intended: {} --accept",
@@ -199,7 +205,7 @@ fn remaining(results: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) -> 
             }
         }
         Gravity::Check => {
-            if results.differences().iter().any(|it| it.gravity == gravity) {
+            if findings.differences().iter().any(|it| it.gravity == gravity) {
                 sentences.push(
                     "These checks state what the rules of the protocol are meant to achieve, so a failure may well be a bug. First compare the effects \
                      of each step with what you intended. If your change reaches the same goal in another way, edit the check and run again."
@@ -207,7 +213,7 @@ fn remaining(results: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) -> 
                 );
             }
             let open =
-                results.relaxed.iter().filter(|it| it.judgement.truncated().is_some()).count();
+                findings.relaxed.iter().filter(|it| it.judgement.truncated().is_some()).count();
             sentences.extend((open > 0).then(|| {
                 format!(
                     "Until `is_obsolete` is right, the search drops messages that matter. {open} scenarios were too large \
@@ -216,12 +222,12 @@ fn remaining(results: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) -> 
             }));
         }
         Gravity::Unexercised => {
-            sentences = results.unexercised(locator);
+            sentences = findings.unexercised(locator);
             let others = sentences.split_off(sentences.len().min(MOST_LISTED)).len();
             sentences.extend(
                 (others > 0).then(|| format!("{others} more are listed by --format json.")),
             );
-            sentences.extend(results.gaps.first().map(|gap| {
+            sentences.extend(findings.gaps.first().map(|gap| {
                 format!(
                     "If a stage cannot deliver something, list it with the reason in the protocol's `NEVER_DELIVERED`, \
                      for example as \"{gap}\"."
@@ -229,7 +235,7 @@ fn remaining(results: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) -> 
             }));
         }
         Gravity::Gone => {
-            sentences.extend(results.vanished.iter().map(ToString::to_string));
+            sentences.extend(findings.vanished.iter().map(ToString::to_string));
         }
     }
     sentences
@@ -343,9 +349,9 @@ fn listed(
 }
 
 /// Names the searches that ran out of time or memory.
-fn unfinished(results: &Findings<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
+fn unfinished(findings: &Findings<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
     let mut names: Vec<_> =
-        results.outcomes().filter(|it| is_open(it)).map(|it| it.entry.name.to_owned()).collect();
+        findings.outcomes().filter(|it| is_open(it)).map(|it| it.entry.name.to_owned()).collect();
     let others = names.split_off(names.len().min(MOST_LISTED)).len();
     names.extend((others > 0).then(|| format!("and {} more", thousands(others))));
     if names.is_empty() {
@@ -355,14 +361,14 @@ fn unfinished(results: &Findings<'_>, width: usize, out: &mut dyn Write) -> io::
 }
 
 fn verdict(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     took: Duration,
     width: usize,
     out: &mut dyn Write,
 ) -> io::Result<()> {
     // If another stage has failed, the scenarios alone must not sound like a verdict on the
     // protocol.
-    let (outcomes, is_fine) = (&*results.scenarios, results.status() == Status::Fine);
+    let (outcomes, is_fine) = (&*findings.scenarios, findings.status() == Status::Fine);
     let after = format!(" after {}", seconds(took));
     let differs = count(outcomes, Status::Differs) + count(outcomes, Status::Panicked);
     let truncated = count(outcomes, Status::Truncated);
@@ -390,7 +396,7 @@ fn verdict(
 
 /// Suggests further commands.
 fn next(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     gravest: Option<&Difference<'_>>,
     width: usize,
     out: &mut dyn Write,
@@ -408,7 +414,7 @@ fn next(
             | Gravity::Unexercised => {
                 (format!("{check} explain {address}"), "show this trace as a diagram")
             }
-            Gravity::Gone if results.why_nothing_is_acceptable(&[name.to_owned()]).is_some() => {
+            Gravity::Gone if findings.why_nothing_is_acceptable(&[name.to_owned()]).is_some() => {
                 (format!("{check} run {name}"), "explore it again after you have edited it")
             }
             Gravity::Gone => {
@@ -419,12 +425,12 @@ fn next(
             }
         });
         commands.push((format!("{check} run --all"), "show every property of every scenario"));
-    } else if let Some(outcome) = results.outcomes().find(|outcome| is_open(outcome)) {
+    } else if let Some(outcome) = findings.outcomes().find(|outcome| is_open(outcome)) {
         let command = format!("{check} run {} --time 1h", outcome.entry.name);
         commands.push((command, "give one undecided scenario more time"));
-    } else if results.status() != Status::Fine {
+    } else if findings.status() != Status::Fine {
         return Ok(());
-    } else if results.designs().is_some() {
+    } else if findings.designs().is_some() {
         let program = if check == "check" { "cargo run --bin check --" } else { check };
         let said = format!(
             "To see why a cell says so: {program} explore (or explain {})",
@@ -432,7 +438,7 @@ fn next(
         );
         return paragraph(Tone::Loud, &said, width, out);
     } else {
-        let broken = results.scenarios.iter().find(|outcome| {
+        let broken = findings.scenarios.iter().find(|outcome| {
             outcome.judgement.judged[known_for(outcome.entry)].finding.is_violation()
         });
         if let Some(outcome) = broken {

@@ -19,11 +19,11 @@ use crate::units::{seconds, thousands};
 use crate::verdict::{Finding, Judged, Judgement, Status, qualified, words};
 
 pub(super) fn write(
-    results: &Findings<'_>,
+    findings: &Findings<'_>,
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let outcomes: &[_] = &results.outcomes().cloned().collect::<Vec<_>>();
+    let outcomes: &[_] = &findings.outcomes().cloned().collect::<Vec<_>>();
     for (heading, chunk) in by_section(outcomes) {
         writeln!(out, "{}", styled(Tone::Loud, &heading))?;
         let table = section(chunk);
@@ -37,20 +37,20 @@ pub(super) fn write(
         unexpected(outcome, locator, out)?;
     }
     let width = width();
-    results.fallbacks.iter().try_for_each(|it| it.write(locator, width, out))?;
-    families(&results.scenarios, width, out)?;
+    findings.fallbacks.iter().try_for_each(|it| it.write(locator, width, out))?;
+    families(&findings.scenarios, width, out)?;
     summary(outcomes, out)?;
-    single_replica::write_whole_runs(&results.single_replica, (width, super::Length::Whole), out)?;
-    single_replica::write(&results.single_replica, width, out)?;
-    super::random::write(&results.random, width, out)?;
-    generated::write(&results.generated, results.partition, width, out)?;
-    theorems::write(&results.theorems, results.is_refinement_checked(), width, out)?;
-    let stateright = results.stateright.first().map(|_| super::stages::stateright(results));
+    single_replica::write_whole_runs(&findings.single_replica, (width, super::Length::Whole), out)?;
+    single_replica::write(&findings.single_replica, width, out)?;
+    super::random::write(&findings.random, width, out)?;
+    generated::write(&findings.generated, findings.partition, width, out)?;
+    theorems::write(&findings.theorems, findings.is_refinement_checked(), width, out)?;
+    let stateright = findings.stateright.first().map(|_| super::stages::stateright(findings));
     for said in stateright
         .into_iter()
-        .chain(results.untied())
-        .chain(results.other_findings(locator))
-        .chain(results.headline())
+        .chain(findings.untied())
+        .chain(findings.other_findings(locator))
+        .chain(findings.headline())
     {
         writeln!(out, "\n{}", wrap_whole(&said, width).join("\n"))?;
     }

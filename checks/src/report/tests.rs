@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use holdfast_cluster::Verdict;
 use holdfast_cluster::traffic::Form;
+use holdfast_family::generated::random::{Backlog, BacklogFailure};
 use holdfast_prove::induction::{Answer, Obligation, POSSIBLE};
 use holdfast_prove::theorem::Proof;
 use serde_json::Value;
@@ -44,6 +45,15 @@ fn fail(stage: Stage, findings: &mut Findings<'_>) -> (&'static str, bool) {
         Stage::RandomRuns => {
             findings.random[0].failed_seeds.insert("regular", vec![1]);
             return ("✗ A check is violated.", false);
+        }
+        Stage::Backlogs => {
+            let (backlog, what) = (Backlog::ALL[0], "Wrong answer".to_owned());
+            findings.backlogs[0].answers =
+                Err(BacklogFailure { backlog, what, trace: Vec::new(), is_panic: false });
+            return (
+                "✗ A guarantee to clients is broken: a backlog run of multi-leader-home-region.",
+                false,
+            );
         }
         Stage::CheapScenarios => add(Part::Cheap),
         Stage::Theorems => {

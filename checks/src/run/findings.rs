@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use super::gaps::Gap;
 use super::plan::Plan;
+use super::stages::backlogs::BacklogResult;
 use super::stages::counts::Counts;
 use super::stages::generated::GeneratedResult;
 use super::stages::random::RandomResult;
@@ -36,6 +37,7 @@ pub(crate) struct Findings<'a> {
     pub(crate) counts: Counts,
     pub(crate) single_replica: Vec<SingleReplicaResult>,
     pub(crate) random: Vec<RandomResult>,
+    pub(crate) backlogs: Vec<BacklogResult>,
     pub(crate) generated: Vec<GeneratedResult>,
     /// The scenarios that were explored again without dropping obsolete messages, and that did not
     /// pass then.
@@ -77,10 +79,10 @@ impl<'a> Findings<'a> {
     /// The handwritten scenarios, followed by the single-replica, random, generated and relaxed
     /// ones that did not pass.
     pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome<'a>> {
-        let isolated = self.single_replica.iter().flat_map(|it| &it.failed);
+        let single = self.single_replica.iter().flat_map(|it| &it.failed);
         let generated = self.generated.iter().flat_map(|it| &it.failed);
         let random = self.random.iter().flat_map(|it| &it.failed);
-        self.scenarios.iter().chain(isolated).chain(random).chain(generated).chain(&self.relaxed)
+        self.scenarios.iter().chain(single).chain(random).chain(generated).chain(&self.relaxed)
     }
 
     /// The handwritten scenarios of one stage.
@@ -100,6 +102,7 @@ impl<'a> Findings<'a> {
                 self.single_replica.iter().map(SingleReplicaResult::status).max()
             }
             Stage::RandomRuns => self.random.iter().map(RandomResult::status).max(),
+            Stage::Backlogs => self.backlogs.iter().map(BacklogResult::status).max(),
             Stage::CheapScenarios => of_part(Part::Cheap),
             Stage::Theorems => self.theorems.iter().map(TheoremResult::status).max(),
             Stage::SlowScenarios => of_part(Part::Slow),
@@ -220,7 +223,8 @@ impl<'a> Findings<'a> {
                 it.reasons(locator).join(" ")
             )
         });
-        open.chain(self.disagreements())
+        open.chain(self.backlogs.iter().filter_map(|it| it.sentences().into_iter().next()))
+            .chain(self.disagreements())
             .chain(self.changed_behaviour())
             .chain(self.unexercised(locator))
             .chain(self.vanished.iter().map(Vanished::to_string))
@@ -245,6 +249,7 @@ impl<'a> Findings<'a> {
                 .map(|_| Gravity::Check),
         );
         all.extend(self.vectors.iter().filter_map(BehaviourDiff::gravity));
+        all.extend(self.backlogs.iter().filter_map(BacklogResult::gravity));
         all.sort();
         all.dedup();
         all
@@ -278,6 +283,8 @@ impl<'a> Findings<'a> {
                 differences.first().filter(|it| it.gravity == gravity).and_then(Difference::check);
             let theorem = self.refuted().find(|_| gravity == Gravity::Proof);
             let check = check.or(theorem.map(|it| format!("the theorem {}", it.theorem.name)));
+            let backlog = self.backlogs.iter().find(|it| it.gravity() == Some(gravity));
+            let check = check.or(backlog.map(|it| format!("a backlog run of {}", it.family)));
             return Some(format!(
                 "✗ {}{}.",
                 gravity.heading(),

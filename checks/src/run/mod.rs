@@ -23,9 +23,9 @@ use holdfast_family::progress::labelled;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use findings::Findings;
-use plan::Plan;
+use plan::{Options, Plan};
 use stages::scenarios::{Part, Scenarios};
-use stages::{generated, random, single_replica, stateright, theorems, vectors};
+use stages::{backlogs, generated, random, single_replica, stateright, theorems, vectors};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Stage {
@@ -37,6 +37,8 @@ pub(crate) enum Stage {
     SingleReplica,
     /// Are the guarantees kept in long runs that no scenario has foreseen?
     RandomRuns,
+    /// Are the answers right when thousands of requests pile up, with the nodes' real sizes?
+    Backlogs,
     /// Do the handwritten scenarios with few states have their claimed verdicts?
     CheapScenarios,
     /// Does the prover still prove the theorems?
@@ -52,11 +54,12 @@ pub(crate) enum Stage {
 }
 
 /// The stages with their names, in the order of a run. Those that find most in a second come first.
-pub(crate) const STAGES: [(Stage, &str); 10] = [
+pub(crate) const STAGES: [(Stage, &str); 11] = [
     (Stage::Vectors, "Test vectors"),
     (Stage::Table, "Table of designs"),
     (Stage::SingleReplica, "Single-replica check"),
     (Stage::RandomRuns, "Random runs"),
+    (Stage::Backlogs, "Backlogs"),
     (Stage::CheapScenarios, "Cheap scenarios"),
     (Stage::Theorems, "Theorems"),
     (Stage::SlowScenarios, "Slow scenarios"),
@@ -121,17 +124,15 @@ fn perform<'a>(
             let only = findings.suspected_family().filter(|_| has_to_stop(plan, findings));
             findings.random = random::run(plan, only);
         }
+        Stage::Backlogs => findings.backlogs = backlogs::run(plan),
         Stage::CheapScenarios => explore(Part::Cheap),
         Stage::Theorems => theorems::run(plan, &mut findings.theorems),
         Stage::SlowScenarios => explore(Part::Slow),
         Stage::Generated => findings.generated = generated::run(plan),
         Stage::FollowUp => follow_up::run(plan, scenarios, findings),
         Stage::Stateright => {
-            findings.stateright = stateright::run(
-                &findings.scenarios,
-                plan.options.confirms_all,
-                &plan.options.limits,
-            )
+            let Options { confirms_all, limits, .. } = &plan.options;
+            findings.stateright = stateright::run(&findings.scenarios, *confirms_all, limits);
         }
     }
     Ok(())

@@ -17,6 +17,8 @@
 mod action;
 #[doc(hidden)]
 pub mod any;
+#[doc(hidden)]
+pub mod backlog;
 pub mod explore;
 mod corpus;
 mod counts;

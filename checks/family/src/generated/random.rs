@@ -1,5 +1,6 @@
 //! Takes the random run of a seed, and turns its failure into a scenario with a counterexample.
 
+pub use holdfast_space::backlog::{Backlog, BacklogFailure};
 pub use holdfast_space::random::{Failure as RunFailure, Run};
 
 use super::generator::Judging;
@@ -43,6 +44,13 @@ impl Generated {
     #[must_use]
     pub fn checks(&self, seed: u64, property: &str) -> bool {
         self.drawn(seed, Judging::Only(&[property])).property(property).is_ok()
+    }
+
+    /// Runs `backlog`, if the protocol has the shared invariants. See [`Backlog::run`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn backlog(&self, backlog: Backlog) -> Option<Result<usize, BacklogFailure>> {
+        self.0.backlog(backlog)
     }
 
     /// Takes the random run of `seed`.

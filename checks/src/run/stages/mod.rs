@@ -1,5 +1,6 @@
 //! The stages of a run. Each takes the plan and returns results, and none prints a report.
 
+pub(crate) mod backlogs;
 pub(crate) mod counts;
 pub(crate) mod generated;
 pub(crate) mod random;

@@ -56,6 +56,9 @@ impl RandomResult {
     }
 }
 
+/// The number of further runs that the edited protocols share.
+const FOR_EDITS: u64 = 960;
+
 /// The number of runs in a batch. A user's protocol gets no further batch after a failure.
 const BATCH: usize = 2;
 
@@ -70,7 +73,7 @@ pub(crate) struct Runs<'a> {
     source: &'a RandomRuns,
     options: Options<'a>,
     threads: usize,
-    tried: RandomResult,
+    result: RandomResult,
     /// The failures, each with the seed of its run.
     failures: Vec<(RunFailure, u64)>,
 }
@@ -78,11 +81,13 @@ pub(crate) struct Runs<'a> {
 /// Takes the runs of the families that are checked as a whole, or `only` those of one.
 pub(crate) fn run(plan: &Plan<'_>, only: Option<&str>) -> Vec<RandomResult> {
     let mut all: Vec<RandomResult> = Vec::new();
+    let edited = plan.whole().iter().filter(|it| plan.is_edited(it.name)).count() as u64;
     for family in plan.edited_first(&plan.whole()) {
         if only.is_none_or(|it| it == family.name)
             && !plan.exploring().is_over(all.iter().flat_map(|it| &it.failed))
         {
-            let result = of_family(family, plan.options.partition, plan.threads());
+            let more = if plan.is_edited(family.name) { FOR_EDITS / edited } else { 0 };
+            let result = of_family(family, more, plan.options.partition, plan.threads());
             all.extend(result.inspect(|it| _ = plan.announce(&it.failed)));
         }
     }
@@ -90,10 +95,11 @@ pub(crate) fn run(plan: &Plan<'_>, only: Option<&str>) -> Vec<RandomResult> {
     all
 }
 
-/// Takes the random runs of `check`. The seeds are fixed, so every machine gets the same result.
-/// `None` if there is nothing to check.
+/// Takes the random runs of `check`, and `more` if they are drawn and pass. The seeds are fixed, so
+/// every machine gets the same result. `None` if there is nothing to check.
 pub(crate) fn of_family(
     family: &Family,
+    more: u64,
     partition: Option<Partition>,
     threads: usize,
 ) -> Option<RandomResult> {
@@ -103,10 +109,14 @@ pub(crate) fn of_family(
         partition.is_none_or(|it| it.has(&format!("{}{SEPARATOR}{SEED}{seed}", family.name)))
     };
     let seeds = Vec::from_iter((0..source.usual_count()).filter(is_own));
-    for batch in seeds.chunks(if runs.tried.is_extended { BATCH } else { usize::MAX }) {
+    for batch in seeds.chunks(if runs.result.is_extended { BATCH } else { usize::MAX }) {
         if !runs.is_over() {
             runs.take(batch);
         }
+    }
+    if runs.failures.is_empty() && !runs.result.is_extended {
+        let usual = source.usual_count();
+        runs.take(&Vec::from_iter((usual..usual + more).filter(is_own)));
     }
     Some(runs.finish())
 }
@@ -118,33 +128,33 @@ impl<'a> Runs<'a> {
         threads: usize,
     ) -> Self {
         let is_extended = matches!(source, RandomRuns::Extended(_));
-        let tried = RandomResult { family: family.name, is_extended, ..RandomResult::default() };
-        Self { source, options, threads, tried, failures: Vec::new() }
+        let result = RandomResult { family: family.name, is_extended, ..RandomResult::default() };
+        Self { source, options, threads, result, failures: Vec::new() }
     }
 
     /// Whether a run of a user's protocol has failed. Such runs are slow, so the user should not
     /// wait for more.
     pub(crate) const fn is_over(&self) -> bool {
-        self.tried.is_extended && !self.failures.is_empty()
+        self.result.is_extended && !self.failures.is_empty()
     }
 
     /// Takes the runs of these seeds, unless Ctrl-C is pressed.
     pub(crate) fn take(&mut self, seeds: &[u64]) {
         let begun = Instant::now();
-        let advance = counting(self.tried.family, seeds.len());
+        let advance = counting(self.result.family, seeds.len());
         let run = |seed: &u64| {
             advance();
             (!interrupt::is_raised()).then(|| (*seed, self.source.run(*seed, self.options)))
         };
         for (seed, run) in on_threads(seeds, self.threads, run).into_iter().flatten() {
-            self.tried.runs += 1;
-            self.tried.steps += run.steps;
-            self.tried.undecided += usize::from(run.is_undecided && run.failure.is_none());
-            self.tried.answers += run.answers;
-            self.tried.kinds.extend(run.kinds);
+            self.result.runs += 1;
+            self.result.steps += run.steps;
+            self.result.undecided += usize::from(run.is_undecided && run.failure.is_none());
+            self.result.answers += run.answers;
+            self.result.kinds.extend(run.kinds);
             self.failures.extend(run.failure.map(|it| (it, seed)));
         }
-        self.tried.time += begun.elapsed();
+        self.result.time += begun.elapsed();
     }
 
     /// Shrinks the most serious failures.
@@ -168,7 +178,7 @@ impl<'a> Runs<'a> {
         };
         let by_property = self.failures.chunk_by(|one, next| one.0.property == next.0.property);
         let failed = by_property.take(REPORTED).filter_map(shortest).collect();
-        RandomResult { failed, failed_seeds: seeds, ..self.tried }
+        RandomResult { failed, failed_seeds: seeds, ..self.result }
     }
 }
 

@@ -94,7 +94,9 @@ impl Handled<'_, Erased> {
 }
 
 /// The input with the types of `P`.
-pub(super) fn typed_input<P: Protocol>(input: &Input<Erased>) -> Input<P> {
+/// The same input with the types of `P`, which the cluster has erased.
+#[must_use]
+pub fn typed_input<P: Protocol>(input: &Input<Erased>) -> Input<P> {
     match input {
         Input::Request { from, request } => {
             Input::Request { from: *from, request: request.clone() }

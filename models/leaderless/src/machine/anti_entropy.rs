@@ -30,7 +30,13 @@ impl Leaderless {
     /// replica can send all repairs even if every key differs.
     #[must_use]
     pub fn compared_at_once(&self) -> usize {
-        PARTS * usize::from(self.batch)
+        self.most_parts() * usize::from(self.batch)
+    }
+
+    /// With the tiny batches of models, a range is only halved, so that a few keys need several
+    /// rounds.
+    const fn most_parts(&self) -> usize {
+        if self.batch <= 2 { 2 } else { PARTS }
     }
 }
 
@@ -52,7 +58,8 @@ impl Turn<'_> {
     /// - `anti-entropy ranges`: when a replica starts (rule 1.1), it arms the timer `Compare`. Each
     ///   time that timer fires, the replica runs a round of anti-entropy (rule 5.1).
     /// - `batch N`: one message lists the values or versions of at most N keys. This limit applies
-    ///   to recovery (rule 3.4), anti-entropy (rule 5.2) and membership changes (rule 7.2).
+    ///   to recovery (rule 3.4), anti-entropy (rule 5.2) and membership changes (rule 7.2). If N is
+    ///   1 or 2, as in models, the number 16 in rules 5.1 and 5.2 becomes 2.
     pub(crate) fn on_compare_timer(&mut self) {
         if self.policy.anti_entropy == AntiEntropy::Off {
             return;
@@ -93,7 +100,8 @@ impl Turn<'_> {
     /// may be smaller.
     fn parts(&self, peer: ReplicaId, range: &Range) -> Vec<Part> {
         let held = self.summary(peer, range);
-        let size = held.len().div_ceil(PARTS).max(usize::from(self.policy.batch));
+        let size =
+            held.len().div_ceil(self.policy.most_parts()).max(usize::from(self.policy.batch));
         let mut parts: Vec<_> = held.chunks(size).map(part_of).collect();
         match parts.last_mut() {
             Some(part) => part.last = range.1.clone(),

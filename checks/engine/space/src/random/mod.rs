@@ -19,6 +19,7 @@ use holdfast_cluster::diagnosis::Concern;
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::{Address, Crash, FaultBudget, Judge, Kind, View, Watch, possible};
 use holdfast_contract::protocol::{Input, Readings};
+use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_search::silence::{message, silently};
 
 use crate::action::next_state;
@@ -126,12 +127,12 @@ impl AnyCluster {
     }
 
     /// Takes the same run, and passes each input that a replica handles to `observe`, with the
-    /// replica's clocks.
+    /// replica's clocks, the state before the step, and the replica.
     pub fn inputs(
         &self,
         seed: u64,
         longest: usize,
-        observe: &mut dyn FnMut(&Input<Erased>, Readings),
+        observe: &mut dyn FnMut(&Input<Erased>, Readings, (&View<'_, Erased>, ReplicaId)),
     ) {
         let cluster = Cluster { properties: Vec::new(), ..self.0.clone() };
         let mut before = cluster.initial_state();
@@ -144,7 +145,11 @@ impl AnyCluster {
             if let Some((replica, input)) =
                 input.filter(|(it, _)| before.place(*it).process.is_some())
             {
-                observe(&input, cluster.readings(replica, before.place(replica)));
+                observe(
+                    &input,
+                    cluster.readings(replica, before.place(replica)),
+                    (&View::new(&cluster, &before), replica),
+                );
             }
             before = state.clone();
             ControlFlow::Continue(())

@@ -104,6 +104,12 @@ impl Requests {
         }
     }
 
+    /// Gives one variant at least two thirds of the requests.
+    pub(super) fn favour_one_variant(&mut self) {
+        let favoured = self.random.below(self.weights.len());
+        self.weights[favoured] = 2 * self.weights.iter().sum::<usize>();
+    }
+
     pub(super) fn on_data(&mut self) -> Ask {
         if self.has_time_of_day && self.random.one_in(4) {
             return Ask::Custom(Custom(Box::leak(Box::new(self.transaction()))));

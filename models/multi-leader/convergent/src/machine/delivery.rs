@@ -38,7 +38,8 @@ impl Turn<'_> {
     ///   (rule 2.4), it considers only the replicas that it sends events to. If such a replica next
     ///   needs an update that has arrived here within a state, it is sent this replica's state in a
     ///   `Recover` with the nonce 0.
-    /// - `batch N`: the maximum number of events in one message.
+    /// - `batch N`: the maximum number of events in one message. If N is 1 or 2, as in models, only
+    ///   N events can wait.
     /// - `replicas N`: the number of replicas.
     pub(crate) fn on_events(&mut self, from: ReplicaId, events: Vec<Event>) {
         let mut applied = Vec::new();
@@ -49,7 +50,7 @@ impl Turn<'_> {
                 continue;
             }
             if self.is_early(&event) {
-                if self.replica.waiting.len() < MOST_WAITING {
+                if self.replica.waiting.len() < self.most_waiting() {
                     self.replica.waiting.insert(event.dot, event);
                 }
                 continue;
@@ -71,6 +72,11 @@ impl Turn<'_> {
             let to = self.policy.passes_on(self.me, from, event.dot.replica);
             self.send_events(to, vec![event]);
         }
+    }
+
+    /// The capacity of `waiting`. It shrinks with the tiny batches of models, so that they fill it.
+    fn most_waiting(&self) -> usize {
+        if self.policy.batch <= 2 { self.policy.batch.into() } else { MOST_WAITING }
     }
 
     /// Whether `event` has to wait, because the delivery order requires another update to be

@@ -136,10 +136,10 @@ properties! { for HomeRegion;
                 // entry.
                 let made = replica.durable.applied(id);
                 let decides = earlier.applied(id) < made && replica.durable.entries.get(&made).is_some();
-                keys(after).all(|key| {
+                !decides || keys(after).all(|key| {
                     let old = earlier.record(after.protocol(), key).home;
                     let is_new = old != id && record(after, replica, key).home == id;
-                    !(decides && is_new) || replica.suspected.contains(old)
+                    !is_new || replica.suspected.contains(old)
                 })
             })
         }

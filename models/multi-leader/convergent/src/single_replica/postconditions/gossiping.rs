@@ -7,21 +7,28 @@ use super::{Postconditions, Verdict};
 use crate::{Delivery, Event, Message, Propagation};
 
 impl Postconditions<'_> {
-    /// It applies exactly the updates that are due, and keeps the others.
+    /// It applies exactly the updates that are due, and keeps the others while it has room.
     pub(super) fn delivers(&self, events: &[Event]) -> Verdict {
         let Self { policy, was, is, .. } = *self;
         let (earlier, delivered) = (&was.durable.delivered, &is.durable.delivered);
-        let is_due = |event: &Event| match policy.delivery {
+        let is_due = |event: &Event, delivered: &Context| match policy.delivery {
             Delivery::Any => true,
             Delivery::Fifo => event.dot.counter <= delivered.counter(event.dot.replica) + 1,
             Delivery::Causal => event.past.is_subset(delivered),
         };
+        let may_overflow =
+            policy.batch <= 2 && was.waiting.len() + events.len() > policy.batch.into();
         // A merged state lets no update go on.
         let waiting = was.waiting.values().filter(|_| earlier != delivered);
         for event in events.iter().chain(waiting).filter(|it| !earlier.contains(it.dot)) {
             let is_applied = delivered.contains(event.dot);
+            let is_dropped =
+                !is_applied && [was, is].iter().all(|it| it.waiting.get(&event.dot).is_none());
+            if is_dropped && may_overflow && !is_due(event, earlier) {
+                continue;
+            }
             demand(
-                is_applied == is_due(event)
+                is_applied == is_due(event, delivered)
                     && is_applied != (is.waiting.get(&event.dot) == Some(event)),
                 "apply exactly the updates that are ready to be applied",
             )?;

@@ -1,0 +1,55 @@
+//! Lets thousands of requests pile up behind one replica, with the sizes that nodes have.
+
+use holdfast_family::generated::random::{Backlog, BacklogFailure};
+use holdfast_family::progress::counting;
+
+use crate::explore::interrupt;
+use crate::outcome::differences::Gravity;
+use crate::run::plan::Plan;
+use crate::schedule::on_threads;
+use crate::verdict::Status;
+
+/// One run of one protocol.
+#[derive(Clone, Debug)]
+pub(crate) struct BacklogResult {
+    pub(crate) family: &'static str,
+    /// The number of requests that succeeded, unless the run failed.
+    pub(crate) answers: Result<usize, BacklogFailure>,
+}
+
+impl BacklogResult {
+    pub(crate) const fn status(&self) -> Status {
+        if self.answers.is_ok() { Status::Fine } else { Status::Differs }
+    }
+
+    pub(crate) fn gravity(&self) -> Option<Gravity> {
+        Some(if self.answers.as_ref().err()?.is_panic {
+            Gravity::Panic
+        } else {
+            Gravity::Guarantee
+        })
+    }
+
+    /// What went wrong, followed by the trace. It is empty if the run passed.
+    pub(crate) fn sentences(&self) -> Vec<String> {
+        let Err(BacklogFailure { backlog, what, trace, .. }) = &self.answers else {
+            return Vec::new();
+        };
+        [&[format!("{} fails with a backlog of {backlog}. {what}.", self.family)], &trace[..]]
+            .concat()
+    }
+}
+
+pub(crate) fn run(plan: &Plan<'_>) -> Vec<BacklogResult> {
+    let mut families = plan.whole();
+    families.retain(|family| plan.options.partition.is_none_or(|it| it.has(family.name)));
+    let runs =
+        Vec::from_iter(families.iter().flat_map(|family| Backlog::ALL.map(|it| (family, it))));
+    let advance = counting("", runs.len());
+    let results = on_threads(&runs, plan.threads(), |(family, backlog)| {
+        let answers = family.generated().filter(|_| !interrupt::is_raised())?.backlog(*backlog)?;
+        advance();
+        Some(BacklogResult { family: family.name, answers })
+    });
+    results.into_iter().flatten().collect()
+}
