@@ -113,7 +113,8 @@ fn nodes_warn_exactly_where_settings_give_up_a_promise_to_clients() {
                         promises(&usual, property, it) && !promises(&policy, property, it)
                     })
                 };
-                let warned: Vec<_> = policy.gives_up().iter().map(|it| it.property).collect();
+                let mut warned: Vec<_> = policy.gives_up().iter().map(|it| it.property).collect();
+                warned.retain(|it| *it != CONVERGENCE);
                 let unsaid =
                     TO_CLIENTS.iter().copied().find(is_given_up).filter(|_| warned.is_empty());
                 wrong.extend(unsaid.map(|property| format!("{chosen} gives up {property}")));
@@ -126,12 +127,28 @@ fn nodes_warn_exactly_where_settings_give_up_a_promise_to_clients() {
     assert_eq!(of_all!(wrong), Vec::<String>::new());
 }
 
+const CONVERGENCE: &str = "replicas-converge";
+
 #[test]
-fn warnings_name_a_setting_and_a_counterexample_and_defaults_get_none() {
+fn leaderless_nodes_warn_that_they_do_not_converge_without_anti_entropy() {
+    let warned = |chosen| {
+        let policy = Deployment::<Leaderless>::of().read(3, chosen).expect("nodes accept it");
+        Vec::from_iter(policy.gives_up().iter().map(|it| it.property))
+    };
+    assert_eq!(warned(&[]), [CONVERGENCE]);
+    assert!(
+        warned(&[("anti-entropy", "ranges")]).is_empty()
+            && warned(&[("n", "1")]).iter().all(|it| *it != CONVERGENCE)
+    );
+}
+
+#[test]
+fn warnings_name_a_setting_and_a_counterexample_and_defaults_get_no_other() {
     fn wrong<P: Protocols + Deployed>() -> Vec<String> {
         let (deployment, families) = (Deployment::<P>::of(), holdfast_check::catalog::families());
         let defaults = (1..=7).filter_map(|nodes| deployment.read(nodes, &[]).ok());
         let mut wrong: Vec<_> = defaults.flat_map(|usual| usual.gives_up()).collect();
+        wrong.retain(|it| it.property != CONVERGENCE);
         let is_violated = |(_, verdict): &(_, Verdict)| matches!(verdict, Verdict::Violated { .. });
         for warning in pairs::<P>(3).iter().flat_map(|(_, policy)| policy.gives_up()) {
             let entry = holdfast_check::catalog::find(&families, warning.scenario);

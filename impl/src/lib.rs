@@ -26,6 +26,7 @@ pub mod hosted;
 #[cfg(any(test, fuzzing))]
 pub mod hostile;
 mod lineage;
+mod logging;
 pub mod moment;
 pub mod native;
 pub mod node;
@@ -47,6 +48,7 @@ pub mod submission;
 pub mod time;
 pub mod tls;
 pub mod trace;
+mod udp;
 pub mod wire;
 
 // These paths were released, and have to keep working.

@@ -1,5 +1,5 @@
-//! Logs connections that a node closes because of the data that the client has sent. The log
-//! messages are rate-limited, so that a client cannot flood the log.
+//! Logs why a node does not serve a client. The lines are rate-limited, so that a client cannot
+//! flood the log.
 
 use std::fmt::Display;
 use std::net::SocketAddr;
@@ -30,8 +30,12 @@ impl Refusals {
 
 /// Logs why a connection was closed. `whose` names its port.
 pub(crate) fn warn(whose: &str, peer: Option<SocketAddr>, reason: &dyn Display) {
-    let line = format!("a connection for {whose} was closed: {reason}");
-    if TOLD.lock().unwrap_or_else(PoisonError::into_inner).is_due(&line, Instant::now()) {
+    warn_rarely(peer, &format!("a connection for {whose} was closed: {reason}"));
+}
+
+/// Logs `line`, unless it was logged recently.
+pub(crate) fn warn_rarely(peer: Option<SocketAddr>, line: &str) {
+    if TOLD.lock().unwrap_or_else(PoisonError::into_inner).is_due(line, Instant::now()) {
         let peer = peer.map(tracing::field::display);
         tracing::warn!(peer, "{line}");
     }

@@ -15,11 +15,12 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError, sync_channel};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard};
 
-use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, Reply, Request};
+use holdfast_models::vocabulary::{ClientId, Key, ReplicaId, ReplicaSet, Reply, Request};
 use serde::Serialize;
 
 pub use crate::config::Addresses;
-use crate::hosted::{Contents, Facts, LogFacts, Observation};
+use crate::hosted::{Contents, Facts, LogFacts, Observation, Placement};
+use crate::udp::is_resolved;
 
 /// The maximum number of replies from other replicas that wait for the driver.
 const MOST_FORWARDED: usize = 10_000;
@@ -104,6 +105,7 @@ struct Shared {
     /// The peers that run an earlier release, whose answers may reach a later boot than the one
     /// that sent the request.
     unbound: RwLock<ReplicaSet>,
+    placement: RwLock<Option<Placement>>,
     is_stopping: AtomicBool,
     /// Whether the replica could serve clients at the last report.
     is_ready: AtomicBool,
@@ -154,6 +156,7 @@ impl Submitter {
             directory: RwLock::new(directory),
             status: RwLock::new(status),
             unbound: RwLock::default(),
+            placement: RwLock::default(),
             is_stopping: AtomicBool::new(false),
             is_ready: AtomicBool::new(false),
             has_been_ready: AtomicBool::new(false),
@@ -258,10 +261,13 @@ impl Submitter {
         self.directory().len()
     }
 
-    /// The addresses of `replica` for clients, if it exists.
+    /// The addresses of `replica` for clients, if it exists. An unresolved name is no address.
     #[must_use]
     pub fn redirect(&self, replica: ReplicaId) -> Option<Addresses> {
-        self.directory().get(usize::from(replica.0)).copied()
+        let mut addresses = *self.directory().get(usize::from(replica.0))?;
+        addresses.client = addresses.client.filter(is_resolved);
+        addresses.resp = addresses.resp.filter(is_resolved);
+        Some(addresses)
     }
 
     /// Whether the replica can serve clients, as `GET /readyz` says.
@@ -334,6 +340,20 @@ impl Submitter {
     /// Sets the status. Called by the driver.
     pub fn publish(&self, status: Status) {
         *self.shared.status.write().unwrap_or_else(PoisonError::into_inner) = status;
+    }
+
+    /// The replicas that are in charge of `key`, if that depends on the key.
+    pub(crate) fn homes(&self, key: &Key) -> Option<ReplicaSet> {
+        self.shared
+            .placement
+            .read()
+            .unwrap_or_else(PoisonError::into_inner)
+            .as_ref()
+            .map(|homes| homes(key))
+    }
+
+    pub(crate) fn set_placement(&self, placement: Option<Placement>) {
+        *self.shared.placement.write().unwrap_or_else(PoisonError::into_inner) = placement;
     }
 
     pub(crate) fn unbound(&self) -> ReplicaSet {

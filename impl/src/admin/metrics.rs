@@ -1,6 +1,7 @@
 //! Formats a node's metrics in the text format of Prometheus.
 
 use std::fmt::Write;
+use std::sync::atomic::Ordering;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_models::vocabulary::ReplicaId;
@@ -10,6 +11,7 @@ use crate::gateway::{Counter, Counters, Latencies};
 use crate::hosted::{
     CellFacts, Facts, LockFacts, LogFacts, OrderFacts, RegionFacts, RegisterFacts,
 };
+use crate::logging;
 use crate::wire::Dropped;
 
 /// A callback for a metric: its name, type, help text, and values by their labels.
@@ -162,6 +164,8 @@ pub(super) fn text(
         "Datagrams that the operating system did not take.",
         &one(*unsent),
     );
+    let lines = one(logging::DROPPED.load(Ordering::Relaxed));
+    tell("log_lines_dropped_total", "counter", "Lines that the log's reader did not take.", &lines);
     let dropped: Vec<_> = Dropped::ALL
         .iter()
         .map(|reason| (format!("{{reason=\"{}\"}}", reason.name()), counters.dropped(*reason)))

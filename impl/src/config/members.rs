@@ -2,17 +2,14 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 
 use holdfast_cluster_file::{ConfigError, ReplicaTable, Source};
 use holdfast_models::vocabulary::ReplicaId;
 use toml::Spanned;
 
 use super::Member;
-
-/// The placeholder address for a host name that does not resolve yet. A socket refuses to send to
-/// it.
-const NOWHERE: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
+use crate::udp::NOWHERE;
 
 /// How a cluster file's host names are resolved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -117,6 +114,20 @@ pub(super) fn members(
         return Err(source.wrong(table.id.span(), &field, problem));
     }
     Ok(members.into_iter().flatten().collect())
+}
+
+/// A warning for each replica that listens at a loopback address, although others do not.
+pub(crate) fn unreachable(members: &[Member]) -> impl Iterator<Item = String> {
+    let is_spread =
+        members.iter().any(|it| !it.peers.ip().is_loopback() && it.peers.ip() != NOWHERE);
+    let local = members
+        .iter()
+        .enumerate()
+        .filter(move |(_, it)| is_spread && it.own(it.peers).ip().is_loopback());
+    local.map(|(id, Member { peers, .. })| {
+        format!("replica {id} has the loopback address {peers}, which other machines cannot reach. If /etc/hosts maps its \
+             name to that address, correct that file, or add bind = \"0.0.0.0\" to the replica's entry")
+    })
 }
 
 impl Member {

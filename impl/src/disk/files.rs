@@ -13,6 +13,10 @@ pub const FORMAT: u32 = 2;
 /// The version of snapshots of several records. Earlier releases refuse it by its number.
 pub(super) const LONG_FORMAT: u32 = 3;
 
+/// The version in the file `identity` of a folder that has had a log entry which flushes a database.
+/// Release 0.4.0 would skip that entry, so it has to refuse the folder.
+pub(super) const FLUSH_FORMAT: u32 = 4;
+
 pub(super) const IDENTITY: &str = "identity";
 pub(super) const BOOT: &str = "boot";
 pub(super) const LOCK: &str = "lock";
@@ -52,9 +56,9 @@ impl Head {
         file: &str,
     ) -> Result<(), DiskError> {
         let foreign = |reason| Err(DiskError::Foreign { file: file.to_owned(), reason });
-        if !(FORMAT..=LONG_FORMAT).contains(&self.format) {
+        if !(FORMAT..=FLUSH_FORMAT).contains(&self.format) {
             return foreign(format!(
-                "written in format {} by another release; this release reads formats {FORMAT} to {LONG_FORMAT}",
+                "written in format {} by another release; this release reads formats {FORMAT} to {FLUSH_FORMAT}",
                 self.format
             ));
         }

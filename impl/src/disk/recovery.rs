@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use super::boots::BootRecords;
 use super::files::{
-    BOOT, DiskIdentity, Head, IDENTITY, decode, encode, is_unfinished, numbered, payload, replace,
-    segment_name, snapshot_name, unknown,
+    BOOT, DiskIdentity, FLUSH_FORMAT, Head, IDENTITY, decode, encode, is_unfinished, numbered,
+    payload, replace, segment_name, snapshot_name, unknown,
 };
 use super::heard::{self, Heard};
 use super::record::{Found, known_to_be_synced, write_record};
@@ -30,6 +30,8 @@ pub(super) struct Recovered<J> {
     /// The length of a torn record that was cut off.
     pub(super) cut: u64,
     pub(super) heard: Heard,
+    /// Whether any record has had a log entry that flushes a database.
+    pub(super) has_flush: bool,
 }
 
 /// The content of the file `boot`.
@@ -110,6 +112,20 @@ pub fn succeed<D: Disk>(disk: &D, identity: DiskIdentity, started: u64) -> Resul
     count_start(disk, identity, &Starts { count: started, ..Starts::default() })
 }
 
+/// Whether the folder has [`FLUSH_FORMAT`]. It gets that format if it `has_flush`.
+pub(super) fn raise_format<D: Disk>(
+    disk: &D,
+    identity: DiskIdentity,
+    has_flush: bool,
+) -> Result<bool, DiskError> {
+    let raised = encode(&Head { format: FLUSH_FORMAT, ..Head::new(identity, 0) }, 0, &());
+    let is_raised = read(disk, IDENTITY)? == raised;
+    if has_flush && !is_raised {
+        replace(disk, IDENTITY, &raised)?;
+    }
+    Ok(has_flush || is_raised)
+}
+
 /// Writes the file `boot`.
 pub(super) fn count_start<D: Disk>(
     disk: &D,
@@ -165,12 +181,15 @@ fn latest_snapshot<D: Disk, J: Journal>(
             snapshot_length: 0,
             cut: 0,
             heard: Heard::new(),
+            has_flush: false,
         });
     };
     let name = snapshot_name(number);
     let file = Checked::open(disk, &name, LENGTHS)?;
+    let durable = file.durable(identity, number)?;
     Ok(Recovered {
-        durable: Some(file.durable(identity, number)?),
+        has_flush: J::has_flush(Change::Whole(&durable)),
+        durable: Some(durable),
         segment: number,
         length: 0,
         sequence: file.sequence,
@@ -247,6 +266,7 @@ impl<J: Journal> Recovered<J> {
     fn apply(&mut self, payload: &[u8]) -> Result<(), String> {
         let (change, rest) = postcard::take_from_bytes(payload).map_err(unknown)?;
         self.heard.extend(heard::read(rest));
+        self.has_flush |= J::has_flush(Change::as_ref(&change));
         self.durable = Some(match (self.durable.take(), change) {
             (_, Change::Whole(durable)) => durable,
             (Some(durable), Change::Part(part)) => durable.changed(part)?,

@@ -15,7 +15,7 @@ use super::heard::{self, Heard};
 use super::lag::Lag;
 use super::log_thread::{Syncer, Syncing, Wake, Writing};
 use super::record::{RECORD_HEADER_LENGTH, check_length, finish_record};
-use super::recovery::{Recovered, Starts, claim, count_start, list, recover};
+use super::recovery::{Recovered, Starts, claim, count_start, list, raise_format, recover};
 use super::{Change, Disk, DiskError, Journal};
 
 /// How far the log has been written and synced, as record numbers. Also describes what a message
@@ -62,6 +62,7 @@ pub struct Store<D, J> {
     heard: Heard,
     newly_heard: Heard,
     lag: Lag,
+    has_flush: bool,
     durable: Option<J>,
     segment: u64,
     /// Bytes of the segment: reserved, written, synced, and stated as synced in a record.
@@ -131,6 +132,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
         let wake = Wake::default();
         Ok(Self {
+            has_flush: raise_format(&disk, identity, recovered.has_flush)?,
             lag: Lag::of(&disk),
             disk,
             identity,
@@ -193,15 +195,27 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// # Errors
     /// If it cannot be written completely. The node has to stop.
     pub fn write(&mut self, durable: &J) -> Result<(), DiskError> {
+        let part = self.durable.as_ref().map(|before| before.change(durable));
+        let change = part.as_ref().map_or(Change::Whole(durable), Change::Part);
+        self.note_flush(J::has_flush(change.clone()))?;
         self.sequence += 1;
-        let record = self.begin_record();
-        let record = match &self.durable {
-            Some(before) => with_payload(record, &Change::<&J, _>::Part(before.change(durable))),
-            None => with_payload(record, &Change::<_, J::Change>::Whole(durable)),
-        };
+        let record = with_payload(self.begin_record(), &change);
         let record = heard::append(record, &std::mem::take(&mut self.newly_heard));
         self.append(record)?;
         self.durable = Some(durable.clone());
+        Ok(())
+    }
+
+    /// Whether this folder has ever had a log entry that flushes a database.
+    pub(crate) const fn has_flush(&self) -> bool {
+        self.has_flush
+    }
+
+    /// Makes earlier releases refuse this folder, before it gets a record that `has_flush`.
+    pub(crate) fn note_flush(&mut self, has_flush: bool) -> Result<(), DiskError> {
+        if has_flush && !self.has_flush {
+            self.has_flush = raise_format(&self.disk, self.identity, true)?;
+        }
         Ok(())
     }
 

@@ -70,15 +70,13 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         Ok(())
     }
 
-    /// Records on disk which peers this boot works with, and holds back the datagrams to each until
-    /// that is synced.
+    /// Records on disk which peers this boot works with.
     fn connect(&mut self) -> Result<(), DiskError> {
         let (store, wire) = (&mut self.storage.store, &mut self.peers.wire);
         store.note_releases(wire.heard_with(WITH_FLUSHES..), wire.heard_with(..WITH_FLUSHES));
         store.connect(wire.connected());
         store.hear()?;
-        wire.hold(store.unconnected());
-        Ok(())
+        store.note_flush(self.has_admitted_flush)
     }
 
     /// Asks peers for their states, while this replica may differ from them.
@@ -139,6 +137,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if self.repeats_heartbeats() {
             self.sender.keep_alive(&mut self.peers, timers, now);
         }
+        self.peers.hold(store.unconnected(), store.has_flush() || self.has_admitted_flush);
         self.peers.wire.report_synced(store.reported_synced());
         self.report_updates();
         self.peers.wire.flush(now, transmit);

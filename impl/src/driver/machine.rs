@@ -15,7 +15,7 @@ use holdfast_models::vocabulary::{ClientId, ReplicaId, ReplicaSet, RequestId, Ti
 use super::Driver;
 use super::recovery::Recovering;
 use crate::disk::Disk;
-use crate::hosted::{Contents, Hosted, Observation, Pace};
+use crate::hosted::{Contents, Hosted, Observation, Pace, Placement};
 use crate::trace::Tracer;
 
 pub(super) struct Machine<P: Hosted> {
@@ -81,6 +81,10 @@ impl<P: Hosted> Machine<P> {
 
 /// Read-only accessors, each of which calls the method of [`Hosted`] with the same name.
 impl<P: Hosted> Machine<P> {
+    pub(super) fn placement(&self) -> Option<Placement> {
+        self.protocol.placement(&self.replica)
+    }
+
     pub(super) fn contents(&self) -> Contents {
         P::contents(&self.replica)
     }

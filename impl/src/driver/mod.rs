@@ -102,6 +102,8 @@ pub struct Driver<P: Hosted, D> {
     clients: Clients,
     recovery: Recovery,
     recent_commits: RecentCommits,
+    /// Whether a request has flushed a database. It may reach a peer before it reaches the log.
+    has_admitted_flush: bool,
     work: Work,
 }
 
@@ -136,6 +138,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             peers: Peers::new(wire, &P::kinds(), settings.limits.message),
             clients: Clients::default(),
             recent_commits: RecentCommits::default(),
+            has_admitted_flush: false,
             work: Work::default(),
         };
         driver.collect(effects, now);
@@ -205,8 +208,9 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             return Err(Refusal::Full);
         }
         self.protocol.admits(request)?;
-        if request.operation.keys().any(|key| key.flushes().is_some()) && !self.may_flush() {
-            return Err(Refusal::Unsupported);
+        if request.operation.keys().any(|key| key.flushes().is_some()) {
+            self.may_flush().then_some(()).ok_or(Refusal::Unsupported)?;
+            self.has_admitted_flush = true;
         }
         if self.recovery.is_resuming(&self.machine) {
             return Err(Refusal::Behind);

@@ -87,6 +87,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let (waiting, boot) = (self.waiting(), self.boot());
         let status = Status { observation, waiting, boot, ..before };
         submitter.publish(status.clone());
+        submitter.set_placement(self.machine.placement());
         submitter.set_unbound(self.peers.wire.unbound());
         let (work, counters, messages) = (self.work(), *self.counters(), self.messages());
         let hindrance = self.hindrance(&status);

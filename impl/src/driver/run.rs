@@ -21,6 +21,7 @@ use crate::moment::Moment;
 use crate::socket_buffer::make_room;
 use crate::submission::{Submitted, Submitter};
 use crate::time;
+use crate::udp::{Udp, is_resolved};
 
 /// Why a node stopped.
 #[derive(Debug)]
@@ -60,10 +61,13 @@ const PUBLISHED_EVERY: Duration = Duration::from_millis(5);
 /// How long the node keeps answering waiting clients after it was asked to stop.
 const DRAINED_WITHIN: Duration = Duration::from_secs(2);
 
+/// The time after its start at which a node warns of the peers that it has not heard.
+const HEARD_WITHIN: Duration = Duration::from_secs(5);
+
 /// The socket for messages between replicas, with the poller on which the event loop waits.
 pub struct Sockets {
     poll: Poll,
-    peers: UdpSocket,
+    peers: Udp,
     /// The addresses of all replicas, from replica 0.
     addresses: Arc<Mutex<Vec<SocketAddr>>>,
     waker: Arc<Waker>,
@@ -89,7 +93,7 @@ impl Sockets {
         poll.registry().register(&mut peers, PEERS, Interest::READABLE)?;
         let waker = Arc::new(Waker::new(poll.registry(), SUBMISSIONS)?);
         let (is_woken, addresses) = (Arc::default(), Arc::new(Mutex::new(addresses)));
-        let (unsent, failed) = (0, BTreeMap::new());
+        let (peers, unsent, failed) = (Udp::new(peers), 0, BTreeMap::new());
         Ok(Self { poll, peers, addresses, waker, is_woken, is_readable: true, unsent, failed })
     }
 
@@ -117,6 +121,18 @@ impl Sockets {
         }
     }
 
+    fn warn_of(&self, is_silent: impl Fn(ReplicaId) -> bool) {
+        let addresses = self.addresses.lock().unwrap_or_else(PoisonError::into_inner);
+        for (replica, address) in (0..).zip(&*addresses) {
+            if is_resolved(address) && is_silent(ReplicaId(replica)) {
+                tracing::warn!(
+                    replica, %address,
+                    "this replica has not been heard yet. If it runs, check its address, and that the firewalls of both machines pass UDP to the `peers` ports"
+                );
+            }
+        }
+    }
+
     fn wait(&mut self, events: &mut Events, timeout: Duration) -> Result<(), NodeError> {
         let timeout = if self.is_readable { Duration::ZERO } else { timeout };
         match self.poll.poll(events, Some(timeout)) {
@@ -134,7 +150,7 @@ impl Sockets {
     /// The length of the next datagram, if one is there.
     fn receive(&mut self, buffer: &mut [u8]) -> Option<usize> {
         loop {
-            match self.peers.recv(buffer) {
+            match self.peers.socket.recv(buffer) {
                 Ok(length) => return Some(length),
                 // A peer's port is closed: the reply to an earlier datagram.
                 Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => {}
@@ -178,7 +194,7 @@ pub fn run<P: Hosted, D: Disk>(
     let mut events = Events::with_capacity(16);
     let mut published = Moment(0);
     let mut drain_until: Option<Moment> = None;
-    let mut has_more = true;
+    let (mut has_more, mut expects_peers_at) = (true, Some(clock.now() + HEARD_WITHIN));
     loop {
         let wait = node.driver.deadline().map_or(LONGEST_WAIT, |at| at - clock.now());
         let wait = if has_more { Duration::ZERO } else { wait.min(LONGEST_WAIT) };
@@ -188,6 +204,9 @@ pub fn run<P: Hosted, D: Disk>(
         if now >= published + PUBLISHED_EVERY || audience.is_wanted() {
             published = now;
             audience.tell(driver.report(submitter, sockets.unsent));
+        }
+        if expects_peers_at.take_if(|at| now >= *at).is_some() {
+            sockets.warn_of(|id| id != driver.settings.me && driver.peers.heard_at(id).is_none());
         }
         if stop.load(Ordering::Acquire) && drain_until.is_none() {
             tracing::info!(
@@ -231,8 +250,10 @@ impl Host for RealHost<'_> {
     fn send(&mut self, to: ReplicaId, datagram: &[u8]) {
         let Sockets { peers, addresses, unsent, failed, .. } = &mut self.sockets;
         let addresses = addresses.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(address) = addresses.get(usize::from(to.0)) else { return };
-        let Err(error) = peers.send_to(datagram, *address) else { return };
+        let Some(address) = addresses.get(usize::from(to.0)).filter(|it| is_resolved(it)) else {
+            return;
+        };
+        let Err(error) = peers.send(datagram, *address) else { return };
         // Treat the failure as a lost message.
         *unsent += 1;
         if error.kind() != io::ErrorKind::WouldBlock {

@@ -9,12 +9,12 @@
 //! operations, and the replicas' client table. At a limit, the node either answers `BUSY`, which
 //! means that nothing was changed, or stops reading from the connection.
 
+mod admission;
 mod clients;
 mod connection;
 mod counters;
 mod lanes;
 mod latencies;
-mod long_updates;
 mod scans;
 mod mailbox;
 mod native;

@@ -18,7 +18,7 @@ use crate::bounds::is_given_out;
 use crate::hosted::Coordination;
 use crate::native::{Body, MAX_DATAGRAM, Parcels, Sending, Whom, fits_answer, fits_within};
 use crate::submission::{Submission, Submitter};
-use crate::time;
+use crate::{refusals, time};
 
 /// The number of datagrams that are handled before connections have their turn.
 const MOST_AT_ONCE: usize = 256;
@@ -124,18 +124,41 @@ impl Native {
                 self.counters.count(Counter::DatagramsDropped);
                 continue;
             };
-            let (are_served, are_local) = self.welcome;
-            let asked = || socket.local_addr().ok().map(|asked| asked.ip());
-            if sender.is_none() && (!are_served || are_local && !is_near(from.ip(), asked())) {
+            if sender.is_none()
+                && let Some(reason) = self.refusal(from)
+            {
                 self.counters.count(Counter::DatagramsDropped);
+                refusals::warn_rarely(Some(from), reason);
                 continue;
             }
+            // A node is known by its key, and may send from another address than it listens at.
+            let from = sender.and_then(|it| self.submitter.redirect(it)?.client).unwrap_or(from);
             let bodies = self.parcels.borrow_mut().take_in((from, sender), body, time::now());
             for body in bodies {
                 self.take_in((from, sender), body, ids, &mut on_answer);
             }
         }
         true
+    }
+
+    /// Why a native client at this address is not served, if it is not.
+    fn refusal(&self, from: SocketAddr) -> Option<&'static str> {
+        let (are_served, are_local) = self.welcome;
+        let own = || {
+            [
+                self.socket.as_ref().and_then(|it| it.local_addr().ok()),
+                self.submitter.redirect(self.me).and_then(|it| it.client),
+            ]
+        };
+        if !are_served {
+            Some("a native client is ignored: name a `key` under [clients] of the cluster file")
+        } else if are_local && !own().iter().any(|own| is_near(from.ip(), own.map(|it| it.ip()))) {
+            Some(
+                "a native client on another machine is ignored: configure access under [clients] of the cluster file",
+            )
+        } else {
+            None
+        }
     }
 
     fn take_in(

@@ -15,6 +15,7 @@ use super::native::Datagrams;
 use super::server::{Ready, Server, Surroundings};
 use super::{Config, Counters, GatewayError, Sockets};
 use crate::submission::Submitter;
+use crate::udp::Udp;
 
 const WAKE: Token = Token(0);
 const LISTENER: Token = Token(1);
@@ -56,7 +57,7 @@ impl Polling {
             let mut socket = UdpSocket::from_std(socket);
             let registered = poll.registry().register(&mut socket, NATIVE, Interest::READABLE);
             registered.map_err(io("wait for its UDP socket"))?;
-            native = Some(Box::new(socket));
+            native = Some(Box::new(Udp::new(socket)));
         }
         let port = listener.as_ref().and_then(|socket| socket.local_addr().ok());
         let port = port.map_or(0, |address| address.port());
@@ -131,16 +132,16 @@ impl Polling {
     }
 }
 
-impl Datagrams for UdpSocket {
+impl Datagrams for Udp {
     fn send_to(&self, datagram: &[u8], to: SocketAddr) -> io::Result<usize> {
-        Self::send_to(self, datagram, to)
+        self.send(datagram, to)
     }
 
     fn recv_from(&self, buffer: &mut [u8]) -> io::Result<(usize, SocketAddr)> {
-        Self::recv_from(self, buffer)
+        self.socket.recv_from(buffer)
     }
 
     fn local_addr(&self) -> io::Result<SocketAddr> {
-        Self::local_addr(self)
+        self.socket.local_addr()
     }
 }

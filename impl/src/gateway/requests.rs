@@ -16,9 +16,9 @@ use holdfast_models::vocabulary::{
     Context, Epoch, Operation, ReplicaId, Reply, Request, RequestId, Reserved, Token,
 };
 
+use super::admission::Admission;
 use super::clients::ClientIds;
 use super::counters::{Counter, Counters};
-use super::long_updates::LongUpdates;
 use super::mailbox::{Letter, Mailbox};
 use super::native::Native;
 use super::shared_reads::SharedReads;
@@ -27,7 +27,7 @@ use crate::hosted::Coordination;
 use crate::native::{Attempts, Body, Failure, Next, Numbers, Way, fits_within};
 use crate::redis::command::{Answered, Updated, longest_in};
 use crate::submission::{Submission, Submitter};
-use crate::time;
+use crate::{refusals, time};
 
 /// The maximum number of operations that wait for a client id.
 const MOST_WAITING: usize = 65_536;
@@ -36,9 +36,9 @@ const MOST_WAITING: usize = 65_536;
 /// often end with an unknown outcome.
 const LEAST_SHARE: u32 = 20;
 
-/// A long update that has to wait for others gives up when only a third of its command's time is
+/// An operation that has to wait for others gives up when only a third of its command's time is
 /// left.
-const LEAST_SHARE_OF_LONG: u32 = 3;
+const LEAST_SHARE_OF_HELD: u32 = 3;
 
 /// The longest outcome that may stay in the replicas' table of clients, in bytes.
 const KEPT: usize = 64;
@@ -65,13 +65,15 @@ pub(super) struct Requests {
     overdue: Vec<usize>,
     waiting: VecDeque<(Wanted, Instant)>,
     shared_reads: SharedReads,
-    long_updates: LongUpdates,
+    admission: Admission,
     due: BTreeSet<(Instant, usize)>,
     finished: Vec<Finished>,
     /// Operations for the driver since it was last woken.
     submitted: usize,
     /// The present epoch of this replica.
     epoch: Epoch,
+    /// The first time in this epoch at which a request was forwarded since the last answer.
+    unanswered_since: Option<Instant>,
 }
 
 /// A client id, with its unfinished operation.
@@ -123,16 +125,18 @@ impl Requests {
             overdue: Vec::new(),
             waiting: VecDeque::new(),
             shared_reads: SharedReads::new(coordination),
-            long_updates: LongUpdates::default(),
+            admission: Admission::default(),
             due: BTreeSet::new(),
             finished: Vec::new(),
             submitted: 0,
             epoch: Epoch::default(),
+            unanswered_since: None,
         }
     }
 
     /// Sets the epoch of this replica, which is stored with new updates.
-    pub(super) const fn set_epoch(&mut self, epoch: Epoch) {
+    pub(super) fn set_epoch(&mut self, epoch: Epoch) {
+        self.unanswered_since.take_if(|_| epoch != self.epoch);
         self.epoch = epoch;
     }
 
@@ -161,13 +165,13 @@ impl Requests {
     ) -> Vec<Finished> {
         let mut all = Vec::new();
         for finished in std::mem::take(&mut self.finished) {
-            self.long_updates.finish(&finished, now);
+            self.admission.finish(&finished, now);
             if let Some(next) = self.shared_reads.finish(finished, &mut all, now) {
                 self.start(next, ids, native, now);
             }
         }
         if !all.is_empty() {
-            self.start_long_updates(ids, native, now);
+            self.start_admitted(ids, native, now);
         }
         all
     }
@@ -177,9 +181,9 @@ impl Requests {
         let waiting = self.waiting.front().map(|(_, deadline)| *deadline);
         let due = self.due.first().map(|(due, _)| *due);
         let late = self
-            .long_updates
+            .admission
             .first_deadline()
-            .and_then(|it| it.checked_sub(self.deadline / LEAST_SHARE_OF_LONG));
+            .and_then(|it| it.checked_sub(self.deadline / LEAST_SHARE_OF_HELD));
         due.into_iter().chain(waiting).chain(late).min()
     }
 
@@ -188,19 +192,18 @@ impl Requests {
         if !fits_within(&wanted.operation, self.longest_value) {
             return self.fail(wanted.owner, Failure::TooLong);
         }
-        match self.shared_reads.admit(wanted).and_then(|it| self.long_updates.admit(it)) {
+        let homes = wanted.operation.key().and_then(|key| self.submitter.homes(key));
+        match self.shared_reads.admit(wanted).and_then(|it| self.admission.admit(it, homes)) {
             Some(wanted) => self.start(wanted, ids, native, now),
-            None => self.start_long_updates(ids, native, now),
+            None => self.start_admitted(ids, native, now),
         }
     }
 
-    fn start_long_updates(&mut self, ids: &ClientIds, native: &Native, now: Instant) {
-        while let Some(wanted) = self.long_updates.take_next(now) {
+    fn start_admitted(&mut self, ids: &ClientIds, native: &Native, now: Instant) {
+        while let Some(wanted) = self.admission.take_next(now) {
             self.start(wanted, ids, native, now);
         }
-        while let Some(late) =
-            self.long_updates.take_late(now + self.deadline / LEAST_SHARE_OF_LONG)
-        {
+        while let Some(late) = self.admission.take_late(now + self.deadline / LEAST_SHARE_OF_HELD) {
             self.fail(late.owner, Failure::Busy);
         }
     }
@@ -276,6 +279,14 @@ impl Requests {
             pending.attempts.on_asked(Way::Network, now);
             let ask = Body::Ask { client, request: pending.request.clone() };
             native.send(address, Some(whom), &ask);
+            if now > *self.unanswered_since.get_or_insert(now) + self.deadline / 2
+                && self.submitter.is_ready()
+            {
+                refusals::warn_rarely(
+                    Some(address),
+                    "the leader answers no forwarded request: check that the firewalls of both machines pass UDP to the `client` ports",
+                );
+            }
             return self.note(at);
         }
         // A leader that cannot be reached may soon be replaced, perhaps by this replica.
@@ -319,6 +330,7 @@ impl Requests {
         native: &Native,
         now: Instant,
     ) {
+        self.unanswered_since.take_if(|_| from != self.me);
         let Some((at, pending)) = self.pending(place, reply.request) else { return };
         let next = pending.attempts.on_answer(from, reply.outcome, now);
         let heard = Heard { from, token: reply.token, context: reply.context };
@@ -334,6 +346,7 @@ impl Requests {
         native: &Native,
         now: Instant,
     ) {
+        self.unanswered_since = None;
         let Some((at, pending)) = self.pending(place, request) else { return };
         let next = next(&mut pending.attempts);
         self.go_on(at, next, None, native, now);
@@ -436,7 +449,7 @@ impl Requests {
             }
             self.go_on(at, next, None, native, now);
         }
-        self.start_long_updates(ids, native, now);
+        self.start_admitted(ids, native, now);
         while let Some((_, deadline)) = self.waiting.front() {
             let is_late = *deadline <= now;
             let slot = if is_late { None } else { self.free_slot(ids) };
@@ -486,7 +499,7 @@ impl Requests {
             self.fail(wanted.owner, Failure::Busy);
         }
         for wanted in
-            Vec::from_iter(self.shared_reads.take_waiting().chain(self.long_updates.take_waiting()))
+            Vec::from_iter(self.shared_reads.take_waiting().chain(self.admission.take_waiting()))
         {
             self.fail(wanted.owner, Failure::Busy);
         }

@@ -6,10 +6,12 @@ use holdfast_models::multi_leader::home_region::{
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{
-    ClientId, Epoch, LogPosition, Refusal, ReplicaId, Request, RequestId,
+    ClientId, Epoch, LogPosition, Refusal, ReplicaId, ReplicaSet, Request, RequestId,
 };
 
-use super::{Carried, Contents, Coordination, Facts, Hosted, Observation, RegionFacts, Service};
+use super::{
+    Carried, Contents, Coordination, Facts, Hosted, Observation, Placement, RegionFacts, Service,
+};
 use crate::bounds::CLIENTS_OF_A_REPLICA;
 use crate::config::{Patience, Timers};
 
@@ -159,6 +161,14 @@ impl Hosted for HomeRegion {
             in_doubt: durable.doubt.is_some(),
         };
         Observation { role: "region", facts: Facts::Regions(facts) }
+    }
+
+    fn placement(&self, replica: &Replica) -> Option<Placement> {
+        let (policy, records) = (*self, replica.durable.records.clone());
+        Some(Box::new(move |key| {
+            ReplicaSet::EMPTY
+                .with(records.get(key).map_or_else(|| policy.first_home(key), |it| it.home))
+        }))
     }
 
     fn contents(replica: &Replica) -> Contents {

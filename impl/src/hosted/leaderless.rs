@@ -7,7 +7,9 @@ use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{Refusal, ReplicaId, Request, Version};
 
 use super::observer::Observer;
-use super::{Contents, Coordination, Facts, Hosted, Observation, RegisterFacts, Service};
+use super::{
+    Contents, Coordination, Facts, Hosted, Observation, Placement, RegisterFacts, Service,
+};
 use crate::config::{Patience, Timers};
 
 /// A bound on updates of one register: at a million a second it is reached after nine years.
@@ -176,6 +178,12 @@ impl Hosted for Leaderless {
             in_doubt: durable.doubt.is_some(),
         };
         Observation { role: "home", facts: Facts::Registers(facts) }
+    }
+
+    fn placement(&self, _: &Replica) -> Option<Placement> {
+        let policy = *self;
+        (self.copies < self.replicas)
+            .then(|| Box::new(move |key: &_| policy.homes(key)) as Placement)
     }
 
     fn contents(replica: &Replica) -> Contents {

@@ -22,7 +22,7 @@ mod layout;
 use holdfast_models::multi_leader::convergent::{self as crdt, Fork, Repetitions};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
-    Author, ClientId, Epoch, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet,
+    Author, ClientId, Epoch, Key, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet,
     Request, RequestId, Sequence, StateMachine, Timestamp,
 };
 use serde::de::DeserializeOwned;
@@ -405,6 +405,12 @@ pub trait Hosted:
     /// The observable state of a replica.
     fn observe(&self, replica: &Self::Replica, observer: &mut Self::Observer) -> Observation;
 
+    /// Which replicas are in charge of each key, unless that is the same for all keys.
+    #[doc(hidden)]
+    fn placement(&self, _replica: &Self::Replica) -> Option<Placement> {
+        None
+    }
+
     /// The store of a replica, as its readers see it.
     fn contents(replica: &Self::Replica) -> Contents;
 
@@ -414,6 +420,9 @@ pub trait Hosted:
         Self::contents(replica)
     }
 }
+
+/// Gives the replicas that are in charge of a key.
+pub(crate) type Placement = Box<dyn Fn(&Key) -> ReplicaSet + Send + Sync>;
 
 /// What clients can rely on at any node of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -9,6 +9,7 @@ use holdfast_models::vocabulary::{
 };
 
 use crate::hosted::Coordination;
+use crate::udp::is_resolved;
 
 use super::turn::Turn;
 use super::{
@@ -61,6 +62,8 @@ pub struct Client {
     replicas: Vec<SocketAddr>,
     /// The replica to ask first: the last that answered.
     at: ReplicaId,
+    /// The address to which the last request was sent.
+    asked: SocketAddr,
     token: Token,
     numbers: Option<Numbers>,
     /// The replica that issued the client id.
@@ -80,10 +83,12 @@ impl Client {
         if replicas.is_empty() || replicas.len() > 16 {
             return Err(ClientError::Addresses(replicas.len()));
         }
-        if replicas.iter().any(|address| address.is_ipv4() != replicas[0].is_ipv4()) {
+        let mut resolved = replicas.iter().copied().filter(is_resolved);
+        let first = resolved.next().unwrap_or(replicas[0]);
+        if resolved.any(|address| address.is_ipv4() != first.is_ipv4()) {
             return Err(ClientError::Families);
         }
-        let any: SocketAddr = match replicas[0] {
+        let any: SocketAddr = match first {
             SocketAddr::V4(_) => (Ipv4Addr::UNSPECIFIED, 0).into(),
             SocketAddr::V6(_) => (Ipv6Addr::UNSPECIFIED, 0).into(),
         };
@@ -95,6 +100,7 @@ impl Client {
             key,
             replicas,
             at,
+            asked: first,
             token,
             numbers: None,
             opened_by: at,
@@ -324,7 +330,8 @@ impl Client {
     /// Sends a datagram. Errors are ignored, as a lost datagram is.
     fn send(&mut self, body: &Body, to: ReplicaId) {
         let Self { socket, key, parcels, replicas, .. } = self;
-        if let Some(address) = replicas.get(usize::from(to.0)) {
+        if let Some(address) = replicas.get(usize::from(to.0)).filter(|it| is_resolved(it)) {
+            self.asked = *address;
             parcels.send(
                 (*address, None),
                 body,
@@ -345,6 +352,8 @@ impl Client {
         self.socket.set_read_timeout(Some(left.max(Duration::from_micros(100)))).ok()?;
         let (length, from) = self.socket.recv_from(&mut self.buffer).ok()?;
         let body = self.key.open(&self.buffer[..length]).ok()?;
+        // A machine with several addresses may answer from another one.
+        let from = if self.replicas.contains(&from) { from } else { self.asked };
         // The client waits for one answer at a time.
         self.parcels.take_in((from, None), body, Instant::now()).pop()
     }

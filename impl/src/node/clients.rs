@@ -22,7 +22,7 @@ use crate::submission::Submitter;
 use crate::tls::{self, Certificates};
 
 /// The number of files and sockets that a node may need besides connections of clients.
-const RESERVED: usize = 64;
+const RESERVED: usize = 96;
 
 /// The access control and the deadline for a node's clients.
 pub(super) struct Welcome {

@@ -29,7 +29,8 @@ pub use starting::{Origin, Started, Starting};
 
 use crate::admin::{Board, serve_encrypted};
 use crate::config::{
-    Chosen, Cluster, Configuration, Keys, LONGEST_DATAGRAM, Member, Secret, with_protocol,
+    Chosen, Cluster, Configuration, Keys, LONGEST_DATAGRAM, Member, Secret, unreachable,
+    with_protocol,
 };
 use crate::disk::{
     Directory, DiskError, DiskIdentity, Store, Writing, is_unused, label, label_members,
@@ -41,6 +42,7 @@ use crate::private;
 use crate::submission::{Status, Submitted, Submitter};
 use crate::tls::{self, Certificates};
 use crate::trace::Tracer;
+use crate::udp::is_resolved;
 use crate::wire::{Boot, VERSION, WITH_BINDING};
 
 /// The settings of a node besides its cluster file.
@@ -130,6 +132,7 @@ impl Node {
         if let Some(what) = member.unfound() {
             return Err(StartError::Unfound { me, what });
         }
+        unreachable(&cluster.members).for_each(|warning| tracing::warn!("{warning}"));
         let keys = Keys::load(&cluster.key_file, me, count)?;
         let welcome = clients::Welcome::load(configuration)?;
         let certificates = cluster.tls.as_ref();
@@ -233,7 +236,11 @@ impl Node {
         let socket = UdpSocket::bind(own).map_err(bound)?;
         let transmit = |to: ReplicaId, datagram: &[u8]| {
             // A failed send counts as a lost datagram.
-            let _ = cluster.member(to).map(|to| socket.send_to(datagram, to.peers));
+            let _ = cluster
+                .member(to)
+                .map(|to| to.peers)
+                .filter(is_resolved)
+                .map(|to| socket.send_to(datagram, to));
         };
         let (clock, mut datagram) = (Clock::new(), vec![0; LONGEST_DATAGRAM]);
         while let Some(due) = starting.go_on(clock.now(), transmit)? {

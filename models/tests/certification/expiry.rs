@@ -137,39 +137,22 @@ fn with_an_absolute_deadline() -> (Bench, Operation) {
 }
 
 #[test]
-fn only_the_leader_judges_an_absolute_deadline() {
-    let (mut bench, set) = with_an_absolute_deadline();
+fn a_follower_serves_a_key_until_its_absolute_deadline() {
     let elsewhere = Outcome::Refused(Refusal::NotLeader { leader: Some(ReplicaId(0)) });
-    let found = Outcome::Transacted(vec![Some(Value::from("1"))]);
-    let steps = [
-        (1, set, &elsewhere),
-        (1, transact(&["x"], &[]), &elsewhere),
-        (1, limit("x", None, 9), &elsewhere),
-        (0, transact(&["x"], &[]), &found),
-        (1, write("x", "2"), &Outcome::Done),
-    ];
-    for (request, (replica, operation, expected)) in (2..).zip(steps) {
-        bench.ask(replica, 1, request, operation);
-        bench.deliver();
-        assert_eq!(bench.heard(), [(1, expected.clone())], "request {request}");
-    }
-}
-
-#[test]
-fn without_a_leader_a_replica_answers_only_reads_before_an_absolute_deadline() {
-    let (mut bench, set) = with_an_absolute_deadline();
-    let Participant::Replica(copy) = &mut bench.replicas[1].replica.log else {
-        panic!("it has data")
-    };
-    copy.leader = None;
-    let (refused, found) =
-        (Outcome::Refused(Refusal::NotLeader { leader: None }), Outcome::Found(Some("1".into())));
-    for (now, operation, expected) in
-        [(0, read("x"), &found), (0, set, &refused), (6, read("x"), &refused)]
-    {
-        bench.replicas[1].now = Timestamp(now);
-        bench.ask(1, 2, 1, operation);
-        assert_eq!(bench.heard(), [(2, expected.clone())], "at {now}");
+    for (operation, in_time) in [
+        (with_an_absolute_deadline().1, Outcome::Swapped(true)),
+        (read("x"), Outcome::Found(Some("1".into()))),
+        (transact(&["x"], &[]), Outcome::Transacted(vec![Some("1".into())])),
+        (Operation::Add { key: "x".into(), amount: 1 }, Outcome::Counted(2)),
+        (limit("x", None, 9), Outcome::Swapped(true)),
+    ] {
+        for (now, expected) in [(4, in_time), (5, elsewhere.clone())] {
+            let (mut bench, _) = with_an_absolute_deadline();
+            bench.replicas[1].now = Timestamp(now);
+            bench.ask(1, 2, 1, operation.clone());
+            bench.deliver();
+            assert_eq!(bench.heard(), [(2, expected)], "{operation} at {now}");
+        }
     }
 }
 

@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use crate::config::{Cluster, Keys, Named, Port};
 use crate::native::{Client, ClientError, ClientKey};
+use crate::udp::is_resolved;
 use clap::Args;
 
 /// Options that name the cluster.
@@ -99,6 +100,24 @@ impl Whom {
 }
 
 impl Replicas {
+    /// The likely reason why the nodes do not answer.
+    pub(super) fn advice(&self) -> String {
+        let is_remote = self.addresses.iter().any(|it| !it.ip().is_loopback());
+        let access = self.file.as_ref().and_then(|Cluster { clients, tls, .. }| {
+            let has_accounts = clients.users.is_some() || tls.as_ref().is_some_and(|it| it.client_ca.is_some());
+            if has_accounts {
+                clients.key.is_none().then_some("the nodes ignore kv until [clients] of the cluster file names a `key`")
+            } else {
+                (is_remote && !clients.are_all_welcome).then_some("a node ignores clients on other machines until access is configured under [clients] of the cluster file")
+            }
+        });
+        let shown = |it: &SocketAddr| {
+            if is_resolved(it) { it.to_string() } else { "a name that does not resolve".to_owned() }
+        };
+        let addresses = Vec::from_iter(self.addresses.iter().map(shown)).join(", ");
+        access.map_or(format!("check that the nodes are ready, and that UDP reaches their `client` ports: {addresses}"), str::to_owned)
+    }
+
     pub(crate) fn client(&self) -> Result<Client, ClientError> {
         Client::new(self.addresses.clone(), self.key.clone())
     }

@@ -175,18 +175,28 @@ impl CommandLine {
     /// Runs the command, and reports a problem.
     #[must_use]
     pub fn run(self) -> ExitCode {
-        match execute(self) {
+        let cluster = self.cluster.resolve();
+        match cluster.clone().map_err(Problem::Usage).and_then(|it| execute(self, it)) {
             Ok(()) => ExitCode::SUCCESS,
             Err(problem) => {
                 eprintln!("kv: {problem}");
+                if let Ok(cluster) = cluster
+                    && let Problem::Failed(
+                        Failure::Unreachable
+                        | Failure::Unanswered
+                        | Failure::Indeterminate
+                        | Failure::NoLeader,
+                    ) = problem
+                {
+                    eprintln!("kv: {}", cluster.advice());
+                }
                 ExitCode::from(problem.exit_code())
             }
         }
     }
 }
 
-fn execute(arguments: CommandLine) -> Result<(), Problem> {
-    let cluster = arguments.cluster.resolve().map_err(Problem::Usage)?;
+fn execute(arguments: CommandLine, cluster: cluster::Replicas) -> Result<(), Problem> {
     let patience = Duration::from_millis(arguments.deadline);
     let connect = || cluster.client().map_err(|error| Problem::Usage(error.to_string()));
     let (write_quorum, read_quorum) = (arguments.w, arguments.r);

@@ -8,7 +8,9 @@ use std::path::{Path, PathBuf};
 use serde_json::json;
 
 use super::Failure;
-use crate::config::{Cluster, Configuration, HostNames, Keys, warnings, with_protocol};
+use crate::config::{
+    Cluster, Configuration, HostNames, Keys, unreachable, warnings, with_protocol,
+};
 use crate::disk::Directory;
 use crate::hosted::Hosted;
 use crate::trace;
@@ -25,8 +27,10 @@ pub(super) fn say(text: &str) -> Result<(), Failure> {
 pub(super) fn check_config(file: &Path) -> Result<(), Failure> {
     let read = Configuration::load(file, HostNames::Resolved).map_err(Failure::of)?;
     // Warnings are printed as comments, so that the output is a valid cluster file.
-    let warnings =
-        warnings(&read.cluster.family).into_iter().map(|it| format!("\n# warning: {it}\n"));
+    let warnings = warnings(&read.cluster.family)
+        .into_iter()
+        .chain(unreachable(&read.cluster.members))
+        .map(|it| format!("\n# warning: {it}\n"));
     say(&(read.written() + &warnings.collect::<String>()))
 }
 

@@ -13,6 +13,7 @@ use tracing_subscriber::prelude::*;
 use super::{Failure, Serve};
 use crate::config::{Configuration, HostNames, warnings};
 use crate::driver::NodeError;
+use crate::logging::Log;
 use crate::node::{Node, Options};
 use crate::submission::Status;
 
@@ -29,7 +30,18 @@ pub(super) fn run(
     said: &Serve,
     open: impl FnOnce(&Options, Option<Receiver<String>>) -> Result<Node, Failure>,
 ) -> Result<(), Failure> {
-    log_to_stderr(said.log == "json")?;
+    let log = Log::to(std::io::stderr()).map_err(Failure::of)?;
+    log_to(log.clone(), said.log == "json")?;
+    let ended = run_logging(said, open, &log);
+    log.drain();
+    ended
+}
+
+fn run_logging(
+    said: &Serve,
+    open: impl FnOnce(&Options, Option<Receiver<String>>) -> Result<Node, Failure>,
+    log: &Log,
+) -> Result<(), Failure> {
     let options = Options {
         me: ReplicaId(said.replica),
         data: said.data.clone(),
@@ -52,6 +64,7 @@ pub(super) fn run(
             tracing::error!(
                 "another replica has seen data of this replica that is no longer on its disk: the node restarts in order to recover"
             );
+            log.drain();
             Err(Failure(format!("{error} ({})", start_again())))
         }
         ended => ended.map(|()| tracing::info!("stopped")).map_err(Failure::of),
@@ -60,7 +73,6 @@ pub(super) fn run(
 
 /// Re-executes this process with the same arguments, because client ids and all other volatile
 /// state belong to one boot. Returns only if that fails.
-#[cfg(unix)]
 fn start_again() -> std::io::Error {
     use std::os::unix::process::CommandExt;
 
@@ -71,20 +83,15 @@ fn start_again() -> std::io::Error {
     }
 }
 
-#[cfg(not(unix))]
-fn start_again() -> std::io::Error {
-    std::io::ErrorKind::Unsupported.into()
-}
-
 /// Logs what `RUST_LOG` selects, as in `debug` or `warn,holdfast_node::driver=trace`.
-fn log_to_stderr(as_json: bool) -> Result<(), Failure> {
+fn log_to(log: Log, as_json: bool) -> Result<(), Failure> {
     let wanted = std::env::var("RUST_LOG").ok().filter(|wanted| !wanted.is_empty());
     let wanted = wanted.unwrap_or_else(|| "info".to_owned());
     let selected: Targets =
         wanted.parse().map_err(|error| Failure::of(format!("RUST_LOG={wanted}: {error}")))?;
     let logs = tracing_subscriber::fmt::layer()
         .with_ansi(std::io::stderr().is_terminal())
-        .with_writer(std::io::stderr);
+        .with_writer(move || log.clone());
     let registry = tracing_subscriber::registry();
     // A logger may be installed already.
     let _ = if as_json {

@@ -34,6 +34,12 @@ pub trait Journal:
         false
     }
 
+    /// Whether `record` has a log entry that flushes a database.
+    #[doc(hidden)]
+    fn has_flush(_record: Change<&Self, &Self::Change>) -> bool {
+        false
+    }
+
     /// The state after `change`.
     ///
     /// # Errors
@@ -48,4 +54,13 @@ pub enum Change<Whole, Part> {
     Whole(Whole),
     /// The difference from the previous state.
     Part(Part),
+}
+
+impl<Whole, Part> Change<Whole, Part> {
+    pub(super) const fn as_ref(&self) -> Change<&Whole, &Part> {
+        match self {
+            Self::Whole(whole) => Change::Whole(whole),
+            Self::Part(part) => Change::Part(part),
+        }
+    }
 }

@@ -8,7 +8,7 @@ use holdfast_models::vocabulary::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::Journal;
+use super::{Change, Journal};
 
 /// The difference between two durable states of a participant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,6 +55,26 @@ impl Journal for Remembered {
             (Some(_), Self::Controller(_)) | (None, Self::Replica(_) | Self::InDoubt { .. }) => {
                 RememberedChange::Other(later.clone())
             }
+        }
+    }
+
+    fn has_flush(record: Change<&Self, &RememberedChange>) -> bool {
+        let flushes = |entry: &LogEntry| match &entry.command {
+            Command::Update { operation, .. } => {
+                operation.writes().iter().any(|(key, _)| key.flushes().is_some())
+            }
+            Command::NewEpoch => false,
+        };
+        match record {
+            Change::Whole(whole) | Change::Part(RememberedChange::Other(whole)) => {
+                whole.durable().is_some_and(|it| it.log.iter().any(|(_, entry)| flushes(entry)))
+            }
+            Change::Part(
+                RememberedChange::Replica(part)
+                | RememberedChange::InDoubt(part, _)
+                | RememberedChange::Compacted(part),
+            ) => part.log.as_ref().is_some_and(|it| it.appended.iter().any(flushes)),
+            Change::Part(RememberedChange::Controller(_)) => false,
         }
     }
 

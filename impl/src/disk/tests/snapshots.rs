@@ -3,7 +3,7 @@ use proptest::prelude::*;
 use serde::de::{DeserializeOwned, Deserializer};
 use serde::{Deserialize, Serialize};
 
-use crate::disk::files::{FORMAT, Head, LONG_FORMAT, encode, payload, snapshot_name};
+use crate::disk::files::{FLUSH_FORMAT, FORMAT, Head, LONG_FORMAT, encode, payload, snapshot_name};
 use crate::disk::record::write_record;
 use crate::disk::snapshot::{Checked, LENGTHS, Lengths, write};
 use crate::disk::{Disk, DiskError, DiskIdentity, FaultyDisk};
@@ -61,7 +61,7 @@ fn a_type_that_borrows_from_its_input_is_read() {
 
 #[test]
 fn what_a_newer_release_wrote_is_refused_as_that() {
-    let newer = Head { format: LONG_FORMAT + 1, ..Head::new(US, 7) };
+    let newer = Head { format: FLUSH_FORMAT + 1, ..Head::new(US, 7) };
     let refused =
         |content: &[u8]| read::<bool>(content, LENGTHS).expect_err("it is newer").to_string();
     let said = refused(&encode(&newer, 9, &true));

@@ -30,7 +30,7 @@ pub trait Deployed: Configured {
     #[must_use]
     fn scaled_down(self) -> Self;
 
-    /// The promises that nodes make by default, and this configuration does not. Nodes link no
+    /// The usual promises of nodes that this configuration does not make. Nodes link no
     /// model checker, so they cannot ask the protocol's `promises.rs`: a test compares the two for
     /// all pairs of settings.
     fn gives_up(&self) -> Vec<GivenUp> {

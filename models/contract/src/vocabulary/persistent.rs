@@ -85,6 +85,14 @@ impl<K: Ord + Clone, V: Clone> Map<K, V> {
         self.0.range::<_, K>((from, Bound::Unbounded))
     }
 
+    /// The keys from `first` on, in ascending order.
+    pub(super) fn keys_from<'a>(
+        &'a self,
+        first: &K,
+    ) -> impl Iterator<Item = &'a K> + use<'a, K, V> {
+        self.0.range::<_, K>((Bound::Included(first), Bound::Unbounded)).map(|(key, _)| key)
+    }
+
     /// The keys at which `later` differs from this map, with what is there in `later`. Takes time
     /// in proportion to what the two do not share.
     pub fn differences<'a>(

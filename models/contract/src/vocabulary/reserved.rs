@@ -39,6 +39,8 @@ pub enum Reserved<'a> {
 impl Reserved<'_> {
     /// The prefix of all names.
     pub const PREFIX: &'static [u8] = b"\0expires";
+    /// The first name after all with that prefix.
+    const AFTER_PREFIX: &'static [u8] = b"\0expiret";
     /// The prefix of the names of deadlines.
     pub(super) const DEADLINES: &'static [u8] = b"\0expires:";
     /// A name that sorts directly before the deadlines. No key has it.
@@ -66,6 +68,16 @@ impl Reserved<'_> {
             Reserved::TimeRequest => Some(Reserved::Flush(0)),
             Reserved::Flush(_) => None,
         })
+    }
+
+    /// The keys of `database` and their deadlines fill a few separate ranges of names. Returns the
+    /// first name of each.
+    pub(super) fn starts_of(database: u8) -> impl Iterator<Item = Key> {
+        let unreserved = [&b""[..], Self::AFTER_PREFIX].map(Key::from);
+        let unreserved = unreserved.into_iter().filter(move |_| database == 0);
+        unreserved
+            .chain([Reserved::InDatabase(database, b"").key()])
+            .flat_map(|it| [it.deadline(), it])
     }
 
     /// The key under which this item is stored.

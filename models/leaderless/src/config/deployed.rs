@@ -3,8 +3,8 @@
 
 use super::designs;
 use crate::{
-    Agreement, Deletion, Fallback, Leaderless, PartialWrite, Patience, TieBreak, Versions,
-    WriteBack,
+    Agreement, AntiEntropy, Deletion, Fallback, Leaderless, PartialWrite, Patience, TieBreak,
+    Versions, WriteBack,
 };
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
@@ -77,6 +77,15 @@ impl Deployed for Leaderless {
             (self.versions == Versions::Siblings, "versions", "session-moves-on"),
         ];
         let lost = GivenUp::first("no-acknowledged-update-is-lost", &losses);
-        lost.into_iter().chain(GivenUp::first("linearizable", &stale_reads)).collect()
+        let is_unrepaired = self.anti_entropy == AntiEntropy::Off && self.copies > 1;
+        let divergence = [(is_unrepaired, "anti-entropy", "lost-write-is-not-repaired")];
+        [
+            lost,
+            GivenUp::first("linearizable", &stale_reads),
+            GivenUp::first("replicas-converge", &divergence),
+        ]
+        .into_iter()
+        .flatten()
+        .collect()
     }
 }

@@ -4,6 +4,7 @@
 mod combination;
 mod entries;
 mod hash;
+mod indexes;
 mod range;
 mod sorted_set;
 
@@ -11,6 +12,7 @@ use holdfast_models::vocabulary::{Key, Value};
 
 pub(super) use combination::Combination;
 pub(super) use hash::OnHash;
+pub(super) use indexes::Indexes;
 pub(super) use range::{By, Order};
 pub(super) use sorted_set::OnSortedSet;
 
@@ -44,12 +46,7 @@ impl Typed {
     /// # Errors
     /// If it exceeds a limit that Redis lacks. Then the whole transaction has to fail: a rate
     /// limiter that went on after a failed `ZADD` would admit a request without counting it.
-    pub(super) fn on(
-        self,
-        keys: &[Key],
-        words: &[Vec<u8>],
-        view: &mut View,
-    ) -> Result<Response, Response> {
+    fn on(self, keys: &[Key], words: &[Vec<u8>], view: &mut View) -> Result<Response, Response> {
         match self {
             Self::Hash(command) => update(&keys[0], Type::Hash, view, |it| command.run(it, words)),
             Self::SortedSet(command) => {
@@ -98,11 +95,16 @@ fn value(
     entries: &[u8],
     view: &mut View,
 ) -> Result<Option<Value>, Response> {
-    if entries.len() > LARGEST {
+    fits(entries.len())?;
+    Ok((!entries.is_empty()).then(|| view.tagged(key, kind, entries)))
+}
+
+fn fits(bytes: usize) -> Result<(), Response> {
+    if bytes > LARGEST {
         let text = format!("a hash or sorted set has at most {LARGEST} bytes, nothing was changed");
         return Err(Response::unknown("large collection", text));
     }
-    Ok((!entries.is_empty()).then(|| view.tagged(key, kind, entries)))
+    Ok(())
 }
 
 fn update(

@@ -7,7 +7,7 @@ use holdfast_models::vocabulary::{
 use super::{Form, Task};
 use crate::bounds::LEAST_VALUE;
 use crate::redis::codec::Response;
-use crate::redis::command::collection::{forged, wrong_type};
+use crate::redis::command::collection::{Indexes, forged, wrong_type};
 use crate::redis::command::deadline::TimeForm;
 use crate::redis::command::each::Each;
 use crate::redis::command::edit::Edited;
@@ -143,11 +143,17 @@ impl Task {
 
     /// Executes the command on the transaction's view. After an error, the whole transaction has to
     /// fail.
-    pub(in crate::redis::command) fn on(&self, view: &mut View) -> Result<Response, Response> {
+    pub(in crate::redis::command) fn on(
+        &self,
+        view: &mut View,
+        indexes: &mut Indexes,
+    ) -> Result<Response, Response> {
         self.keys.iter().for_each(|key| view.expire(key));
         let before: Vec<_> = self.keys.iter().map(|key| view.at(key).cloned()).collect();
         let response = match (&self.form, self.keys.first()) {
-            (Form::Typed(command, words), _) => return command.on(&self.keys, words, view),
+            (Form::Typed(command, words), _) => {
+                return indexes.execute(*command, &self.keys, words, view);
+            }
             (Form::Each(each), _) => self.each_on(each, view),
             (Form::Change { edit, .. }, Some(key))
                 if (self.returns_values() || !edit.replaces()) && view.type_at(key).is_some() =>

@@ -90,6 +90,7 @@ impl Job {
         if is_limited && response.size() > room {
             return Ok(RunResult::Long(response.size()));
         }
+        changed.finish();
         *snapshot = changed;
         Ok(RunResult::Done(response))
     }

@@ -9,6 +9,7 @@ use super::Watched;
 use super::clock::Reading;
 use crate::native::MAX_VALUE;
 use crate::redis::codec::Response;
+use crate::redis::command::collection::Indexes;
 use crate::redis::command::connection::time;
 use crate::redis::command::failure::too_much_named;
 use crate::redis::command::tag::is_marked;
@@ -26,6 +27,7 @@ const MOST_WRITTEN: usize = 64 << 20;
 #[derive(Clone, Debug)]
 pub(crate) struct Snapshot {
     view: View,
+    indexes: Indexes,
     /// The keys on whose values in the store the responses depend.
     read: BTreeSet<Key>,
     /// The keys that the present transaction needs, and that were not read.
@@ -44,6 +46,7 @@ impl Snapshot {
     pub(super) fn of(found: impl Iterator<Item = (Key, Option<Value>)>) -> Self {
         Self {
             view: View::of(found),
+            indexes: Indexes::default(),
             read: BTreeSet::new(),
             missing: BTreeSet::new(),
             time: None,
@@ -91,7 +94,7 @@ impl Snapshot {
         if self.time.is_none() && task.needs_time_of_day(|key| self.view.deadline(key)) {
             return self.time();
         }
-        let response = task.on(&mut self.view);
+        let response = task.on(&mut self.view, &mut self.indexes);
         let is_marked = |key| self.view.at(key).is_some_and(|it| is_marked(it.as_bytes()));
         if task.names().iter().any(is_marked) {
             // `FLUSHALL` deletes the salt, and two transactions may both draw the first one.
@@ -109,6 +112,11 @@ impl Snapshot {
             return Err(Stop::Refused(too_much_named()));
         }
         response.map_err(Stop::Refused)
+    }
+
+    /// Completes the writes of a transaction.
+    pub(super) fn finish(&mut self) {
+        self.indexes.close_all(&mut self.view);
     }
 
     /// Whether the snapshot has so many writes that those of another transaction might not fit into

@@ -8,7 +8,7 @@
 //! position that the transaction names. Those entries show whether the key has really changed. If
 //! it has not, the leader relaxes the transaction's condition before it appends the transaction.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::StateMachine;
 use super::flush::flushed;
@@ -25,87 +25,101 @@ impl StateMachine {
     /// violate. `log` leads from `snapshot` to this store, and may go on after it. A `Clear` or a
     /// flush does not count for a register that was absent anyway.
     pub fn discount_deletions(&self, snapshot: &Self, log: &Log, operation: &mut Operation) {
-        let mut earlier = BTreeMap::new();
+        let mut replayed = None;
         self.discount(log, operation, |key, since| {
-            let replayed = || {
-                let mut store = snapshot.clone();
-                log.iter().take_while(|(at, _)| *at <= since).for_each(|(_, it)| store.apply(it));
-                store
-            };
-            snapshot.applied != log.base()
-                || earlier.entry(since).or_insert_with(replayed).read(key).is_some()
+            let store: &mut Self = replayed.get_or_insert_with(|| snapshot.clone());
+            let positions = (store.applied.position.0 + 1..=since.0).map(LogPosition);
+            positions.map_while(|at| log.get(at)).for_each(|it| store.apply(it));
+            snapshot.applied != log.base() || store.read(key).is_some()
         });
     }
 
     /// Relaxes the conditions on absent keys. After a `Clear` or a flush, it calls
-    /// `may_have_existed` to learn whether a key could have existed at a position.
+    /// `may_have_existed` with ascending positions, to learn whether a key could have existed there.
     fn discount(
         &self,
         log: &Log,
         operation: &mut Operation,
-        mut may_have_existed: impl FnMut(&Key, LogPosition) -> bool,
+        may_have_existed: impl FnMut(&Key, LogPosition) -> bool,
     ) {
-        let mut is_spared = |key: &Key, since: LogPosition| {
-            self.deleted > since
-                && self.read(key).is_none()
-                && self.is_untouched(log, key, since, || may_have_existed(key, since))
-        };
-        let unchanged = if let Operation::Transact { unchanged, .. } = operation {
-            unchanged
-        } else if let Operation::Certify(executed) = operation {
-            let Executed { snapshot, compared, unchanged, .. } = &mut **executed;
-            compared.retain(|key| !is_spared(key, *snapshot));
-            unchanged
-        } else {
-            return;
-        };
-        for (_, since) in unchanged.iter_mut().filter(|(key, since)| is_spared(key, *since)) {
+        let (snapshot, compared, unchanged) =
+            if let Operation::Transact { unchanged, .. } = operation {
+                (LogPosition::ZERO, &mut Vec::new(), unchanged)
+            } else if let Operation::Certify(executed) = operation {
+                let Executed { snapshot, compared, unchanged, .. } = &mut **executed;
+                (*snapshot, compared, unchanged)
+            } else {
+                return;
+            };
+        let all = compared
+            .iter()
+            .map(|key| (snapshot, key))
+            .chain(unchanged.iter().map(|(key, since)| (*since, key)));
+        let doubted = all.filter(|(since, key)| {
+            (log.base().position..self.deleted).contains(since) && self.read(key).is_none()
+        });
+        let spared = self.untouched(
+            log,
+            doubted.map(|(since, key)| (since, key.clone())).collect(),
+            may_have_existed,
+        );
+        compared.retain(|key| !spared.contains(&(snapshot, key.clone())));
+        for (_, since) in
+            unchanged.iter_mut().filter(|(key, since)| spared.contains(&(*since, key.clone())))
+        {
             *since = self.applied.position;
         }
     }
 
-    /// Whether `log` has all entries of this store after `since`, and none of them may write `key`.
-    fn is_untouched(
+    /// Those `conditions` whose key no later entry of this store may write. One pass over the log
+    /// serves all of them.
+    fn untouched(
         &self,
         log: &Log,
-        key: &Key,
-        since: LogPosition,
-        mut may_have_existed: impl FnMut() -> bool,
-    ) -> bool {
-        (since.0 + 1..=self.applied.position.0).all(|position| {
-            log.get(LogPosition(position)).is_some_and(|entry| match &entry.command {
-                Command::NewEpoch => true,
-                Command::Update { operation, .. } => {
-                    !(may_write(operation, key) || empties(operation, key) && may_have_existed())
-                }
-            })
-        })
+        mut conditions: BTreeSet<(LogPosition, Key)>,
+        mut may_have_existed: impl FnMut(&Key, LogPosition) -> bool,
+    ) -> BTreeSet<(LogPosition, Key)> {
+        let Some(&(first, _)) = conditions.first() else { return conditions };
+        let mut written =
+            BTreeMap::from_iter(conditions.iter().map(|(_, key)| (key.clone(), first)));
+        let (mut cleared, mut emptied) = (first, BTreeMap::new());
+        for at in (first.0 + 1..=self.applied.position.0).map(LogPosition) {
+            let Some(entry) = log.get(at) else { return BTreeSet::new() };
+            let Command::Update { operation, .. } = &entry.command else { continue };
+            for key in written_keys(operation) {
+                written.get_mut(key).into_iter().for_each(|last| *last = at);
+            }
+            emptied.extend(flushed(operation.writes()).map(|database| (Some(database), at)));
+            if *operation == Operation::Clear {
+                cleared = at;
+            }
+        }
+        conditions.retain(|(since, key)| {
+            let is_emptied = cleared > *since || emptied.get(&key.database()) > Some(since);
+            written[key] <= *since && !(is_emptied && may_have_existed(key, *since))
+        });
+        conditions
     }
 }
 
-/// Whether `operation` deletes `key`, if it exists, without naming it.
-fn empties(operation: &Operation, key: &Key) -> bool {
-    *operation == Operation::Clear
-        || flushed(operation.writes()).any(|it| key.database() == Some(it))
-}
-
-fn may_write(operation: &Operation, key: &Key) -> bool {
-    match operation {
-        Operation::Write { key: written, .. }
-        | Operation::Delete { key: written }
-        | Operation::Add { key: written, .. }
-        | Operation::CompareAndSet { key: written, .. }
-        | Operation::Take { key: written } => written == key,
-        Operation::Transact { .. } | Operation::Certify(_) => {
-            operation.writes().iter().any(|(written, _)| written == key)
-        }
-        Operation::Read { .. }
+/// The keys that `operation` names and may write.
+fn written_keys(operation: &Operation) -> impl Iterator<Item = &Key> {
+    let single = match operation {
+        Operation::Write { key, .. }
+        | Operation::Delete { key }
+        | Operation::Add { key, .. }
+        | Operation::CompareAndSet { key, .. }
+        | Operation::Take { key } => Some(key),
+        Operation::Transact { .. }
+        | Operation::Certify(_)
+        | Operation::Read { .. }
         | Operation::Clear
         | Operation::AddReplica(_)
         | Operation::RemoveReplica(_)
         | Operation::Edit { .. }
-        | Operation::Custom(_) => false,
-    }
+        | Operation::Custom(_) => None,
+    };
+    single.into_iter().chain(operation.writes().iter().map(|(key, _)| key))
 }
 
 #[cfg(test)]

@@ -1,0 +1,55 @@
+//! Sends datagrams so that a dead host cannot hold up those to other hosts.
+
+use std::cell::RefCell;
+use std::collections::btree_map::{BTreeMap, Entry};
+use std::io::{self, ErrorKind};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+use mio::net::UdpSocket;
+
+/// Stands for a host name that does not resolve yet, where a public type needs an address. Nothing
+/// is sent to it.
+pub(crate) const NOWHERE: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
+
+pub(crate) fn is_resolved(address: &SocketAddr) -> bool {
+    address.ip() != NOWHERE
+}
+
+/// One for each replica of the largest cluster.
+const MOST_SPARES: usize = 16;
+
+/// A socket that does not block.
+///
+/// Linux keeps datagrams for a host that answers no ARP request in the sender's buffer for seconds.
+/// While that buffer is full, each host gets its datagrams from a spare socket of its own. Their
+/// source port differs, but replicas know each other by their keys.
+pub(crate) struct Udp {
+    pub(crate) socket: UdpSocket,
+    spares: RefCell<BTreeMap<IpAddr, UdpSocket>>,
+}
+
+impl Udp {
+    pub(crate) fn new(socket: UdpSocket) -> Self {
+        Self { socket, spares: RefCell::default() }
+    }
+
+    pub(crate) fn send(&self, datagram: &[u8], to: SocketAddr) -> io::Result<usize> {
+        match self.socket.send_to(datagram, to) {
+            Err(error) if error.kind() == ErrorKind::WouldBlock => {}
+            sent => return sent,
+        }
+        let mut spares = self.spares.borrow_mut();
+        if spares.len() == MOST_SPARES && !spares.contains_key(&to.ip()) {
+            spares.pop_first();
+        }
+        let spare = match spares.entry(to.ip()) {
+            Entry::Occupied(spare) => spare.into_mut(),
+            Entry::Vacant(place) => {
+                let mut own = self.socket.local_addr()?;
+                own.set_port(0);
+                place.insert(UdpSocket::bind(own)?)
+            }
+        };
+        spare.send_to(datagram, to)
+    }
+}
