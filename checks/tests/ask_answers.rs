@@ -47,6 +47,7 @@ fn the_answer_comes_first_then_what_to_change_and_then_the_story() {
 
 /// There is no other replica that could take over.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_single_replica_loses_writes_by_restarting() {
     let asked = check(&["ask", "kafka", "--replication-factor", "1"]);
     let text = asked.out.replace('\n', " ");

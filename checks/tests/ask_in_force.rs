@@ -62,6 +62,7 @@ fn design(product: &Product, chosen: &Chosen<'_>) -> String {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn changing_a_setting_that_a_yes_does_not_list_keeps_the_yes() {
     for product in few(PRODUCTS, USUALLY_ASKED) {
         let chosen = safest(product);
@@ -96,6 +97,7 @@ fn a_yes_names_the_source_and_the_query_of_each_deciding_setting() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_safe_file_never_covers_for_an_unsafe_one() {
     for product in some(PRODUCTS, USUALLY_ASKED * 2) {
         let safe = safest(product);
@@ -130,6 +132,7 @@ fn a_safe_file_never_covers_for_an_unsafe_one() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn one_input_overrides_another_only_as_the_product_does() {
     let (safe, lacking) =
         (("safe.conf", "synchronous_standby_names = 'a'"), ("b.conf", "port = 1"));
@@ -163,6 +166,7 @@ fn a_lack_of_time_does_not_hide_an_unsafe_file() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn patroni_is_judged_by_its_running_configuration() {
     let question = format!("patroni-4 {SOUND} --members 3 --manual-failover false");
     let file = ("a.yml", "bootstrap: {dcs: {synchronous_mode: true}}");
@@ -256,6 +260,7 @@ fn an_input_in_the_folder_of_another_server_does_not_cover_for_a_file() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_overrides_of_one_server_apply_together_in_their_weakest_order() {
     let main = ("a/postgresql.conf", "port = 1");
     let safe = ("a.sql", "ALTER SYSTEM SET synchronous_standby_names = 'a';");
@@ -310,6 +315,7 @@ fn patroni_needs_the_output_of_the_primary_if_no_output_names_a_standby() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_output_of_a_nats_server_outranks_its_file() {
     let question = format!("nats-2.11 {SOUND} --members 3 --allow-direct false --storage file");
     for (file, always, word) in
@@ -354,6 +360,7 @@ fn a_yes_lists_no_setting_that_the_release_lacks() {
 
 /// A theorem decides this question, so only the search for deciding settings lacks time.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_yes_reports_a_lack_of_time_and_has_each_command_on_its_own_line() {
     let out = ran(&mut command(&["ask", "etcd", "--time", "0s"])).out;
     assert!(out.contains("the search for other values ran out of time"), "{out}");
@@ -363,6 +370,7 @@ fn a_yes_reports_a_lack_of_time_and_has_each_command_on_its_own_line() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_known_bug_in_reads_prevents_only_a_yes_about_reads() {
     for (question, expected) in [
         ("etcd-3.6.4 --property read-your-writes", "open"),

@@ -188,7 +188,9 @@ fn the_junit_report_has_a_case_for_each_property_and_theorem() {
     let properties = |format| check(&["run", "design-locking-write", "--format", format]).out;
     let json: Value = serde_json::from_str(&properties("json")).expect("the report is JSON");
     let count = |list: &Value| list.as_array().map_or(0, Vec::len);
-    let expected = count(&json["scenarios"][0]["properties"]) + count(&json["theorems"]);
+    let expected = count(&json["scenarios"][0]["properties"])
+        + count(&json["theorems"])
+        + count(&json["stateright"]);
     assert_eq!(junit_counts(&properties("junit")), [expected, 0, 0]);
 }
 
@@ -322,7 +324,7 @@ fn a_closed_pipe_does_not_change_the_exit_code() {
 #[test]
 fn a_filter_needs_no_command_and_a_protocol_has_either_spelling() {
     let report = check(&["design-asynchronous"]);
-    assert!(report.code == 0 && report.out.contains("3 scenarios"), "{}{}", report.out, report.err);
+    assert!(report.code == 0 && report.out.contains("7 scenarios"), "{}{}", report.out, report.err);
     assert!(check(&["lst"]).err.contains("'list'"));
     for name in ["convergent", "certification", "home-region", "locking"] {
         let spellings = ['-', '/'].map(|sign| format!("multi-leader{sign}{name}"));

@@ -33,6 +33,7 @@ fn all_designs_face_the_same_faults_with_all_their_safeguards() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_table_fits_its_terminal_and_is_withheld_after_a_failure() {
     let printed = |outcomes: &[Outcome<'_>], width| {
         let mut out = Vec::new();
@@ -63,6 +64,7 @@ fn the_table_fits_its_terminal_and_is_withheld_after_a_failure() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_run_proves_the_theorems_that_it_cites_and_no_others() {
     let report = |filter| {
         serde_json::from_str::<Value>(&check(&["run", filter, "--format", "json"]).out)
@@ -91,6 +93,7 @@ fn stateright_repeats_any_scenario() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_run_goes_on_when_its_reader_has_left() {
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);

@@ -75,6 +75,7 @@ fn assert_none(problems: &[String]) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn generated_sections_are_up_to_date() {
     assert!(root().join("README.md").exists(), "there is no README.md");
     let families = families();

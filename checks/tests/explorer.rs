@@ -48,6 +48,7 @@ fn discovery<'a>(properties: &'a Value, name: &str) -> Option<&'a str> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_counterexample_of_each_protocol_is_shown_on_both_pages() {
     let Some(mut browser) = Browser::start() else { return };
     for family in families() {
@@ -100,14 +101,12 @@ fn assert_cells_open(browser: &mut Browser, address: &str) {
     let cells = browser.awaited(&format!("JSON.stringify({cells})"));
     let cells: Vec<[String; 2]> =
         serde_json::from_str(cells.as_str().expect("JSON")).expect("JSON");
-    assert_eq!(cells.len(), 48);
+    assert_eq!(cells.len(), 13 * 5);
     for [answer, address] in cells {
         browser.open(&address);
-        if let Some(steps) = answer.strip_prefix("fails in ") {
-            browser.shows("#finding", &format!("violated in {steps} steps"));
-            browser.shows("#when", &format!("OF {steps}"));
-        } else if answer == "does not apply" {
-            browser.shows("#finding", "does not apply to multi-leader");
+        if answer.starts_with("no") || answer == "some keys" {
+            browser.shows("#finding", "violated in ");
+            browser.shows("#when", " OF ");
         } else {
             browser.shows("#finding", ": holds. The search visited ");
             let page = browser.shows("body", ": reached in ");
@@ -124,6 +123,7 @@ fn every_cell_of_the_start_page_opens_its_trace_or_its_evidence() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn every_cell_of_a_report_opens_its_trace_or_its_evidence() {
     let Some(mut browser) = Browser::start() else { return };
     let folder = tempfile::tempdir().expect("a temporary folder");

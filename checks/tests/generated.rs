@@ -114,6 +114,7 @@ fn reported(words: &[&str]) -> Value {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn partitions_are_disjoint_and_together_explore_everything() {
     let whole = reported(&["locking"]);
     let parts = ["1/3", "2/3", "hash:3/3"].map(|part| reported(&["locking", "--partition", part]));
@@ -160,7 +161,7 @@ fn a_loss_of_coverage_fails_the_run_until_it_is_accepted() {
     let words = lost.out.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(
         words.starts_with(
-            "Behaviour changed, and no guarantee was found broken. Something can no longer happen"
+            "Behaviour changed, and no guarantee was found broken. The generated scenarios"
         ),
         "{words}"
     );

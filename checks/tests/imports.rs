@@ -55,7 +55,9 @@ fn re_exported(lib: &str) -> BTreeMap<String, String> {
 
 /// The names after `crate::` in code, and in a top-level file also after `super::`.
 fn mentioned(text: &str, is_top: bool) -> Vec<String> {
-    let code = text.split("#[cfg(test)]").next().unwrap_or_default();
+    let code = ["#[cfg(test)]", "#[cfg(all(test,"]
+        .iter()
+        .fold(text, |code, it| code.split(it).next().unwrap_or_default());
     let lines = code.lines().filter(|line| !line.trim_start().starts_with("//"));
     let code = lines.collect::<Vec<_>>().join("\n");
     let places: &[&str] = if is_top { &["crate::", "super::"] } else { &["crate::"] };

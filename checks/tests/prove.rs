@@ -64,6 +64,7 @@ fn states_refute_a_wrong_statement_and_no_proved_one() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn every_theorem_is_proved_and_needs_each_of_its_safeguards() {
     let families = families();
     let theorems: Vec<_> = families.iter().flat_map(|family| family.theorems).collect();

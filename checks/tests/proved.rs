@@ -71,6 +71,7 @@ fn violated(configuration: &Configuration) -> BTreeSet<&'static str> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn no_search_contradicts_what_is_proved_under_any_fault() {
     let all = COVERED.iter().flat_map(|of| FAULTS.map(|fault| format!("{of} {fault}")));
     let proved: Vec<_> = all.filter(|words| !configured(words).proved().is_empty()).collect();

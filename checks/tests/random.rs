@@ -102,6 +102,7 @@ fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
 /// The list comes from the simulation of whole nodes, which fails if nodes give a shape that the
 /// list lacks.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn random_runs_deliver_every_shape_of_input_that_nodes_give() {
     let list = include_str!("../../impl/tests/simulation/shapes.txt");
     let mut never_delivered = Vec::new();

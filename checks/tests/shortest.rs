@@ -66,6 +66,7 @@ fn explored(entry: &Entry, threads: usize) -> Exploration {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_naive_search_finds_as_many_states_and_no_shorter_trace() {
     let mut compared = 0;
     let mut violations = 0;

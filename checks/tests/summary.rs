@@ -33,7 +33,7 @@ fn the_failure_comes_first_and_scenarios_with_the_same_cause_are_counted() {
     let outcomes = explore(vec![&far, &near], &Limits::default(), false);
     let out = printed(&outcomes, 80);
     let head = format!(
-        "✗ A guarantee to clients is broken.\n  {LOST}: violated in 4 steps (claimed: holds)\n"
+        "✗ A guarantee to clients is broken: {LOST}.\n  {LOST}: violated in 4 steps (claimed: holds)\n"
     );
     assert!(out.starts_with(&head), "{out}");
     for part in [
@@ -61,10 +61,10 @@ fn the_first_line_tells_the_gravest_difference_and_the_others_follow() {
         (
             "one-leader-per-epoch",
             Verdict::Violated { steps: 1 },
-            "Behaviour changed, and no guarantee was found broken. Something can no longer happen",
+            "✗ Something can no longer happen: one-leader-per-epoch.",
         ),
-        ("steps-are-proved", Verdict::Holds, "✗ The proof no longer covers the code."),
-        (LOST, Verdict::Holds, "✗ A guarantee to clients is broken."),
+        ("steps-are-proved", Verdict::Holds, "✗ The proof no longer covers the code: "),
+        (LOST, Verdict::Holds, "✗ A guarantee to clients is broken: "),
     ] {
         let at = entry.property(property).expect("it is judged there");
         entry.claims[at].1 = claim;
@@ -117,7 +117,7 @@ fn assert_has(out: &str, parts: &[&str]) {
 #[test]
 fn data_that_counts_twice_is_a_broken_guarantee() {
     let out = surprised_by("counters-show-no-more-than-asked");
-    assert!(out.starts_with("✗ A guarantee to clients is broken."), "{out}");
+    assert!(out.starts_with("✗ A guarantee to clients is broken: "), "{out}");
     assert_has(
         &out,
         &["The last step of a handler, at replica", "Input:", "Saved:", "Sent:", "Armed:"],
@@ -127,7 +127,7 @@ fn data_that_counts_twice_is_a_broken_guarantee() {
 #[test]
 fn a_cluster_that_makes_no_progress_shows_one_round_and_who_waits() {
     let out = surprised_by("replicas-recover");
-    assert!(out.starts_with("✗ A guarantee to clients is broken."), "{out}");
+    assert!(out.starts_with("✗ A guarantee to clients is broken: "), "{out}");
     assert_has(
         &out,
         &["One round that brings no progress", "- At replica", "It waits for the timers"],
@@ -137,14 +137,14 @@ fn a_cluster_that_makes_no_progress_shows_one_round_and_who_waits() {
 #[test]
 fn a_property_that_probes_a_replica_shows_the_probe() {
     let out = surprised_by("voters-compare-logs");
-    assert!(out.starts_with("Behaviour changed, and no guarantee was found broken."), "{out}");
+    assert!(out.starts_with("✗ A check is violated: voters-compare-logs."), "{out}");
     assert_has(&out, &["violated by a probe", "The check tried this step on a copy of replica"]);
 }
 
 #[test]
 fn a_step_outside_the_proof_names_the_lines_of_its_mapping_and_its_guard() {
     let out = surprised_by("refines-the-proof");
-    assert!(out.starts_with("✗ The proof no longer covers the code."), "{out}");
+    assert!(out.starts_with("✗ The proof no longer covers the code: "), "{out}");
     assert_has(
         &out,
         &["The refinement mapping", "models/single-leader/src/proof/refinement/", "needs an edit"],

@@ -95,6 +95,7 @@ fn printed(findings: &Findings<'_>, format: Format) -> String {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn all_formats_agree_whichever_stage_fails() {
     let (families, sources) = (families(), Sources::nearest().expect("tests run in a checkout"));
     let options = Options { filter: Some("home-region"), ..Options::default() };

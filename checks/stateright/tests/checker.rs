@@ -44,6 +44,7 @@ fn refusal<T>(work: impl FnOnce() -> T) -> String {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn random_models_have_the_counts_and_the_shortest_discoveries_of_stateright() {
     let exercised = RefCell::new(BTreeSet::new());
     let compare = |drawn: Drawn| {

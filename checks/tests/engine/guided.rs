@@ -35,6 +35,7 @@ fn each_strategy_finds_a_deep_bug_with_a_trace_that_the_cluster_repeats() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_guided_search_violates_nothing_that_holds_in_all_states() {
     const STEPS: u64 = 60_000;
     let is_checked = |it: &Entry| it.promised().len() > 3;

@@ -49,6 +49,7 @@ fn are_real(cluster: &dyn Explorable, exploration: &Exploration) -> bool {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn merging_changes_no_verdict_and_no_length_of_a_scenario() {
     let mut count = 0;
     for (entry, full) in compared() {
@@ -62,6 +63,7 @@ fn merging_changes_no_verdict_and_no_length_of_a_scenario() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn merging_counts_the_same_with_any_number_of_threads() {
     let mut count = 0;
     for (entry, _) in of_size(20_000..60_000).take(12) {
@@ -119,6 +121,7 @@ fn compare_cores<P: Narrate>(
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn merging_reaches_every_core_of_a_scenario() {
     let sizes = compared().map(|(entry, full)| (entry.name, full.states)).collect();
     let count = compare_cores(single_leader::scenarios::SECTIONS, &sizes)

@@ -84,6 +84,7 @@ fn keeps_every_message<P: Narrate>(cluster: &mut Cluster<P>) -> bool {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn dropping_messages_without_effect_changes_no_verdict() {
     let compared = compare_all!(SMALL, keeps_every_message, |_| false);
     assert!(
@@ -109,6 +110,7 @@ fn crashes_inside_steps<P: Narrate>(cluster: &mut Cluster<P>) -> bool {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn crashes_inside_a_step_change_no_verdict_where_messages_may_be_lost() {
     let compared = compare_all!(VERY_SMALL, crashes_inside_steps, is_about_rest);
     assert!(

@@ -48,6 +48,7 @@ fn compare(entry: &Entry, found: &Exploration) {
 const LARGE: usize = 800;
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn scenarios_are_explored_as_stateright_explores_them() {
     let small = of_size(0..LARGE).map(|(entry, _)| entry).collect();
     compare_all(small);

@@ -32,6 +32,7 @@ fn assert_same(entry: &Entry, found: &Exploration, expected: &Exploration) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn compressed_searches_have_the_same_results() {
     let mut compared = 0;
     for (index, (entry, expected)) in of_size(0..LARGE).step_by(EACH).enumerate() {

@@ -11,7 +11,7 @@ use super::{example, run, type_in};
 use crate::support::files::{files, text};
 
 const BEHAVIOUR: &str = "Behaviour changed, and no guarantee was found broken.";
-const PROOF: &str = "✗ The proof no longer covers the code.";
+const PROOF: &str = "✗ The proof no longer covers the code: ";
 
 /// A copy of the example under a name of its own, so that tests do not replace each other's
 /// programs.

@@ -96,6 +96,7 @@ fn nodes_run_in_it() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_cluster_file_gets_the_same_answer_as_what_check_config_prints_of_it() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("asked");
     let _ = fs::remove_dir_all(&folder);
@@ -173,6 +174,7 @@ fn mentioned_commands() -> Vec<String> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn every_command_and_flag_in_help_and_manual_exists() {
     let (mut parsed, mut unknown) = (0, Vec::new());
     for command in mentioned_commands() {

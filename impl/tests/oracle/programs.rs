@@ -86,6 +86,7 @@ fn every_command_of_hashes_and_sorted_sets_is_drawn() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn random_programs_get_the_responses_of_redis() {
     // Later releases print scores with fewer digits.
     let version = Command::new("redis-server").arg("--version").output();

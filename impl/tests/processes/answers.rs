@@ -23,6 +23,7 @@ fn both(processes: &Processes, replica: usize) -> Option<[String; 2]> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn commands_on_several_keys_are_atomic_with_a_common_log() {
     for protocol in ["single-leader", "multi-leader/certification"] {
         let processes = &started(protocol, "several-keys", "");

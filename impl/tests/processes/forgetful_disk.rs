@@ -284,6 +284,7 @@ fn assert_no_loss_with_an_older_copy(processes: Processes) {
 /// In these protocols, replicas number their own updates, and discard the updates that their peers
 /// have acknowledged.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn without_a_leader_a_replica_recovers_what_its_disk_has_forgotten() {
     for (name, protocol, policies) in [
         ("forgetful-quorums", "leaderless", ""),

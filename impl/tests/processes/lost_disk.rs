@@ -114,6 +114,7 @@ fn a_replica_whose_first_start_failed_is_new() {
 
 /// The transfer takes longer than the election timeout.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_new_follower_does_not_depose_the_leader_during_a_long_snapshot() {
     let policies = "compact-after = 20\ncompact-keeping = 5\n[limits]\ndatagram = 256\n\
                     [timers]\nsuspect = \"30s\"";

@@ -178,6 +178,7 @@ fn missing_typing(history: &History, cell: &Cell) -> Option<String> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn replicas_converge_and_keep_acknowledged_updates_through_crashes_and_partitions() {
     assert_kept(super::sample());
 }

@@ -206,6 +206,7 @@ fn acknowledgements_before_a_sync_are_lost_in_some_crash() {
 
 /// Shrinking keeps a plan failing.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_failing_plan_is_shrunk() {
     let policy = SingleLeader {
         ack: AckRule::Asynchronous,

@@ -68,6 +68,7 @@ fn broken_with<P: Subject>(seed: u64, policies: Policies, mode: Mode) -> Option<
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn whole_nodes_keep_their_promises_and_make_progress() {
     let usual = if cfg!(feature = "long-tests") { 0..40 } else { 0..10 };
     let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
@@ -75,6 +76,7 @@ fn whole_nodes_keep_their_promises_and_make_progress() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn whole_nodes_make_progress_under_any_policy() {
     let usual = if cfg!(feature = "long-tests") { 0..30 } else { 0..10 };
     let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);

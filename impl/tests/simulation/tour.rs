@@ -44,6 +44,7 @@ fn tour<P: Subject>() -> Option<String> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn every_command_gives_only_listed_shapes() {
     let tours = [
         tour::<SingleLeader>,

@@ -65,8 +65,8 @@ pub use model::shared::Shared;
 pub use model::state::{Disk, Place, Process, State};
 pub use properties::answers;
 pub use properties::calm;
+pub use properties::calm::invariants;
 pub use properties::guarantee::{Conditions, Promise};
-pub use properties::invariants;
 pub use properties::judging;
 #[doc(hidden)]
 pub use properties::narrate::variant;

@@ -102,7 +102,7 @@ pub mod family;
 
 #[cfg(feature = "model-checking")]
 pub use check::{properties, recovering, witnesses};
-pub use config::policy::{Accepting, Changing, Joining, Leaving, Monitors};
+pub use config::policy::{Accepting, Changing, FIRST_LEADER, Joining, Leaving, Monitors};
 pub use config::policy::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, Notice, Persistence, ReadRule, Rejoin,
     SingleLeader, Truncation, Visibility,
@@ -116,9 +116,8 @@ pub use machine::recovery::lost_disk::REMINDER;
 pub use machine::recovery::saving::{Part, SAVING_ORDER};
 pub use machine::replay::Replayed;
 pub use machine::state::{
-    Candidate, Contact, Controller, Durable, FIRST_EPOCH, FIRST_LEADER, Leader, Monitor,
-    Participant, PendingRead, PendingUpdate, Progress, Registry, RegistryView, Remembered, Replica,
-    Role, Timer,
+    Candidate, Contact, Controller, Durable, FIRST_EPOCH, Leader, Monitor, Participant,
+    PendingRead, PendingUpdate, Progress, Registry, RegistryView, Remembered, Replica, Role, Timer,
 };
 #[cfg(feature = "model-checking")]
 pub use proof::abstraction as shown;

@@ -18,6 +18,7 @@ fn scenarios() -> impl Iterator<Item = &'static Scenario<SingleLeader>> {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn forgetting_obsolete_messages_changes_no_verdict() {
     let (compared, saved) = compare_forgetting(scenarios(), SMALL);
     assert!(compared > 40, "only {compared} scenarios are small enough to compare");
@@ -25,6 +26,7 @@ fn forgetting_obsolete_messages_changes_no_verdict() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn crashes_inside_a_step_change_no_verdict_where_messages_may_be_lost() {
     let compared = compare_crashes_inside_steps(scenarios(), SMALL);
     assert!(compared > 8, "only {compared} scenarios with crashes are small enough to compare");

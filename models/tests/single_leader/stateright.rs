@@ -37,6 +37,7 @@ fn check(name: &str) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn scenarios_that_hold_pass() {
     let (mut unreachable, mut liveness) = (0, 0);
     for scenario in scenarios() {

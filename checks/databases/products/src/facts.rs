@@ -153,7 +153,8 @@ impl Chosen<'_> {
     /// The servers and settings as the subject of a sentence, and whether it is a plural.
     #[must_use]
     pub fn design(&self) -> (String, bool) {
-        let crate::Words { name, leader, follower, .. } = self.product.words;
+        let words = self.product.words;
+        let (name, leader, follower) = (words.name, words.leader, words.follower);
         let servers = match self.translation().map_or(1, |it| it.servers()) {
             3 if self.is_said(MEMBERS) => self.count(MEMBERS).unwrap_or(3),
             servers => servers,

@@ -308,8 +308,8 @@ impl Ask {
         report.write(out)
     }
 
-    /// Whether the invariant has to confirm what the protocol's lemma says about lost writes. For a
-    /// product, a test does that, unless the user adds flags of the protocol.
+    /// Whether the invariant has to confirm what the protocol's lemma says about lost writes. A
+    /// product's own settings and faults were chosen to suit its lemma, but added flags may not.
     fn confirms_writes(&self, family: &Family, words: &Words, asked: &[&str]) -> bool {
         let is_needed = match words.product {
             Some(_) => {

@@ -129,6 +129,7 @@ fn typed_by_three(name: &str, edits: u64, seed: u64) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_thousand_concurrent_edits_converge_with_heavy_packet_loss() {
     typed_by_three("typed", 1_000, 2);
 }

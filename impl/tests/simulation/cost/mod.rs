@@ -143,6 +143,7 @@ fn steady_writer(link: Capacity) -> Habits {
 
 /// A usual run has the drills with default policies and one protocol each.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn nodes_keep_within_their_budgets() {
     let seeds: Vec<u64> = match number("SEED") {
         Some(seed) => vec![seed],

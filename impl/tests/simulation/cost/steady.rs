@@ -194,6 +194,7 @@ fn broken(case: u64) -> Option<String> {
 
 /// A usual run has two cases, and a long one has one of each load.
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn nodes_keep_serving_under_sustained_load() {
     let cases = [0, 5, 9, 12, 19, 23, 26, 29];
     assert_each(cases.into_iter().take(if cfg!(feature = "long-tests") { 8 } else { 2 }), broken);

@@ -54,6 +54,7 @@ fn restore<P: Subject>(length: usize, version: u8) -> Outcome {
 }
 
 #[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_bytes_of_a_recovery_follow_scattered_changes() {
     let lengths = if cfg!(feature = "long-tests") { &[200, 1_000][..] } else { &[1_000] };
     let restores =

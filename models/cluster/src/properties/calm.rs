@@ -10,6 +10,7 @@
 //! check therefore shows progress for these few schedules, but not for every fair schedule.
 
 mod final_reads;
+pub mod invariants;
 pub(super) mod probe;
 
 use std::cmp::Reverse;
@@ -18,7 +19,6 @@ use crate::erased::Erased;
 use crate::inspection::notes;
 use crate::model::fixed_order::{FixedOrderRun, is_success};
 use crate::properties;
-use crate::properties::invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
 use crate::properties::view::{Data, Goal, Rules};
 use crate::{
     Ask, Cluster, Crash, Directive, Property, Stage, State, Step, View, Violation, Watch,
@@ -28,6 +28,7 @@ use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{
     ClientId, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId,
 };
+use invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
 
 /// Rounds for each replica: in each, timers repeat messages, clocks tick, and one timeout fires.
 const ROUNDS: usize = 4;
@@ -175,7 +176,7 @@ impl<P: Protocol> Cluster<P> {
             Goal::Progress => progress(view, calm()),
             Goal::Recovery => recovery(&mut calm()),
             Goal::FinalReads(reference) => final_reads::check(view, calm(), reference),
-            Goal::Probe(check) => probe::Probe::check(view, rules, check),
+            Goal::Probe(check) => invariants::check(view, rules, check),
         }
     }
 }

@@ -4,7 +4,6 @@ pub mod answers;
 pub mod calm;
 pub(crate) mod common;
 pub(crate) mod guarantee;
-pub mod invariants;
 pub mod judging;
 pub(crate) mod narrate;
 pub(crate) mod observed;

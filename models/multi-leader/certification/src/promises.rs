@@ -1,7 +1,7 @@
 //! States the settings and faults under which each property is guaranteed, and defines when a
 //! cluster counts as recovered after the faults have stopped.
 
-use crate::check::predicates::Moment;
+use crate::check::predicates::{Moment, side};
 use crate::check::properties::*;
 use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{Certificate, Certification, Safeguards, SnapshotRule, Timer};
@@ -10,7 +10,6 @@ use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_single_leader::recovering::Side;
 
 /// All guarantees of certification.
 pub const PROMISES: &[Promise<Certification>] = &[
@@ -157,8 +156,4 @@ impl Recovering for Certification {
                 )
         })
     }
-}
-
-pub(crate) fn side<'a>(view: &Moment<'a>, replicas: ReplicaSet) -> Side<'a> {
-    Side::new(&view.protocol().log, replicas, |id| view.replica(id).map(|replica| &replica.log))
 }

@@ -7,6 +7,9 @@ use holdfast_contract::protocol::Choices;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use serde::Serialize;
 
+/// The first leader.
+pub const FIRST_LEADER: ReplicaId = ReplicaId(0);
+
 /// The configuration of a replicated log with one leader at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct SingleLeader {

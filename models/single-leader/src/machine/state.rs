@@ -13,9 +13,6 @@ use holdfast_contract::vocabulary::{
 /// The epoch of the first leader, replica 0, which leads without an election.
 pub const FIRST_EPOCH: Epoch = Epoch(1);
 
-/// The first leader.
-pub const FIRST_LEADER: ReplicaId = ReplicaId(0);
-
 /// The state of one participant, which is a replica, the controller or a monitor.
 #[cfg_attr(feature = "model-checking", derive(holdfast_contract::renaming::Rename))]
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

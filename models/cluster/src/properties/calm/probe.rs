@@ -7,17 +7,38 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
     Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId, Terms,
 };
-use holdfast_reference::{missing_sibling, missing_update, updated_keys};
+use holdfast_reference::{missing_sibling, missing_update};
 
+use super::Recovering;
 use super::{ATTEMPTS, Calm, begin_round, named, reach_with};
 use crate::inspection::notes;
 use crate::model::fixed_order::is_success;
-use crate::properties::invariants::{self, Replicated};
 use crate::properties::view::{Check, Data, Goal, Rules};
 use crate::{Property, View, properties};
 
 /// Enough keys for each of three replicas to be the home of one.
-const KEYS: [&str; 5] = ["x", "y", "z", "n", "a"];
+pub(super) const KEYS: [&str; 5] = ["x", "y", "z", "n", "a"];
+
+/// A protocol's data, for what reads cannot show. Each version of a key has the form of a read's
+/// answer, so a tombstone is `Found(None)`.
+pub trait Replicated: Recovering {
+    /// The versions of `key` that `replica` has applied. `None` unless it runs and is meant to
+    /// hold a copy of the key.
+    fn copy(view: &View<'_, Self>, replica: ReplicaId, key: &Key) -> Option<Vec<Outcome>>;
+
+    /// The versions of `key` that can be restored from a disk, whether or not they were applied.
+    fn on_disk(durable: &Self::Durable, key: &Key) -> Vec<Outcome>;
+
+    /// Whether a read is a quorum read, as opposed to one from a local copy that may lag.
+    fn has_read_quorums(&self) -> bool;
+
+    /// Whether a write may replace only the values that its client has seen. `has_contexts` says
+    /// whether the clients send causal contexts.
+    fn keeps_siblings(&self, has_contexts: bool) -> bool {
+        let _ = has_contexts;
+        false
+    }
+}
 
 impl<P: Replicated> Property<P> {
     properties! { for P;
@@ -70,21 +91,9 @@ pub(crate) enum Reads {
 }
 
 impl<'a, P: Protocol> Probe<'a, P> {
-    pub(super) fn check(
-        view: &'a View<'a, P>,
-        rules: &'a Rules<P>,
-        check: Check,
-    ) -> Result<(), String> {
+    pub(super) fn new(view: &'a View<'a, P>, rules: &'a Rules<P>, keys: BTreeSet<Key>) -> Self {
         let data = rules.data.as_ref().expect("a probe comes with the protocol's data");
-        let of = |keys| Self { view, rules, data, keys };
-        let (updated, all) = (|| updated_keys(view.history()), || KEYS.map(Key::from).into());
-        match check {
-            Check::Durability => invariants::no_acknowledged_write_is_lost(&of(updated())),
-            Check::Intersection => invariants::quorums_intersect(&of(updated())),
-            Check::Convergence => invariants::replicas_converge(&of(updated())),
-            Check::EveryKeyIsWritable => of(all()).require_writable(KEYS.len()),
-            Check::SomeKeyIsWritable => of(all()).require_writable(1),
-        }
+        Self { view, rules, data, keys }
     }
 
     /// The replicas that run, or can restart.
@@ -159,7 +168,7 @@ impl<'a, P: Protocol> Probe<'a, P> {
         missing_update(history, key, versions).or_else(sibling)
     }
 
-    fn require_writable(&self, count: usize) -> Result<(), String> {
+    pub(super) fn require_writable(&self, count: usize) -> Result<(), String> {
         self.settle(self.survivors()).try_for_each(|calm| {
             let mut refused = self.keys.iter().filter(|key| !calm.accepts_a_write(key));
             let Some(key) = refused.nth(self.keys.len() - count) else { return Ok(()) };

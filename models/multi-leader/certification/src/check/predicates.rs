@@ -7,8 +7,9 @@ use holdfast_cluster::judging::Converging;
 use holdfast_contract::consistency::OperationId;
 use holdfast_contract::vocabulary::{
     Author, Command, Executed, Key, LogPosition, Operation, Outcome, Refusal, ReplicaId,
-    StateMachine,
+    ReplicaSet, StateMachine,
 };
+use holdfast_single_leader::recovering::Side;
 use holdfast_single_leader::{Durable, Remembered};
 
 pub(crate) type Moment<'a> = View<'a, Certification>;
@@ -117,4 +118,8 @@ impl Converging for Certification {
         let mut shown = stores(view);
         shown.next().is_none_or(|first| shown.all(|other| other == first))
     }
+}
+
+pub(crate) fn side<'a>(view: &Moment<'a>, replicas: ReplicaSet) -> Side<'a> {
+    Side::new(&view.protocol().log, replicas, |id| view.replica(id).map(|replica| &replica.log))
 }

@@ -1,6 +1,6 @@
 //! Shows the replicas' data to the three invariants.
 
-use crate::promises::side;
+use super::predicates::side;
 use crate::{Certification, SnapshotRule};
 use holdfast_cluster::View;
 use holdfast_cluster::invariants::Replicated;

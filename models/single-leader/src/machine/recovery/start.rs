@@ -3,9 +3,9 @@
 //! A replica receives a clock reading when it starts, because a follower that has granted a lease
 //! must still honour it after a restart. Leases are the only reason for this.
 
-use crate::machine::state::{Contact, Durable, FIRST_EPOCH, FIRST_LEADER, Replica, Role};
+use crate::machine::state::{Contact, Durable, FIRST_EPOCH, Replica, Role};
 use crate::machine::turn::Turn;
-use crate::{AckMeans, AckTimeout, Election, Replayed, SingleLeader, Truncation};
+use crate::{AckMeans, AckTimeout, Election, FIRST_LEADER, Replayed, SingleLeader, Truncation};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 

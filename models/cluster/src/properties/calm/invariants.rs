@@ -2,16 +2,16 @@
 //!
 //! A predicate asks the running code. It takes a reachable state, loses the messages in flight, and
 //! lets the replicas run without further faults until they have settled. That run is the
-//! [calm period](super::calm). The predicate then reads as a client would, and
+//! [calm period](super). The predicate then reads as a client would, and
 //! [the reference](holdfast_reference::missing_update) says whether an update is missing.
 
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId};
+use holdfast_contract::vocabulary::{Key, Outcome};
 use holdfast_reference::updated_keys;
 
-use super::calm::Recovering;
-use super::calm::probe::{Probe, Reads, passes};
-use super::view::{Check, CopyOf};
+pub use super::probe::Replicated;
+use super::probe::{KEYS, Probe, Reads, passes};
+use crate::properties::view::{Check, CopyOf, Rules};
 use crate::{Property, View};
 
 /// The name of [`Property::NO_ACKNOWLEDGED_WRITE_IS_LOST`], and what it says.
@@ -21,9 +21,7 @@ pub const DURABILITY: (&str, &str) = (
      replica answers, a surviving disk holds it.",
 );
 
-pub(super) fn no_acknowledged_write_is_lost<P: Protocol>(
-    probe: &Probe<'_, P>,
-) -> Result<(), String> {
+fn no_acknowledged_write_is_lost<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
     for settled in probe.settle(probe.survivors()) {
         for key in &probe.keys {
             match probe.read(&settled, key) {
@@ -43,7 +41,7 @@ pub const INTERSECTION: (&str, &str) = (
      update. A set serves if it accepts a write or answers a quorum read.",
 );
 
-pub(super) fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
+fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
     let sides: Vec<_> = probe.sides().flat_map(|side| probe.settle(side)).collect();
     for key in &probe.keys {
         let reads: Vec<_> = sides.iter().map(|side| probe.read(side, key)).collect();
@@ -70,7 +68,7 @@ pub const CONVERGENCE: (&str, &str) = (
      by losing the messages in flight.",
 );
 
-pub(super) fn replicas_converge<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
+fn replicas_converge<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
     probe.settle(probe.survivors()).try_for_each(|settled| {
         copies_are_equal(&settled.view(), probe.data.copy).or_else(|why| settled.fails(why))
     })
@@ -103,27 +101,6 @@ fn visible(versions: Vec<Outcome>) -> Outcome {
     if values.len() > 1 { Outcome::Siblings(values) } else { Outcome::Found(values.pop()) }
 }
 
-/// A protocol's data, for what reads cannot show. Each version of a key has the form of a read's
-/// answer, so a tombstone is `Found(None)`.
-pub trait Replicated: Recovering {
-    /// The versions of `key` that `replica` has applied. `None` unless it runs and is meant to
-    /// hold a copy of the key.
-    fn copy(view: &View<'_, Self>, replica: ReplicaId, key: &Key) -> Option<Vec<Outcome>>;
-
-    /// The versions of `key` that can be restored from a disk, whether or not they were applied.
-    fn on_disk(durable: &Self::Durable, key: &Key) -> Vec<Outcome>;
-
-    /// Whether a read is a quorum read, as opposed to one from a local copy that may lag.
-    fn has_read_quorums(&self) -> bool;
-
-    /// Whether a write may replace only the values that its client has seen. `has_contexts` says
-    /// whether the clients send causal contexts.
-    fn keeps_siblings(&self, has_contexts: bool) -> bool {
-        let _ = has_contexts;
-        false
-    }
-}
-
 impl<P: Replicated> Property<P> {
     /// See [`DURABILITY`].
     pub const NO_ACKNOWLEDGED_WRITE_IS_LOST: Self =
@@ -150,4 +127,20 @@ impl<P: Replicated> Property<P> {
         Self::QUORUMS_INTERSECT,
         Self::REPLICAS_CONVERGE_WHEN_CALM,
     ];
+}
+
+pub(super) fn check<P: Protocol>(
+    view: &View<'_, P>,
+    rules: &Rules<P>,
+    check: Check,
+) -> Result<(), String> {
+    let updated = || Probe::new(view, rules, updated_keys(view.history()));
+    let all = || Probe::new(view, rules, KEYS.map(Key::from).into());
+    match check {
+        Check::Durability => no_acknowledged_write_is_lost(&updated()),
+        Check::Intersection => quorums_intersect(&updated()),
+        Check::Convergence => replicas_converge(&updated()),
+        Check::EveryKeyIsWritable => all().require_writable(KEYS.len()),
+        Check::SomeKeyIsWritable => all().require_writable(1),
+    }
 }
