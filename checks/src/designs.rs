@@ -1,7 +1,7 @@
 //! The table of well-known designs against their guarantees and prices.
 //!
-//! Each protocol lists its designs. A cell combines the scenarios `design-ROW-TRIAL`, where a *trial*
-//! is a choice of clients and faults that is the same in every row.
+//! Each protocol lists its designs. A cell combines the scenarios `design-ROW-TRIAL`, where a
+//! *trial* is a choice of clients and faults that is the same in every row.
 
 use std::ops::RangeInclusive;
 use std::sync::LazyLock;
@@ -215,8 +215,8 @@ fn round_trips(entry: &Entry) -> Option<RangeInclusive<usize>> {
     Some(trips().min()?..=trips().max()?)
 }
 
-/// The cell that `name` and `property` select, if `name` is a row such as `design-majority`. Without
-/// a `property`, it is the row's first cell.
+/// The cell that `name` and `property` select, if `name` is a row such as `design-majority`.
+/// Without a `property`, it is the row's first cell.
 pub(crate) fn cell(name: &str, property: Option<&str>) -> Result<Option<&'static Cell>, Failure> {
     let row = |name| Designs::claimed().0.iter().find(|it| it.design.name == name);
     let Some(row) = name.strip_prefix("design-").and_then(row) else { return Ok(None) };

@@ -33,8 +33,8 @@ impl Case {
         Self { name, statements, cluster: AnyCluster(cluster).shared() }
     }
 
-    /// The same case with the invariant `name` as its first property. `None` if it has a property of
-    /// that name, or if its protocol has no such invariant.
+    /// The same case with the invariant `name` as its first property. `None` if it has a property
+    /// of that name, or if its protocol has no such invariant.
     #[doc(hidden)]
     #[must_use]
     pub fn with_invariant(&self, name: &str, is_liveness: bool) -> Option<Self> {

@@ -136,7 +136,8 @@ impl<'a> Difference<'a> {
         trace.map(|it| self.entry.cluster.diagnosis(self.property, &it.path)).unwrap_or_default()
     }
 
-    /// The property, unless this is a panic. A property of steps is followed by its failed condition.
+    /// The property, unless this is a panic. A property of steps is followed by its failed
+    /// condition.
     pub(crate) fn check(&self) -> Option<String> {
         let name = self.judged?.statement.name;
         let violation = self.trace.and_then(|it| it.violation.as_ref());

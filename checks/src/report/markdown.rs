@@ -21,7 +21,7 @@ pub(super) fn write(
     locator: &dyn Locate,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let mut parts = Vec::from_iter(findings(findings, locator));
+    let mut parts = Vec::from_iter(self::findings(findings, locator));
     let outcomes: Vec<_> = findings.outcomes().cloned().collect();
     parts.extend(
         by_section(&outcomes).map(|(heading, all)| format!("### {heading}\n\n{}", verdicts(all))),

@@ -78,7 +78,7 @@ fn write_at(
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let Findings { scenarios, partition, .. } = results;
+    let Findings { scenarios, partition, .. } = findings;
     let differences = findings.differences();
     write_findings(findings, &differences, remarks, (width, length), out)?;
     let endless = findings.outcomes().filter_map(|Outcome { entry, judgement }| {

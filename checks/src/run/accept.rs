@@ -7,8 +7,8 @@ use crate::change;
 use crate::error::Failure;
 use crate::vectors::SPECIFIED;
 
-/// Writes test vectors, claims and counts, which `findings` then treat as expected. Returns what was
-/// written or why nothing was, as lines.
+/// Writes test vectors, claims and counts, which `findings` then treat as expected. Returns what
+/// was written or why nothing was, as lines.
 pub(crate) fn accept(plan: &Plan<'_>, findings: &mut Findings<'_>) -> Result<Vec<String>, Failure> {
     let Some((named, sources)) = plan.options.accept.zip(plan.sources) else {
         return Ok(Vec::new());

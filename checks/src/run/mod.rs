@@ -4,8 +4,8 @@
 //!
 //! 1. Give it a file in `stages/`, with its result type and a function `run`.
 //! 2. Give that result a field in [`Findings`].
-//! 3. Add it to [`Stage`] and to [`STAGES`]. The compiler then asks for its call in [`perform`], its
-//!    status in `findings.rs`, and its line in `report/stages.rs`.
+//! 3. Add it to [`Stage`] and to [`STAGES`]. The compiler then asks for its call in [`perform`],
+//!    its status in `findings.rs`, and its line in `report/stages.rs`.
 //!
 //! The exit code, the headline and every format then include it.
 

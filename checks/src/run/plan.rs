@@ -23,7 +23,8 @@ use crate::resources::{Limits, Tiers};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Owner {
     Holdfast,
-    /// A package outside this project. It has no test vectors, and its scenarios may be of any size.
+    /// A package outside this project. It has no test vectors, and its scenarios may be of any
+    /// size.
     User,
 }
 

@@ -5,7 +5,8 @@
 //! second's worth of long updates in flight, and the others wait here.
 //!
 //! Where keys have different *homes*, which are the replicas in charge of them, each set of homes
-//! has a window of its own. So operations for a dead home take neither all bytes nor all client ids.
+//! has a window of its own. So operations for a dead home take neither all bytes nor all client
+//! ids.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::single_leader::SingleLeader;
+use holdfast_models::vocabulary::Reserved;
 use holdfast_node::hosted::Contents;
 use holdfast_node::redis::resp::Response;
 use holdfast_node::wire::VERSION;
@@ -56,7 +57,6 @@ fn flush<P: Subject>(world: &mut Simulation<P>, site: usize, [flushed, spared]: 
 
 fn is_atomic_unless_a_member_is_older<P: Subject>() {
     let world = &mut cluster::<P>(&[]);
-    assert_eq!([[0, 1], [15, 0]].map(|databases| flush(world, 1, databases)), [1, 1]);
     restart(world, 2, VERSION - 1);
     assert_eq!(flush(world, 1, [0, 1]), 3, "a barrier and two batches");
     world.keep_down(2);
@@ -66,6 +66,15 @@ fn is_atomic_unless_a_member_is_older<P: Subject>() {
     world.keep_down(2);
     restart(world, 1, VERSION);
     assert_eq!(flush(world, 1, [0, 1]), 1, "the node remembers that the member was upgraded");
+    assert_eq!(flush(world, 1, [15, 0]), 1);
+    // The member was downgraded while it was down, so its folder has no flush yet.
+    restart(world, 0, VERSION);
+    let has_caught_up = |world: &Simulation<P>| matches!(world.sites[2].replica().map(P::contents), Some(Contents::Log(store)) if store.read(&Reserved::InDatabase(15, b"last").key()).is_some());
+    world.ask(0, &[words("select 15"), words("set last 1")]);
+    restart(world, 2, VERSION - 1);
+    assert!(!has_caught_up(world), "it would misread the log");
+    restart(world, 2, VERSION);
+    assert!(has_caught_up(world));
 }
 
 #[test]

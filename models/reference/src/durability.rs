@@ -218,8 +218,8 @@ fn effects(record: &Record, key: &Key) -> Vec<Effect> {
 mod tests {
     use super::*;
 
-    /// One client for each word, in turn: `=1` writes, `-` deletes, `+1` adds, `<a` includes and `>a`
-    /// excludes. A request with `?` gets no answer.
+    /// One client for each word, in turn: `=1` writes, `-` deletes, `+1` adds, `<a` includes and
+    /// `>a` excludes. A request with `?` gets no answer.
     fn history(words: &str) -> History {
         let mut history = History::new(words.len());
         for (client, word) in words.split(' ').enumerate() {

@@ -285,8 +285,8 @@ impl SingleLeader {
         self.keeps_logs(under) && are_inherited && !is_misled && self.outlasts_losses(under)
     }
 
-    /// Whether the property `elections-meet-write-quorums` holds. It counts the members that a candidate's
-    /// whole log names.
+    /// Whether the property `elections-meet-write-quorums` holds. It counts the members that a
+    /// candidate's whole log names.
     #[doc(hidden)]
     #[must_use]
     pub fn has_intersecting_quorums(&self, under: &Conditions) -> bool {

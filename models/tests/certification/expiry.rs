@@ -7,7 +7,6 @@ use holdfast_contract::vocabulary::{
     Executed, Key, LogPosition, Only, Operation, Outcome, Refusal, ReplicaId, Timed, Timestamp,
     Until, Value,
 };
-use holdfast_single_leader::Participant;
 
 /// Sets the deadline of `key`, and its value if there is one.
 fn limit(key: &str, value: Option<&str>, ticks: u64) -> Operation {

@@ -128,8 +128,8 @@ impl<'p, 'e> Scenarios<'p, 'e> {
         }
     }
 
-    /// Lists the scenarios that a stopped run has not begun as undecided, and notes for the next run
-    /// which have failed.
+    /// Lists the scenarios that a stopped run has not begun as undecided, and notes for the next
+    /// run which have failed.
     pub(crate) fn finish(&self, outcomes: &mut Vec<Outcome<'e>>) {
         let begun = BTreeSet::from_iter(outcomes.iter().map(|it| it.entry.name));
         let cause = if interrupt::is_raised() { Cause::Interrupted } else { Cause::Failure };

@@ -61,7 +61,7 @@ impl Journal for Remembered {
     fn has_flush(record: Change<&Self, &RememberedChange>) -> bool {
         let flushes = |entry: &LogEntry| match &entry.command {
             Command::Update { operation, .. } => {
-                operation.writes().iter().any(|(key, _)| key.flushes().is_some())
+                operation.keys().any(|key| key.flushes().is_some())
             }
             Command::NewEpoch => false,
         };
@@ -192,9 +192,14 @@ fn durable_changed(before: Durable, change: DurableChange) -> Result<Durable, St
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::vocabulary::{ClientId, Key, ReplicaSet, RequestId, StateMachine, Value};
+    use holdfast_models::vocabulary::{
+        ClientId, Key, ReplicaSet, RequestId, Reserved, StateMachine, Value,
+    };
 
     use super::*;
+    use crate::disk::files::{IDENTITY, read_head, replace};
+    use crate::disk::recovery::read;
+    use crate::disk::{DiskError, DiskIdentity, FaultyDisk, Store, Writing};
 
     /// The state of a replica before and after a compaction.
     fn compacted() -> (Durable, Durable) {
@@ -228,6 +233,28 @@ mod tests {
         let length = postcard::to_stdvec(&change).expect("plain data").len();
         assert!(length < 50, "{length} bytes");
         assert_eq!(before.changed(change), Ok(after));
+    }
+
+    #[test]
+    fn earlier_releases_refuse_a_folder_exactly_if_it_has_had_a_flush() -> Result<(), DiskError> {
+        let (disk, identity) = (FaultyDisk::default(), DiskIdentity { cluster: 1, replica: 0 });
+        let open = || Store::open(disk.clone(), identity, 1 << 20, Writing::AtOnce);
+        let format = || read_head(&read(&disk, IDENTITY)?, IDENTITY).map(|it| it.0.format);
+        let (mut durable, mut store) = (compacted().0, open()?);
+        store.write(&Remembered::Replica(durable.clone()))?;
+        assert_eq!(format()?, 2);
+        let (unmarked, writes) = (read(&disk, IDENTITY)?, vec![(Reserved::Flush(0).key(), None)]);
+        let operation = Operation::Transact { reads: Vec::new(), writes, unchanged: Vec::new() };
+        let command = Command::Update { client: ClientId(9), request: RequestId(1), operation };
+        durable.log.append(LogEntry { epoch: Epoch(1), command });
+        store.write(&Remembered::Replica(durable.clone()))?;
+        assert_eq!(format()?, 4);
+        store.close()?;
+        // Release 0.5.0 leaves such a folder.
+        replace(&disk, IDENTITY, &unmarked)?;
+        assert_eq!(open()?.durable(), Some(&Remembered::Replica(durable)));
+        assert!(format()? == 4 && open()?.has_flush());
+        Ok(())
     }
 
     /// Earlier releases include the changed registers in the record of a compaction.

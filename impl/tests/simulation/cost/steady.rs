@@ -224,6 +224,14 @@ fn the_work_for_a_request_grows_no_faster_than_its_size() {
                 "zadd z {scores} ; zunionstore u 2 z z ; zrange u 0 -1 ; zmscore z {keys} ; zrem z {keys}"
             ),
             format!("watch {keys} ; multi ; {queued} exec"),
+            format!(
+                "hset h {pairs} ; multi ; {} exec",
+                listed(count, &|it| format!("hincrby h k{it} 1 ;"))
+            ),
+            format!(
+                "zadd z {scores} ; multi ; {} exec",
+                listed(count, &|it| format!("zincrby z 1 k{it} ;"))
+            ),
         ]
     };
     let work = |line: &String| {

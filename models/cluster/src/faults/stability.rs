@@ -15,8 +15,8 @@ use crate::faults::budget::FaultBudget;
 /// Under partial synchrony, a run is stable from some moment on: messages arrive in time, and
 /// clocks and timeouts can be trusted (Dwork, Lynch and Stockmeyer, *Consensus in the presence of
 /// partial synchrony*, 1988). Here that moment is [`Stabilize`](crate::Action::Stabilize). It
-/// may come at any time, and no fault follows. The numbers are bounds for a model, large enough if more of them change no
-/// verdict.
+/// may come at any time, and no fault follows. The numbers are bounds for a model, large enough if
+/// more of them change no verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Stability {
     /// Ticks of the clocks.

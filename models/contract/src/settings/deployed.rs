@@ -38,8 +38,8 @@ pub trait Deployed: Configured {
     }
 }
 
-/// A well-known design of replication: a name for some settings of a protocol. The table of `check`,
-/// `ask` and `node demo` all use this value.
+/// A well-known design of replication: a name for some settings of a protocol. The table of
+/// `check`, `ask` and `node demo` all use this value.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct Design<C> {

@@ -10,6 +10,7 @@ use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_single_leader::recovering::Side;
 
 /// All guarantees of certification.
 pub const PROMISES: &[Promise<Certification>] = &[

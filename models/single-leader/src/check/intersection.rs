@@ -1,5 +1,5 @@
-//! Defines `elections-meet-write-quorums` for a replicated log: every set of replicas that can elect a leader
-//! includes one that has each acknowledged write.
+//! Defines `elections-meet-write-quorums` for a replicated log: every set of replicas that can
+//! elect a leader includes one that has each acknowledged write.
 //!
 //! Unlike `leaders-are-complete`, this does not wait for the election. It fails as soon as a write
 //! is acknowledged too early.
@@ -26,8 +26,8 @@ struct Voter<'a> {
     leader: Option<ReplicaId>,
 }
 
-/// Checks `elections-meet-write-quorums` for any protocol that is built on this `log`. `participant` selects
-/// the log's part of a replica.
+/// Checks `elections-meet-write-quorums` for any protocol that is built on this `log`.
+/// `participant` selects the log's part of a replica.
 #[doc(hidden)]
 pub fn quorums_intersect<P: Protocol<Durable = Remembered>>(
     log: &SingleLeader,

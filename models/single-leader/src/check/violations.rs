@@ -9,7 +9,8 @@ use super::properties::{
     ACKNOWLEDGED_LOGS_AGREE, ACKNOWLEDGED_UPDATES_ARE_ON_DISK, LEADERS_ARE_COMPLETE, LOGS_MATCH,
     NO_ACKNOWLEDGED_UPDATE_IS_LOST, NO_READ_IS_UNDONE, ONE_LEADER_PER_EPOCH,
 };
-use crate::machine::state::{FIRST_EPOCH, FIRST_LEADER};
+use crate::FIRST_LEADER;
+use crate::machine::state::FIRST_EPOCH;
 use crate::{Replica, Role, SingleLeader};
 use holdfast_cluster::{Description, Past, Property, View, Violation, named};
 use holdfast_contract::consistency::{OperationId, writers_of};

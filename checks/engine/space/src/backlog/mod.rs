@@ -1,8 +1,8 @@
 //! Runs with the nodes' real sizes, in which thousands of requests pile up behind one replica.
 //!
 //! Models scale the known limits down, but a constant that an author has just added is only crossed
-//! by a long backlog. The cluster model hashes every state, which is too slow at this size, so these
-//! runs step the replicas in place.
+//! by a long backlog. The cluster model hashes every state, which is too slow at this size, so
+//! these runs step the replicas in place.
 
 mod clients;
 mod replicas;

@@ -44,6 +44,9 @@ const FINAL_READS_INTERVAL: usize = 80;
 /// received a message that depends on data which the disk could lose.
 const PUT_BACK_INTERVAL: usize = 24;
 
+/// The state before a step, and the replica that takes it.
+pub type Receiver<'a> = (&'a View<'a, Erased>, ReplicaId);
+
 /// A finished run.
 #[derive(Clone, Debug)]
 pub struct Run {
@@ -132,7 +135,7 @@ impl AnyCluster {
         &self,
         seed: u64,
         longest: usize,
-        observe: &mut dyn FnMut(&Input<Erased>, Readings, (&View<'_, Erased>, ReplicaId)),
+        observe: &mut dyn FnMut(&Input<Erased>, Readings, Receiver<'_>),
     ) {
         let cluster = Cluster { properties: Vec::new(), ..self.0.clone() };
         let mut before = cluster.initial_state();

@@ -35,7 +35,8 @@ impl StateMachine {
     }
 
     /// Relaxes the conditions on absent keys. After a `Clear` or a flush, it calls
-    /// `may_have_existed` with ascending positions, to learn whether a key could have existed there.
+    /// `may_have_existed` with ascending positions, to learn whether a key could have existed
+    /// there.
     fn discount(
         &self,
         log: &Log,

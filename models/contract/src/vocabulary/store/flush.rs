@@ -10,7 +10,8 @@ pub(super) fn flushed(writes: &[(Key, Option<Value>)]) -> impl Iterator<Item = u
 }
 
 impl StateMachine {
-    /// Deletes the keys of `database` and their TTL registers, in time proportional to their number.
+    /// Deletes the keys of `database` and their TTL registers, in time proportional to their
+    /// number.
     pub(super) fn flush(&mut self, database: u8) {
         let before = self.registers.clone();
         let is_flushed = |key: &Key| key.database() == Some(database);

@@ -23,7 +23,7 @@ impl Postconditions<'_> {
         for event in events.iter().chain(waiting).filter(|it| !earlier.contains(it.dot)) {
             let is_applied = delivered.contains(event.dot);
             let is_dropped =
-                !is_applied && [was, is].iter().all(|it| it.waiting.get(&event.dot).is_none());
+                !is_applied && [was, is].iter().all(|it| !it.waiting.contains_key(&event.dot));
             if is_dropped && may_overflow && !is_due(event, earlier) {
                 continue;
             }
