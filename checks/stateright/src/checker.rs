@@ -15,8 +15,8 @@ use holdfast_search::supervisor::{Cause, Supervisor, Ticket};
 use stateright::actor::{Actor, ActorModel, ActorModelAction, ActorModelState};
 use stateright::{Checker, Model, Path};
 
-use crate::judge::{Judge, findings};
-use crate::parts::Parts;
+use crate::judge::{Judge, condition_name, findings};
+use crate::parts::{Exact, Parts};
 use crate::shown::Shown;
 use crate::{Options, Reads, SharedActor, SharedHistory};
 
@@ -26,7 +26,7 @@ type Discovery<A, H> = Path<ActorModelState<A, H>, Action<A>>;
 /// A search of an [`ActorModel`], with the methods of Stateright's [`Checker`]. Those about
 /// discoveries wait until it has ended.
 ///
-/// If the search was truncated, [`Checker::discovery`] and the assertions panic about a property
+/// If the search ran out of time or memory, [`Checker::discovery`] and the assertions panic about a property
 /// without a discovery, because nothing is known about it. [`Checker::discoveries`] still returns
 /// what was found.
 pub struct HoldfastChecker<A: SharedActor, C, H: SharedHistory> {
@@ -125,7 +125,10 @@ impl<A: SharedActor, H: SharedHistory> Status<A, H> {
         report(searched.counts);
         let truncation = match searched.cut {
             None => None,
-            Some(Cut::Depth) => Some(format!("it reached depth {}", limits.0)),
+            Some(Cut::Depth) => {
+                eprintln!("The result holds only up to depth {}.", limits.0);
+                None
+            }
             Some(Cut::Stopped(cause)) => Some(cause.to_string()),
             Some(Cut::Panic(message, rows)) => {
                 let path = catch_unwind(AssertUnwindSafe(|| replayed(&parts, &first, &rows)));
@@ -138,6 +141,12 @@ impl<A: SharedActor, H: SharedHistory> Status<A, H> {
         {
             // Stateright's `report` would only say "Done".
             eprintln!("The search is truncated, and has verified nothing: {why}.");
+        }
+        for (index, hint) in hints.iter().enumerate().filter(|(_, it)| **it != Reads::Everything) {
+            let name = condition_name(model, index);
+            eprintln!(
+                "The result rests on the hint Reads::{hint:?} for \"{name}\", which was tested but not proved."
+            );
         }
         let discovery = |(index, rows): (usize, Vec<Row>)| {
             let (name, path) = (model.properties[index].name, replayed(&parts, &first, &rows));
@@ -164,8 +173,11 @@ fn replayed<A: SharedActor, C, H: SharedHistory>(
     let (mut state, mut actions) = (first.clone(), Vec::new());
     for row in &rows[1..] {
         let wanted = shown.state(row);
-        let (action, next) =
-            model.next_steps(&state).into_iter().find(|(_, it)| it == wanted).expect(DIFFERS);
+        let (action, next) = model
+            .next_steps(&state)
+            .into_iter()
+            .find(|(_, it)| Exact(it) == Exact(wanted))
+            .expect(DIFFERS);
         assert!(
             model.within_boundary(&next),
             "a discovery leaves the boundary: is its hint wrong?"

@@ -150,8 +150,8 @@ impl<A: SharedActor, C: Send + Sync + 'static, H: SharedHistory> Options<A, C, H
         Self { threads: threads.max(1), ..self }
     }
 
-    /// Truncates the search at paths of `depth` states. As in Stateright, their last states are
-    /// counted but not checked, and 0 sets no limit.
+    /// Bounds the search to paths of `depth` states. As in Stateright, their last states are
+    /// counted but not checked, assertions pass within the bound, and 0 sets no limit.
     pub fn target_max_depth(self, depth: usize) -> Self {
         Self { depth: if depth == 0 { usize::MAX } else { depth }, ..self }
     }

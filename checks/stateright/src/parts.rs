@@ -4,7 +4,7 @@
 //! to it. One more node holds the messages to actors that do not exist. The last two columns are
 //! the history, and the message that a duplicating network has delivered last.
 
-use std::hash::{Hash, Hasher};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
@@ -23,11 +23,30 @@ pub(crate) struct Parts<'a, A: SharedActor, C, H: SharedHistory> {
     pub(crate) locals: Vec<Interner<Local<A>>>,
     /// The nodes of each column.
     pub(crate) nodes: Vec<Interner<Node>>,
-    pub(crate) envelopes: Interner<Envelope<A::Msg>>,
+    envelopes: Interner<Exact<Envelope<A::Msg>>>,
     pub(crate) histories: Interner<History<H>>,
     pub(crate) exchanges: Interner<Exchange>,
     /// The reaction of an actor in a local state to an envelope.
     pub(crate) handled: Answers,
+}
+
+/// Equal only if the hashes are equal too. Stateright tells states apart by their hashes alone, so a
+/// field that `PartialEq` ignores still counts there.
+pub(crate) struct Exact<T>(pub(crate) T);
+
+impl<T: Hash + PartialEq> PartialEq for Exact<T> {
+    fn eq(&self, other: &Self) -> bool {
+        let hasher = BuildHasherDefault::<DefaultHasher>::new();
+        self.0 == other.0 && hasher.hash_one(self) == hasher.hash_one(other)
+    }
+}
+
+impl<T: Hash + Eq> Eq for Exact<T> {}
+
+impl<T: Hash> Hash for Exact<T> {
+    fn hash<S: Hasher>(&self, hasher: &mut S) {
+        self.0.hash(hasher);
+    }
 }
 
 /// All of a state that belongs to one actor, except messages.
@@ -137,7 +156,7 @@ impl<'a, A: SharedActor, C, H: SharedHistory> Parts<'a, A, C, H> {
         let envelopes: Vec<_> = match &state.network {
             Network::UnorderedDuplicating(all, last) => {
                 row[self.last_column()] =
-                    last.clone().map_or(0, |it| self.envelopes.intern(it) + 1);
+                    last.clone().map_or(0, |it| self.envelopes.intern(Exact(it)) + 1);
                 all.iter().cloned().collect()
             }
             Network::UnorderedNonDuplicating(all) => {
@@ -170,17 +189,20 @@ impl<'a, A: SharedActor, C, H: SharedHistory> Parts<'a, A, C, H> {
         self.histories.intern(History { value, found: Memo::default() })
     }
 
+    pub(crate) fn envelope(&self, id: PartId) -> &Envelope<A::Msg> {
+        &self.envelopes.get(id).0
+    }
+
     /// The column of the receiver of `envelope`, and the envelope's id.
     pub(crate) fn addressed(&self, envelope: Envelope<A::Msg>) -> (usize, PartId) {
-        (usize::from(envelope.dst).min(self.actors()), self.envelopes.intern(envelope))
+        (usize::from(envelope.dst).min(self.actors()), self.envelopes.intern(Exact(envelope)))
     }
 
     /// The node after `envelope` was sent to it.
     pub(crate) fn arrive(&self, me: usize, node: PartId, envelope: PartId) -> PartId {
-        let (Node { local, inbox, .. }, new) =
-            (self.nodes[me].get(node), self.envelopes.get(envelope));
+        let (Node { local, inbox, .. }, new) = (self.nodes[me].get(node), self.envelope(envelope));
         let is_before = |other: &PartId| {
-            let other = self.envelopes.get(*other);
+            let other = self.envelope(*other);
             if self.is_ordered() {
                 (other.src, other.dst) <= (new.src, new.dst)
             } else {
@@ -205,7 +227,7 @@ impl<'a, A: SharedActor, C, H: SharedHistory> Parts<'a, A, C, H> {
 
 impl<A: SharedActor> Local<A> {
     fn key(&self) -> impl Hash + PartialEq {
-        (&self.state, &self.timers, &self.choices, self.is_crashed, &self.storage)
+        Exact((&self.state, &self.timers, &self.choices, self.is_crashed, &self.storage))
     }
 
     /// A copy that is about to be changed, and so has no reactions.
@@ -228,8 +250,8 @@ impl Node {
 }
 
 impl<H: SharedHistory> History<H> {
-    const fn key(&self) -> &H {
-        &self.value
+    const fn key(&self) -> Exact<&H> {
+        Exact(&self.value)
     }
 }
 

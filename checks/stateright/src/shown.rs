@@ -46,7 +46,7 @@ impl<'a, A: SharedActor, C, H: SharedHistory> Shown<'a, A, C, H> {
         if let Network::UnorderedDuplicating(_, envelope) = &mut self.state.network
             && self.row[last] != row[last]
         {
-            *envelope = row[last].checked_sub(1).map(|id| parts.envelopes.get(id).clone());
+            *envelope = row[last].checked_sub(1).map(|id| parts.envelope(id).clone());
         }
         self.row.copy_from_slice(row);
         &self.state
@@ -74,7 +74,7 @@ impl<'a, A: SharedActor, C, H: SharedHistory> Shown<'a, A, C, H> {
     }
 
     fn replace_inbox(&mut self, was: &[PartId], is: &[PartId]) {
-        let envelope = |id: &PartId| self.parts.envelopes.get(*id);
+        let envelope = |id: &PartId| self.parts.envelope(*id);
         // An inbox is sorted, and usually gains or loses only a few envelopes.
         let first = was.iter().zip(is).take_while(|(one, other)| one == other).count();
         let last = was[first..].iter().rev().zip(is[first..].iter().rev());

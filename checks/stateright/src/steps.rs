@@ -67,7 +67,7 @@ impl<'a, A: SharedActor, C, H: SharedHistory> Stepper<'a, A, C, H> {
         let (parts, mut steps) = (self.parts, Vec::new());
         let (inbox, is_actor) = (&node.inbox[..], me < parts.actors());
         let link = |at: usize| {
-            let Envelope { src, dst, .. } = parts.envelopes.get(inbox[at]);
+            let Envelope { src, dst, .. } = parts.envelope(inbox[at]);
             (src, dst)
         };
         let waits = |at: usize| {
@@ -112,7 +112,7 @@ impl<A: SharedActor, C, H: SharedHistory> Parts<'_, A, C, H> {
     /// An ordered network delivers a message even if it is ignored.
     fn deliver(&self, me: usize, local: PartId, envelope: PartId) -> Reaction {
         let (local, Envelope { src, dst, msg }) =
-            (self.locals[me].get(local), self.envelopes.get(envelope));
+            (self.locals[me].get(local), self.envelope(envelope));
         let (mut state, mut out) = (Cow::Borrowed(&*local.state), Out::new());
         self.model.actors[me].on_msg(*dst, &mut state, *src, msg.clone(), &mut out);
         if is_no_op(&state, &out) && !self.is_ordered() {
@@ -198,7 +198,7 @@ impl<A: SharedActor, C, H: SharedHistory> Parts<'_, A, C, H> {
         let received = exchange.received.iter().map(|it| (model.record_msg_in, *it));
         let sent = exchange.sent.iter().map(|(_, it)| (model.record_msg_out, *it));
         for (record, envelope) in received.chain(sent) {
-            let Envelope { src, dst, msg } = self.envelopes.get(envelope);
+            let Envelope { src, dst, msg } = self.envelope(envelope);
             let before = changed.as_ref().unwrap_or(&self.histories.get(history).value);
             changed =
                 record(&model.cfg, before, Envelope { src: *src, dst: *dst, msg }).or(changed);

@@ -1,6 +1,7 @@
 //! Compares the search with Stateright's own checkers, and tests its limits and refusals.
 
 mod models {
+    pub(crate) mod counter;
     pub(crate) mod election;
     pub(crate) mod random;
 }
@@ -11,6 +12,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use holdfast_stateright::{Holdfast, Reads};
+use models::counter::{Counter, counters};
 use models::election::{ONE_LEADER, election};
 use models::random::{Drawn, DrawnModel, PROPERTIES, drawn};
 use proptest::test_runner::{Config, TestRunner};
@@ -110,7 +112,6 @@ fn the_assertions_and_the_report_of_stateright_work() {
 fn a_truncated_search_lets_no_assertion_pass() {
     let endless = || election(5, 200, true).holdfast();
     for (options, why) in [
-        (endless().target_max_depth(3), "depth 3"),
         (endless().timeout(Duration::ZERO), "out of time"),
         (endless().max_memory(1), "out of memory"),
     ] {
@@ -118,6 +119,43 @@ fn a_truncated_search_lets_no_assertion_pass() {
         assert!(checker.is_done() && checker.discoveries().is_empty());
         let said = refusal(|| checker.assert_properties());
         assert!(said.contains("truncated") && said.contains(why), "{said}");
+    }
+}
+
+#[test]
+fn a_field_that_only_the_hash_sees_counts_within_the_depth() {
+    let model = || {
+        counters(1, Counter { up_to: 5_000, panics: false }).property(
+            Expectation::Always,
+            "small",
+            |_, it| it.actor_states[0].0 < 5_000,
+        )
+    };
+    model().spawn_holdfast().assert_any_discovery("small");
+    model().holdfast().target_max_depth(10).spawn().assert_properties();
+}
+
+#[test]
+fn a_handler_may_panic_after_the_last_example() {
+    let model = counters(1, Counter { up_to: 1_400, panics: true }).property(
+        Expectation::Sometimes,
+        "one",
+        |_, it| it.actor_states[0].0 == 1,
+    );
+    assert!(refusal(|| model.spawn_holdfast().join()).starts_with("counted too far"));
+}
+
+#[test]
+fn a_wrong_hint_is_found_although_it_matters_in_one_state_or_in_none() {
+    let model = || counters(3, Counter { up_to: 29, panics: false });
+    for model in [
+        model().property(Expectation::Always, "p", |_, it| {
+            it.actor_states.iter().map(|it| it.0).ne([20, 11, 25])
+        }),
+        model().property(Expectation::Always, "p", |_, it| it.actor_states[0].0 < 99),
+    ] {
+        let said = refusal(|| model.holdfast().reads("p", Reads::History).spawn().join());
+        assert!(said.contains("\"p\" is wrong"), "{said}");
     }
 }
 

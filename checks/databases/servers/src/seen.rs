@@ -67,14 +67,21 @@ pub(super) fn print_violation(
     let healed = looks.split_once(HEAL).map_or("", |(_, healed)| healed);
     let healed = healed.split_once('\n').map_or("", |(_, lines)| lines);
     let parts = [trace.to_owned(), format!("{trace}{healed}"), history.to_owned()];
-    let mut judged = parts.iter().filter_map(|part| judged(part, statement).ok());
-    let broken = judged.find(|(_, judgement)| matches!(judgement.overall(), Verdict::Broken(_)));
-    let Some((history, judgement)) = broken else { return Ok(false) };
-    let verdict = report::line(&judgement);
+    let judged = parts.iter().filter_map(|part| judged(part, statement).ok());
+    let broken =
+        Vec::from_iter(judged.filter(|(_, it)| matches!(it.overall(), Verdict::Broken(_))));
+    let shows = |(_, it): &(_, Judgement), anomaly| report::line(it).contains(anomaly);
+    let (history, judgement) = match &broken[..] {
+        [] => return Ok(false),
+        // Only the reads after the faults tell a late write from a lost one.
+        [trace, healed, _] if shows(trace, "(lost write") && shows(healed, "(stale read") => healed,
+        [first, ..] => first,
+    };
+    let verdict = report::line(judgement);
     let verdict = verdict.trim_start_matches("broken: ");
     let seen = format!("✗ Clients saw a violation: {verdict}");
     writeln!(out, "\n{}", styled(BAD, &seen))?;
-    for line in evidence(&report::text(&history, &judgement)) {
+    for line in evidence(&report::text(history, judgement)) {
         writeln!(out, "  {line}")?;
     }
     Ok(true)
@@ -157,4 +164,32 @@ fn evidence(report: &str) -> impl Iterator<Item = &str> {
         let line = line.trim_start();
         line.find("client ").filter(|_| line.starts_with("line")).map_or(line, |at| &line[at..])
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_write_is_lost_only_if_it_is_still_missing_after_the_faults() {
+        let done = |process: u8, f: &str, value: Option<&str>| {
+            ["invoke", "ok"].map(|kind| format!("{}\n", json!({"process": process, "type": kind, "f": f, "key": "x", "value": value}))).concat()
+        };
+        let noted = |start| format!("{start},\"process\":\"nemesis\",\"type\":\"info\"}}\n");
+        let statement = Statement { name: "linearizable", sentence: "", kind: Kind::Guarantee };
+        for (healed, anomaly) in [(Some("1"), "stale read"), (None, "lost write")] {
+            let history = [
+                done(0, "write", Some("1")),
+                done(1, "read", None),
+                noted(LOOK),
+                noted(HEAL),
+                done(101, "read", healed),
+            ];
+            let mut out = Vec::new();
+            assert!(print_violation(&history.concat(), &statement, &mut out).is_ok_and(|it| it));
+            assert!(String::from_utf8_lossy(&out).contains(anomaly), "{anomaly}");
+        }
+    }
 }

@@ -31,6 +31,11 @@ pub trait Graph: Send {
     /// Those of the properties `open` that a state violates or reaches, as bits. `None` if the
     /// state is outside the boundary.
     fn judge(&mut self, row: &[u32], open: u32) -> Option<u32>;
+
+    /// The number of states to visit after the last property is found, in case a step panics.
+    fn further_states(&self) -> usize {
+        0
+    }
 }
 
 /// The size of a search.
@@ -69,7 +74,8 @@ pub struct Searched {
 }
 
 /// Searches breadth first from `first`, with one thread for each of `graphs`, up to paths of
-/// `depth` states. It ends with the level in which the last of the properties `open` is found. The
+/// `depth` states. It ends with the level in which the last of the properties `open` is found, or after the
+/// [further states](Graph::further_states). The
 /// result does not depend on the number of threads.
 ///
 /// # Panics
@@ -92,10 +98,12 @@ pub fn search_graph<'a>(
     open &= !found;
     let (threads, batch) = (Threads::new(graphs.len()), Batch::new(first.len()));
     let mut visited = Visited::new(first, threads.count(), false);
+    let further = graphs[0].further_states();
+    let mut enough = further;
     let workers = graphs.into_iter().map(|it| Worker::new(it, first.len())).collect();
     let mut round = Round { workers, threads, ticket, batch };
     let mut level = 0..1;
-    while open != 0 && searched.cut.is_none() && !level.is_empty() {
+    while (open != 0 || level.start < enough) && searched.cut.is_none() && !level.is_empty() {
         if searched.counts.depth >= depth {
             searched.cut = Some(Cut::Depth);
             break;
@@ -115,6 +123,9 @@ pub fn search_graph<'a>(
             if searched.cut.is_some() {
                 break;
             }
+        }
+        if judged != 0 && further > 0 {
+            enough = visited.len() + further;
         }
         level = level.end..visited.len();
         searched.counts.depth += usize::from(!level.is_empty());

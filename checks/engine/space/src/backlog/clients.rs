@@ -137,7 +137,8 @@ impl Clients {
             (Outcome::Refused(Refusal::NotLeader { leader: Some(leader) }), _) => {
                 (client.replica, client.has_sent) = (leader.0, false);
             }
-            (Outcome::Refused(refusal), _) if !refusal.is_final() && *refusal != Refusal::Unavailable => {}
+            (Outcome::Refused(refusal), _)
+                if !refusal.is_final() && *refusal != Refusal::Unavailable => {}
             (Outcome::Refused(_) | Outcome::Indeterminate, _) => self.renew(id.0 as usize),
             (outcome, open) => {
                 (client.open, client.has_sent, client.done) = (None, false, client.done + 1);
