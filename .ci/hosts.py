@@ -16,7 +16,7 @@ import time
 from collections.abc import Callable, Iterable
 from pathlib import Path
 
-MANUAL = (Path(__file__).parent.parent / "spec-docs/running.md").read_text()
+MANUAL = (Path(__file__).parent.parent / "spec-docs/guide/first-cluster.md").read_text()
 STEPS = MANUAL[MANUAL.index("## Three machines"):]
 CLUSTER, USERS = map(textwrap.dedent, re.findall(r"```toml\n(.*?) *```", STEPS, re.S)[:2])
 PREPARE, START, CHECK = re.findall(r"```console\n(.*?) *```", STEPS, re.S)[:3]

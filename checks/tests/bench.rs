@@ -100,7 +100,7 @@ fn measurements_are_recorded_and_written_between_markers() {
     for folder in ["spec-docs", "checks/recorded"] {
         fs::create_dir_all(root.join(folder)).expect("the build folder can be written");
     }
-    let page = root.join("spec-docs/engine.md");
+    let page = root.join("spec-docs/measurements.md");
     let empty = "Before.\n<!-- generated: measured -->\nold\n<!-- end generated -->\nAfter.\n";
     fs::write(&page, empty).expect("the build folder can be written");
     let root = root.to_str().expect("the build folder has a name in UTF-8");

@@ -329,10 +329,39 @@ fn headings(file: &Path) -> BTreeSet<String> {
     };
     let text = text(file);
     let headings = text.lines().filter(|line| line.starts_with('#'));
-    // A heading that was renamed keeps its old address as an explicit anchor.
-    let explicit = text.split("<a id=\"").skip(1).filter_map(|rest| rest.split('"').next());
-    headings
-        .map(|line| anchor(line.trim_start_matches('#')))
-        .chain(explicit.map(str::to_owned))
-        .collect()
+    headings.map(|line| anchor(line.trim_start_matches('#'))).collect()
+}
+
+#[test]
+fn every_page_that_code_names_exists() {
+    let (mut broken, mut count) = (Vec::new(), 0);
+    let sources = [files(root(), "rs"), files(root(), "yml")].concat();
+    for file in sources.iter().filter(|it| !name(it).starts_with("checks/tests")) {
+        let text = text(file);
+        let words = text.split(|it: char| !it.is_alphanumeric() && !"/.#-".contains(it));
+        for link in words.filter(|it| it.starts_with("spec-docs/") && it.contains(".md")) {
+            let link = link.trim_end_matches('.');
+            let (page, heading) = link.split_once('#').unwrap_or((link, ""));
+            let page = root().join(page);
+            let exists = page.exists() && (heading.is_empty() || headings(&page).contains(heading));
+            broken.extend((!exists).then(|| format!("{}: {link}", name(file))));
+            count += 1;
+        }
+    }
+    assert!(count > 20, "{count}");
+    assert_none(&broken);
+}
+
+#[test]
+fn the_listings_of_the_site_can_be_generated() -> std::io::Result<()> {
+    let (site, families) = (tempfile::tempdir()?, families());
+    let page = text(&root().join("spec-docs/specification/evidence.md"));
+    let page = page
+        .replace(" -->", " -->\n<!-- end generated -->")
+        .replace("<!-- site:", "<!-- generated:");
+    std::fs::write(site.path().join("README.md"), page)?;
+    std::os::unix::fs::symlink(root().join("models"), site.path().join("models"))?;
+    let pages = Pages::read(site.path(), &families).expect("the markers are right");
+    assert_eq!(pages.stale(&families, Vec::new())[0].sections.len(), 6 * 3);
+    Ok(())
 }

@@ -199,13 +199,13 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
 #[test]
 #[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
 fn the_page_about_changing_a_protocol_can_be_followed() {
-    follow("changing.md", "changed", &[], 8);
+    follow("tools/own-protocol.md", "changed", &[], 8);
 }
 
 #[test]
 #[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
 fn the_page_about_checking_an_implementation_can_be_followed() {
-    follow("your-implementation.md", "wrapped", &["--wrap"], 4);
+    follow("tools/existing-code.md", "wrapped", &["--wrap"], 4);
 }
 
 /// Follows the code blocks of a page in a new package called `name`. The page must have at least
@@ -235,9 +235,8 @@ fn follow(page: &str, name: &str, flags: &[&str], blocks: usize) {
 #[test]
 fn the_edits_of_the_change_to_raft_apply_to_the_sources() {
     let copy = tempfile::tempdir().expect("a temporary folder");
-    let page = text(&root().join("spec-docs/changing.md"));
-    let (walk, _) = page.split_once("cd changed\n").expect("a package of its own follows");
-    let blocks = walk.split("```").filter_map(|block| block.strip_prefix("diff\n"));
+    let page = text(&root().join("spec-docs/guide/change-a-protocol.md"));
+    let blocks = page.split("```").filter_map(|block| block.strip_prefix("diff\n"));
     let edits: Vec<_> = blocks.flat_map(|edits| edits.split("--- ").skip(1)).collect();
     assert!(edits.len() >= 3, "{edits:?}");
     for edit in edits {

@@ -75,7 +75,7 @@ fn the_manual_shows_what_postgresql_does() {
         println!("NOT TRIED: {}", ran.err);
         return;
     }
-    let manual = include_str!("../../spec-docs/your-database.md");
+    let manual = include_str!("../../spec-docs/tools/ask.md");
     let shown = manual.split("$ check reenact postgresql\n").nth(1).expect("the transcript");
     let shown = shown.split("```").next().expect("its end");
     // The first line has the version.

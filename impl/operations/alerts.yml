@@ -1,4 +1,4 @@
-# Alerts for Prometheus, about a job called "holdfast". spec-docs/runbook.md explains them.
+# Alerts for Prometheus, about a job called "holdfast". spec-docs/nodes/runbook.md explains them.
 groups:
   - name: holdfast
     rules:

@@ -5,7 +5,7 @@ use holdfast_node::redis::commands::COMMANDS;
 
 #[test]
 fn the_document_has_the_table_of_commands() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../spec-docs/clients.md");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../spec-docs/nodes/clients.md");
     let document = std::fs::read_to_string(file).expect("there is a document for clients");
     let heading = "| Command | Arguments | What it does |\n|---|---|---|\n";
     let (_, rest) = document.split_once(heading).expect("it has a table of commands");
@@ -24,7 +24,7 @@ fn the_document_has_the_table_of_commands() {
 
 #[test]
 fn the_manual_has_the_reference_of_the_cluster_file() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../spec-docs/running.md");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../spec-docs/nodes/configuration.md");
     let document = std::fs::read_to_string(file).expect("there is a manual");
     let expected = reference();
     assert!(document.contains(&expected), "it should contain:\n{expected}");

@@ -76,7 +76,7 @@ impl Seeded {
     #[must_use]
     pub fn sentence(&self) -> String {
         format!(
-            "- Of {} [mutants](testing.md#mistakes-in-the-protocols) of the handlers, `check` detects {}, and unit tests detect {} more. For {} mutants we know\n  \
+            "- Of {} [mutants](../internals/tests.md#mutation-testing) of the handlers, `check` detects {}, and unit tests detect {} more. For {} mutants we know\n  \
              nothing: no explored state reaches the changed code in a way that affects the result. {} undetected mutants have a written\n  \
              argument for why they are harmless, and {} remain undetected without an explanation.\n",
             thousands(self.sum(|it| it.tried)),

@@ -26,9 +26,9 @@ type Discovery<A, H> = Path<ActorModelState<A, H>, Action<A>>;
 /// A search of an [`ActorModel`], with the methods of Stateright's [`Checker`]. Those about
 /// discoveries wait until it has ended.
 ///
-/// If the search ran out of time or memory, [`Checker::discovery`] and the assertions panic about a property
-/// without a discovery, because nothing is known about it. [`Checker::discoveries`] still returns
-/// what was found.
+/// If the search ran out of time or memory, [`Checker::discovery`] and the assertions panic about a
+/// property without a discovery, because nothing is known about it. [`Checker::discoveries`] still
+/// returns what was found.
 pub struct HoldfastChecker<A: SharedActor, C, H: SharedHistory> {
     model: Arc<ActorModel<A, C, H>>,
     status: Arc<Status<A, H>>,

@@ -21,7 +21,7 @@
 //!
 //! The search reaches the same states as Stateright's. It is faster because it stores each actor's
 //! state only once, and runs each handler only once for each state and input.
-//! `spec-docs/your-actor.md` is the manual.
+//! `spec-docs/tools/stateright-models.md` is the manual.
 //!
 //! `parts` encodes a state as a row of numbers, `shown` decodes it, `steps` has Stateright's rules,
 //! and `judge` evaluates properties. `checker` runs the search, and replays its discoveries on the

@@ -30,8 +30,8 @@ pub(crate) struct Parts<'a, A: SharedActor, C, H: SharedHistory> {
     pub(crate) handled: Answers,
 }
 
-/// Equal only if the hashes are equal too. Stateright tells states apart by their hashes alone, so a
-/// field that `PartialEq` ignores still counts there.
+/// Equal only if the hashes are equal too. Stateright tells states apart by their hashes alone, so
+/// a field that `PartialEq` ignores still counts there.
 pub(crate) struct Exact<T>(pub(crate) T);
 
 impl<T: Hash + PartialEq> PartialEq for Exact<T> {

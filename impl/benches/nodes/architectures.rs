@@ -4,6 +4,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use clap::Args;
+use holdfast_node::cli::node::designs;
 
 use crate::compare::spread;
 use crate::load::{Keys, Spoken, Writes, Written, load};
@@ -11,54 +12,28 @@ use crate::report::{Table, machine};
 use crate::resp::Command;
 use crate::systems::{Configuration, Running, System};
 
-const CONFIGURATIONS: [Configuration; 10] = [
-    Configuration {
-        title: "Single leader, majority acknowledgement, linearizable reads",
-        protocol: "single-leader",
-        policies: "",
-    },
-    Configuration {
-        title: "Single leader, asynchronous, reads by token at any node",
-        protocol: "single-leader",
-        policies: "ack = \"async\"\nread = \"token\"",
-    },
-    Configuration {
-        title: "Leaderless, w = r = 2, reads with write-back",
-        protocol: "leaderless",
-        policies: "",
-    },
-    Configuration {
-        title: "Leaderless, w = r = 1",
-        protocol: "leaderless",
-        policies: "w = 1\nr = 1\nwrite-back = \"nobody\"",
-    },
-    Configuration {
-        title: "Leaderless, consensus for each operation",
-        protocol: "leaderless",
-        policies: "agreement = \"everything\"",
-    },
-    Configuration {
-        title: "Home regions, reads at the home",
-        protocol: "multi-leader/home-region",
-        policies: "read = \"home\"",
-    },
-    Configuration {
-        title: "Home regions, reads of local copies",
-        protocol: "multi-leader/home-region",
-        policies: "",
-    },
-    Configuration { title: "Distributed locks", protocol: "multi-leader/locking", policies: "" },
-    Configuration {
-        title: "Certification, serializable, reads with a barrier",
-        protocol: "multi-leader/certification",
-        policies: "certificate = \"reads-and-writes\"\nsnapshot = \"barrier\"",
-    },
-    Configuration {
-        title: "Convergent, last writer wins by hybrid clocks",
-        protocol: "multi-leader/convergent",
-        policies: "register = \"hybrid-clock\"",
-    },
-];
+/// The rows of the table of designs that have three replicas, and three stronger variants.
+fn configurations() -> Vec<Configuration> {
+    let of_three = designs::all().into_iter().filter(|it| it.settings.replicas == 3);
+    let rows =
+        of_three.map(|it| (it.title, &*it.settings.protocol.leak(), &*it.settings.policies.leak()));
+    let variants = [
+        (
+            "leaderless, with consensus for each operation",
+            "leaderless",
+            "agreement = \"everything\"",
+        ),
+        ("home regions, with reads at the home", "multi-leader/home-region", "read = \"home\""),
+        (
+            "certification, serializable and with fresh reads",
+            "multi-leader/certification",
+            "certificate = \"reads-and-writes\"\nsnapshot = \"barrier\"",
+        ),
+    ];
+    rows.chain(variants)
+        .map(|(title, protocol, policies)| Configuration { title, protocol, policies })
+        .collect()
+}
 
 const CLIENTS: usize = 63;
 const VALUE: usize = 100;
@@ -77,9 +52,10 @@ pub(crate) struct Architectures {
 
 impl Architectures {
     pub(crate) fn run(&self, folder: &Path) -> Result<String, String> {
-        let mut turns: Vec<Vec<[Written; 2]>> = CONFIGURATIONS.iter().map(|_| Vec::new()).collect();
+        let mut turns: Vec<Vec<[Written; 2]>> =
+            configurations().iter().map(|_| Vec::new()).collect();
         for round in 1..=self.rounds {
-            for (configuration, turns) in CONFIGURATIONS.iter().zip(&mut turns) {
+            for (configuration, turns) in configurations().iter().zip(&mut turns) {
                 eprint!("round {round}: {} ...", configuration.title);
                 let running = System::Holdfast(*configuration).start(&folder.join("system"))?;
                 let turn = [self.load(&running, Command::Set)?, self.load(&running, Command::Get)?];
@@ -98,19 +74,9 @@ impl Architectures {
     }
 
     fn told(&self, turns: &[Vec<[Written; 2]>]) -> String {
-        let heads = [
-            "",
-            "writes/s",
-            "p50 ms",
-            "p99 ms",
-            "% failed",
-            "reads/s",
-            "p50 ms",
-            "p99 ms",
-            "cluster file",
-        ];
+        let heads = ["", "writes/s", "p50 ms", "p99 ms", "% failed", "reads/s", "p50 ms", "p99 ms"];
         let mut table = Table::new(heads);
-        for (configuration, turns) in CONFIGURATIONS.iter().zip(turns) {
+        for (configuration, turns) in configurations().iter().zip(turns) {
             let told = |which: usize, digits, of: &dyn Fn(&Written) -> f64| {
                 spread(turns.iter().map(|turn| of(&turn[which])), digits)
             };
@@ -123,10 +89,7 @@ impl Architectures {
             });
             let [[w, w50, w99], [r, r50, r99]] = [writes, reads];
             let failed = told(0, 1, &Written::percent_failed);
-            let file = format!("`protocol = \"{}\"`", configuration.protocol);
-            let policies = configuration.policies.lines().map(|line| format!(", `{line}`"));
-            let file = file + &policies.collect::<String>();
-            table.row([configuration.title.to_owned(), w, w50, w99, failed, r, r50, r99, file]);
+            table.row([configuration.title.to_owned(), w, w50, w99, failed, r, r50, r99]);
         }
         format!(
             "{CLIENTS} clients, a third at each of three nodes, each with one request under way; \

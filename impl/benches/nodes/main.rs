@@ -1,7 +1,7 @@
 //! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or
 //! `architectures`, `alone`, `locks`, `memory`, `restart`, `staleness`.
 //!
-//! `--write` puts the table into its document, and the counts of stale reads into
+//! `--write` puts the table into the manual, and the counts of stale reads into
 //! `checks/recorded/staleness.json`.
 
 mod alone;
@@ -29,7 +29,7 @@ use clap::{Parser, Subcommand};
 struct CommandLine {
     #[command(subcommand)]
     measure: Measure,
-    /// Puts the table into its document, or the counts of stale reads into
+    /// Puts the table into the manual, or the counts of stale reads into
     /// checks/recorded/staleness.json.
     #[arg(long, global = true)]
     write: bool,
@@ -60,18 +60,18 @@ fn main() -> ExitCode {
     let CommandLine { measure, write, bench: _ } = CommandLine::parse();
     let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR"));
     let folder = folder.join(format!("measured-{}", std::process::id()));
-    let told = |document, section, table: Result<String, String>| {
+    let told = |section, table: Result<String, String>| {
         let table = table?;
         println!("{table}");
-        if write { report::write(document, section, &table) } else { Ok(()) }
+        if write { report::write(section, &table) } else { Ok(()) }
     };
     let done = match &measure {
-        Measure::Compare(compare) => told("testing.md", "compare", compare.run(&folder)),
-        Measure::Architectures(all) => told("choosing.md", "architectures", all.run(&folder)),
-        Measure::Alone(alone) => told("choosing.md", "alone", alone.run(&folder)),
-        Measure::Locks(locks) => told("redis-locks.md", "locks", locks.run(&folder)),
-        Measure::Memory(memory) => told("testing.md", "memory", memory.run(&folder)),
-        Measure::Restart(restart) => told("testing.md", "restart", restart.run(&folder)),
+        Measure::Compare(compare) => told("compare", compare.run(&folder)),
+        Measure::Architectures(all) => told("architectures", all.run(&folder)),
+        Measure::Alone(alone) => told("alone", alone.run(&folder)),
+        Measure::Locks(locks) => told("locks", locks.run(&folder)),
+        Measure::Memory(memory) => told("memory", memory.run(&folder)),
+        Measure::Restart(restart) => told("restart", restart.run(&folder)),
         Measure::Staleness(staleness) => staleness.run().and_then(|counts| {
             print!("{counts}");
             if write { counts.write() } else { Ok(()) }

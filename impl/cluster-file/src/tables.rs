@@ -1,7 +1,7 @@
 //! The structure of a cluster file. Unknown fields are refused.
 #![expect(
     missing_docs,
-    reason = "the fields are those of the file, which `spec-docs/running.md` describes"
+    reason = "the fields are those of the file, which `spec-docs/nodes/configuration.md` describes"
 )]
 
 use std::path::PathBuf;

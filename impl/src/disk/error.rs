@@ -87,7 +87,7 @@ impl fmt::Display for DiskError {
                 f,
                 "no replica was ever started here. If this is the first start of the replica, add --new. Otherwise check the \
                  path. A replica that has lost its disk has lost its votes and acknowledged writes, and must not come back \
-                 under its id, except as spec-docs/runbook.md#a-disk-is-lost describes"
+                 under its id, except as spec-docs/nodes/runbook.md#a-disk-is-lost describes"
             ),
             Self::NotNew => write!(
                 f,

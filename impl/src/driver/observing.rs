@@ -113,7 +113,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             Some("writing a snapshot of the leader")
         } else if self.storage.store.has_diverged() && !may_reconcile {
             Some(
-                "replicas may differ: this disk has lost writes, and the cluster cannot recover unless the replicas turn out to be equal. See spec-docs/runbook.md#replicas-may-differ",
+                "replicas may differ: this disk has lost writes, and the cluster cannot recover unless the replicas turn out to be equal. See spec-docs/nodes/runbook.md#replicas-may-differ",
             )
         } else if self.storage.hangs() {
             Some("the disk hangs")

@@ -37,7 +37,7 @@ const LOOK_AT_FOLLOWERS: Duration = Duration::from_millis(5);
 /// The answer to clients of other machines while no access is configured.
 const DENIED: &[u8] =
     b"-DENIED no users are set up, so that only clients on the machine of the node are served. \
-    Name a file of users under [clients] of the cluster file: see running.md\r\n";
+    Name a file of users under [clients] of the cluster file: see spec-docs/guide/first-cluster.md\r\n";
 
 /// What a server shares with the loop that runs it.
 pub struct Surroundings {

@@ -97,7 +97,7 @@ impl fmt::Display for StartError {
                 f,
                 "{me} is not --new: other replicas have exchanged messages with it before. If its data folder is lost, so are \
                  its votes and acknowledged writes, and it must not come back as a new replica: see \
-                 spec-docs/runbook.md#a-disk-is-lost. To start the whole cluster again without data, remove the folders of \
+                 spec-docs/nodes/runbook.md#a-disk-is-lost. To start the whole cluster again without data, remove the folders of \
                  all replicas"
             ),
             Self::Unfound { me: ReplicaId(me), what } => write!(

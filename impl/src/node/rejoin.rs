@@ -39,12 +39,12 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
         (Some(evidence), Some(_)) => tracing::error!(
             %evidence,
             "this disk has lost synced data. The replica serves no client until it has recovered the forgotten writes from the other \
-             replicas. GET /readyz shows what it is waiting for. See spec-docs/runbook.md#a-disk-has-lost-synced-data"
+             replicas. GET /readyz shows what it is waiting for. See spec-docs/nodes/runbook.md#a-disk-has-lost-synced-data"
         ),
         (Some(evidence), None) => tracing::error!(
             %evidence,
             "this disk has lost synced data, but the replica takes part without recovering the forgotten writes, so the next failover \
-             may lose acknowledged writes. See `rejoin` in spec-docs/runbook.md#a-disk-has-lost-synced-data"
+             may lose acknowledged writes. See `rejoin` in spec-docs/nodes/runbook.md#a-disk-has-lost-synced-data"
         ),
         (None, Some(_)) => tracing::info!(
             "the replica is recovering: it neither votes nor acknowledges until the other replicas have committed an entry without it"

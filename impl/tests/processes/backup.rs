@@ -1,4 +1,4 @@
-//! Tests of backups of running nodes, as `spec-docs/runbook.md` describes them.
+//! Tests of backups of running nodes, as `spec-docs/nodes/runbook.md` describes them.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};

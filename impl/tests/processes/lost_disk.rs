@@ -1,4 +1,4 @@
-//! Tests of the procedures for a lost disk in `spec-docs/runbook.md`.
+//! Tests of the procedures for a lost disk in `spec-docs/nodes/runbook.md`.
 
 use std::path::Path;
 use std::time::Instant;

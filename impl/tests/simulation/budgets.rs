@@ -1,5 +1,5 @@
-//! The budgets for a cluster's traffic and delays. `spec-docs/running.md` states the same
-//! constants.
+//! The budgets for a cluster's traffic and delays. `spec-docs/nodes/configuration.md` states the
+//! same constants.
 
 use std::time::Duration;
 

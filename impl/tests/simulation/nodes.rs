@@ -102,7 +102,7 @@ fn rare_worlds_are_kept() {
 /// that goes on sending a backlog which the receiver already has. Then a star without its hub's
 /// disk, an inquiry that arrives late, the replacement of a fixed leader, and an asynchronous
 /// leader that leaves. Then a recovery in a ring, and four of the limits that
-/// `spec-docs/testing.md` lists.
+/// `spec-docs/internals/tests.md` lists.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_policies_are_kept() {

@@ -4,7 +4,8 @@
 //! updates. The replica that receives a client's request coordinates it: it sends an update to all
 //! replicas of the key and waits for w of them, or it sends a read to all of them and waits for r.
 //! The guarantees depend on how versions are chosen, what a read writes back, whether hints count
-//! toward quorums, and when tombstones are dropped. The guide is `spec-docs/leaderless.md`.
+//! toward quorums, and when tombstones are dropped. The guide is
+//! `spec-docs/protocols/leaderless.md`.
 //!
 //! The following tour assumes the default settings of three nodes: n = 3 and w = r = 2. With these,
 //! the protocol is the atomic register of Attiya, Bar-Noy and Dolev (1995). The files are in

@@ -130,7 +130,7 @@ fn insist(claim: &Claim<'_>, mut solver: Solver) -> Answer {
         Err(Exhausted) => {
             match Solver::describe_cycle(claim.named_formulas()).filter(|_| solver.has_cycle()) {
                 Some(cycle) => format!(
-                    "there can always be one more: {cycle}. See spec-docs/proofs.md#breaking-a-cycle"
+                    "there can always be one more: {cycle}. See spec-docs/internals/proofs.md#breaking-a-cycle"
                 ),
                 None => "it takes too long".to_owned(),
             }

@@ -74,9 +74,9 @@ pub struct Searched {
 }
 
 /// Searches breadth first from `first`, with one thread for each of `graphs`, up to paths of
-/// `depth` states. It ends with the level in which the last of the properties `open` is found, or after the
-/// [further states](Graph::further_states). The
-/// result does not depend on the number of threads.
+/// `depth` states. It ends with the level in which the last of the properties `open` is found, or
+/// after the [further states](Graph::further_states). The result does not depend on the number of
+/// threads.
 ///
 /// # Panics
 /// If there is no graph, if a row has more than [`MOST_COLUMNS`] numbers, or if a property panics

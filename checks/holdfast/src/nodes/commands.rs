@@ -31,7 +31,8 @@ pub(super) fn examples<P: Own>(replicas: u8) -> Vec<(u8, String)> {
     found
 }
 
-/// The command for `operation`. Rare requests have none: `spec-docs/clients.md` lists all commands.
+/// The command for `operation`. Rare requests have none: `spec-docs/nodes/clients.md` lists all
+/// commands.
 pub(super) fn words(operation: &Operation) -> Option<Vec<String>> {
     let words = |name: &str, rest: &[String]| {
         Some(std::iter::once(name.to_owned()).chain(rest.iter().cloned()).collect())

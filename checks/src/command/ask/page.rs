@@ -39,7 +39,7 @@ where their data lives, and what clients ask for. You state a fact with a flag, 
 | Not decided | A fact is missing, or some input is not understood | What is known so far, how to look up each fact, and the next command, with placeholders to fill in | 3 |
 | Yes | Every fact is stated, and the guarantee holds | The settings that you have to confirm | 0 |
 
-If writes are kept but reads can be stale, the exit code is 1. To ask only about lost writes, add `--property no-acknowledged-update-is-lost`, \
+If writes are kept but reads can be stale, the exit code is 1. To ask only about lost writes, add `--property no-acknowledged-write-is-lost`, \
 which every product accepts.
 
 ## What a yes depends on
@@ -94,7 +94,7 @@ The answers come from a model that follows the product's manual. *Yes* means tha
 ways to break the guarantee works in it. Only the last column reports experiments on real servers. Each answer of `check ask` says what its model \
 leaves out.
 
-This page is generated: `check ask databases > spec-docs/your-database.md`.
+This page is generated: `check ask databases > spec-docs/tools/ask.md`.
 ";
 
 #[cfg(feature = "judge")]
@@ -207,7 +207,7 @@ pub(super) fn execute(
 
 /// The paragraph above the counterexamples. Its anchor keeps an earlier address of the section
 /// valid.
-const WAYS: &str = "<a id=\"how-promises-break\"></a>Each *no* in the table links to one of these counterexamples.";
+const WAYS: &str = "Each *no* in the table links to one of these counterexamples.";
 
 const OPEN: &str = "not decided";
 

@@ -6,7 +6,7 @@ use crate::report::Outcome;
 use crate::report::designs::{CALM, FAULTS, LEGEND, headings, round_trips};
 use crate::verdict::Status;
 
-const DIAGRAMS: &str = "spec-docs/designs.md";
+const DIAGRAMS: &str = "spec-docs/reference/where-designs-fail.md";
 
 /// The table cites theorems without proving them. Every `check` run proves them.
 fn designs(outcomes: &[&Outcome<'_>]) -> Designs {

@@ -11,7 +11,7 @@ use super::designs;
 use super::mapped::{ATLAS, atlas};
 use super::measured::{MEASURED, measured};
 use super::specification::{declared, specified};
-use super::tables::{answers, comparison, diagram, steps};
+use super::tables::{answers, diagram, steps};
 use crate::catalog::{Family, entries, find};
 use crate::command::CommandLine;
 use crate::command::explain::introduce;
@@ -23,11 +23,10 @@ use crate::staleness::{self, Staleness};
 use crate::suggest::unknown;
 use crate::verdict::Judged;
 
-const NAMES: [&str; 15] = [
+const NAMES: [&str; 14] = [
     "designs",
     "explained",
     "answers",
-    "comparison",
     "costs",
     "counterexample",
     "steps",
@@ -73,7 +72,6 @@ impl Generator {
         match (name, arguments) {
             ("explained", [scenario]) => Ok(Self::Explained(find(families, scenario)?.name)),
             ("answers", [_, ..]) => Ok(Self::Table(answers, scenarios()?)),
-            ("comparison", [_, ..]) => Ok(Self::Table(comparison, scenarios()?)),
             ("designs", []) => Ok(of_designs(designs::table)),
             ("designs", [part]) if part == "settings" => Ok(of_designs(designs::settings)),
             ("designs", [part]) if part == "links" => Ok(of_designs(designs::links)),

@@ -1,6 +1,5 @@
 //! Formats tables of results and counterexamples for the manual.
 
-use crate::describe::configuration;
 use crate::explore::Trace;
 use crate::report::{Outcome, cell, known_for, list, markdown_table, marked, states, verdict};
 use crate::verdict::Judged;
@@ -12,21 +11,6 @@ pub(super) fn answers(outcomes: &[&Outcome<'_>]) -> String {
         Some([cell(entry.question), answer(outcome)?, states(judgement), scenario])
     });
     markdown_table(&["question", "answer", "states", "scenario"], 2..3, rows)
-}
-
-/// A table of answers of several families, with their configurations.
-pub(super) fn comparison(outcomes: &[&Outcome<'_>]) -> String {
-    let rows = outcomes.iter().filter_map(|outcome @ Outcome { entry, .. }| {
-        Some([
-            entry.family.to_owned(),
-            cell(entry.question),
-            cell(&configuration(&entry.settings)),
-            answer(outcome)?,
-            format!("`{}`", entry.name),
-        ])
-    });
-    let heads = ["protocol", "question", "configuration", "answer", "scenario"];
-    markdown_table(&heads, 0..0, rows)
 }
 
 /// The property that answers a scenario's question, with its verdict.

@@ -59,10 +59,11 @@ impl<F> From<Cluster<F>> for Replicas {
 
 /// Runs a cluster of a built-in protocol.
 pub(super) fn demo(
-    Chosen { replicas, lines }: Chosen,
+    chosen: Chosen,
     (port, dir): (u16, Option<PathBuf>),
     way: Way,
 ) -> Result<(), Failure> {
+    let (replicas, lines) = (chosen.replicas, chosen.lines());
     let load = |file: &Path| Cluster::load(file).map(Replicas::from);
     let plan = Plan {
         replicas,

@@ -11,25 +11,29 @@ use holdfast_models::single_leader::SingleLeader;
 
 /// The protocol of a demo.
 #[derive(Clone, Debug)]
-pub(super) struct Chosen {
-    pub(super) replicas: u8,
-    /// The lines of the cluster file for the protocol and its policies.
-    pub(super) lines: String,
+pub struct Chosen {
+    pub replicas: u8,
+    pub protocol: String,
+    /// The lines of the cluster file under `[policies]`.
+    pub policies: String,
 }
 
 impl Chosen {
-    /// The defaults of `protocol`.
+    /// The defaults of `protocol`, except that leaderless replicas converge.
     pub(super) fn usual(protocol: &str, replicas: u8) -> Self {
-        let mut lines = format!("protocol = \"{protocol}\"\n");
-        if protocol == Leaderless::PROTOCOL {
-            // A replica that was down catches up on all keys, not only on those that are read.
-            lines.push_str("[policies]\nanti-entropy = \"ranges\"\n");
-        }
-        Self { replicas, lines }
+        let policies =
+            if protocol == Leaderless::PROTOCOL { "anti-entropy = \"ranges\"\n" } else { "" };
+        Self { replicas, protocol: protocol.to_owned(), policies: policies.to_owned() }
+    }
+
+    pub(super) fn lines(&self) -> String {
+        let heading = if self.policies.is_empty() { "" } else { "[policies]\n" };
+        format!("protocol = \"{}\"\n{heading}{}", self.protocol, self.policies)
     }
 }
 
-pub(super) fn all() -> Vec<Design<Chosen>> {
+#[must_use]
+pub fn all() -> Vec<Design<Chosen>> {
     [
         of::<SingleLeader>(),
         of::<Locking>(),
@@ -44,11 +48,16 @@ pub(super) fn all() -> Vec<Design<Chosen>> {
 /// A setting that a design leaves alone, such as the size of a batch, has the nodes' default.
 fn of<P: Deployed + Protocol>() -> Vec<Design<Chosen>> {
     let chosen = |Design { name, title, about, settings, .. }: &Design<P>| {
-        let mut lines = format!("protocol = \"{}\"\n[policies]\n", P::PROTOCOL);
         let policies =
             P::table().differences(settings).into_iter().filter(|it| !P::ABSENT.contains(&it.0));
-        lines.extend(policies.map(|(name, value)| format!("{name} = \"{value}\"\n")));
-        Design::new(name, title, about, Chosen { replicas: settings.replicas(), lines })
+        let policies =
+            String::from_iter(policies.map(|(name, value)| format!("{name} = \"{value}\"\n")));
+        Design::new(
+            name,
+            title,
+            about,
+            Chosen { replicas: settings.replicas(), protocol: P::PROTOCOL.to_owned(), policies },
+        )
     };
     P::DESIGNS.iter().map(chosen).collect()
 }

@@ -2,7 +2,8 @@
 
 mod backup;
 mod demo;
-mod designs;
+#[doc(hidden)]
+pub mod designs;
 mod files;
 mod lag;
 mod logs;

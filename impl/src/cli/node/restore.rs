@@ -95,17 +95,17 @@ fn create_recovering_folder<P: Hosted>(
     let Some(durable) = blank_in_doubt(policy, ReplicaId(lost.replica)) else {
         let problem = "this replica cannot return with an empty disk, because it has to recover from other replicas. \
              Certification needs at least three replicas for that, majority quorums, and a `rejoin` other than \"trusted\". \
-             See spec-docs/runbook.md#a-disk-is-lost";
+             See spec-docs/nodes/runbook.md#a-disk-is-lost";
         return Err(Failure(problem.to_owned()));
     };
     make((lost, protocol), Some(&durable), 0, to)
 }
 
 const UNTIMED: &str = "this copy does not record when it was taken, so its TTLs may end early. \
-     See spec-docs/runbook.md#ttls-in-a-backup";
+     See spec-docs/nodes/runbook.md#ttls-in-a-backup";
 
 const FORGOTTEN: &str = "a replica that has lost its disk has lost its vote, and could vote twice in one epoch. Replace it by \
-     a new replica with a new id, using `kv replace`: see spec-docs/runbook.md#a-disk-is-lost";
+     a new replica with a new id, using `kv replace`: see spec-docs/nodes/runbook.md#a-disk-is-lost";
 
 /// The log of a replica of another cluster, with which each of `replicas` replicas of a new cluster
 /// begins. The clusters must not exchange messages: in the old one, the replica may have voted

@@ -42,7 +42,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
             count = writes.len(),
             file = SET_ASIDE,
             "acknowledged writes may be missing, and cannot be repeated safely. A file in the data folder lists them. See \
-             spec-docs/runbook.md#an-old-copy-that-looks-intact"
+             spec-docs/nodes/runbook.md#an-old-copy-that-looks-intact"
         );
         replace(&self.disk, SET_ASIDE, &text)
     }

@@ -60,7 +60,7 @@ impl Recovery {
     ) -> Self {
         if has_diverged {
             tracing::error!(
-                "replicas may differ, because this disk has lost synced data. See spec-docs/runbook.md#replicas-may-differ"
+                "replicas may differ, because this disk has lost synced data. See spec-docs/nodes/runbook.md#replicas-may-differ"
             );
         }
         let (caught_up, was_recovering) =
@@ -135,7 +135,7 @@ impl Recovery {
         }
         tracing::error!(
             "the replicas are equal again, but updates from the old copy may have displaced forgotten ones. See \
-             spec-docs/runbook.md#an-old-copy-that-looks-intact"
+             spec-docs/nodes/runbook.md#an-old-copy-that-looks-intact"
         );
         store.reconcile();
         self.comparison = None;

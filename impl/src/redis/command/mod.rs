@@ -5,7 +5,7 @@
 //! the operations to run, one batch (*round*) after another, but does no I/O itself. The commands
 //! between `MULTI` and `EXEC` form a [`Transaction`], and so does a script.
 //!
-//! `spec-docs/clients.md` describes the commands, and how they differ from Redis.
+//! `spec-docs/nodes/clients.md` describes the commands, and how they differ from Redis.
 
 mod access;
 mod arguments;

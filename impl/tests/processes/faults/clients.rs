@@ -31,7 +31,7 @@ const UNANSWERED: &str = "unanswered";
 const UNREACHED: &str = "unreached";
 
 /// The errors that clients may get, with their meaning.
-const DOCUMENT: &str = include_str!("../../../../spec-docs/clients.md");
+const DOCUMENT: &str = include_str!("../../../../spec-docs/nodes/clients.md");
 
 /// The history in the format of `check judge`, and what the clients got.
 #[derive(Default)]

@@ -181,7 +181,7 @@ fn overlapping_holds_and_stale_tokens_are_counted() {
 #[test]
 fn the_example_of_the_guide_runs() {
     let Some(python) = python() else { return };
-    let guide = include_str!("../../../../spec-docs/redis-locks.md");
+    let guide = include_str!("../../../../spec-docs/nodes/redis-locks.md");
     let (_, rest) = guide.split_once("```python\n").expect("the guide has an example");
     let (example, _) = rest.split_once("```").expect("the example ends");
     let nodes = Processes::started("single-leader", "locks-guide", "");

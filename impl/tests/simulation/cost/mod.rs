@@ -193,7 +193,7 @@ fn a_distant_leaderless_replica_recovers_while_a_client_writes() {
 
 /// Lists the violation of each of `SEEDS` seeds from `SEED` on.
 #[test]
-#[ignore = "minutes: see spec-docs/testing.md"]
+#[ignore = "minutes: see spec-docs/internals/tests.md"]
 fn budgets_are_kept_with_new_seeds() {
     let (first, count) = (number("SEED").unwrap_or(0), number("SEEDS").unwrap_or(60 * ROUND));
     let violations = (first..first + count).filter_map(exceeded);

@@ -201,7 +201,7 @@ fn nodes_keep_serving_under_sustained_load() {
 }
 
 #[test]
-#[ignore = "minutes: see spec-docs/testing.md"]
+#[ignore = "minutes: see spec-docs/internals/tests.md"]
 fn every_sustained_load_is_served_at_every_node() {
     assert_each(0..4 * LOADS.len() as u64, broken);
 }

@@ -1,7 +1,8 @@
 //! The types that all protocols share, such as requests, logs and versions. Each concept has one
 //! name in all protocols.
 //!
-//! `spec-docs/GLOSSARY.md` lists the other names that the literature uses for the same concepts.
+//! `spec-docs/reference/glossary.md` lists the other names that the literature uses for the same
+//! concepts.
 
 mod bytes;
 mod custom;

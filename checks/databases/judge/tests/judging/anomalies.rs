@@ -218,7 +218,7 @@ fn an_aborted_read_names_the_failed_write_of_any_value() {
 
 #[test]
 fn the_manual_shows_the_actual_output() {
-    let manual = include_str!("../../../../../spec-docs/judging.md");
+    let manual = include_str!("../../../../../spec-docs/tools/judge.md");
     let lost = "0 invoke write 1\n 0 ok write 1\n 1 invoke write 2\n 1 ok write 2\n \
                 2 invoke read\n 2 ok read 1";
     let mut history = holdfast_judge::formats::parse(&entries(lost)).expect("it can be read");

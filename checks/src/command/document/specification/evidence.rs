@@ -25,7 +25,7 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
             let elsewhere = if promise.is_generated() {
                 "Checked by the generated scenarios."
             } else if alone.iter().any(|world| world.property(name).is_ok()) {
-                "Explored by the [single-replica check](../alone.md)."
+                "Explored by the [single-replica check](../internals/single-replica-check.md)."
             } else {
                 "No quick scenario checks it."
             };
