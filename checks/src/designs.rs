@@ -46,8 +46,8 @@ pub(crate) const COLUMNS: [Column; 5] = [
         trials: &[
             ("write", Some("failover")),
             ("skew", Some("clock skew")),
-            ("lost-machine", Some("lost machine")),
             ("two-writers", Some("two writers")),
+            ("lost-machine", Some("lost machine")),
         ],
     },
     Column {

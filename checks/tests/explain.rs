@@ -6,6 +6,11 @@ use std::path::PathBuf;
 
 use serde_json::Value;
 
+use holdfast_cluster::Narrate;
+use holdfast_contract::protocol::{Effects, Protocol};
+use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
+use holdfast_models::leaderless::Leaderless;
+
 use crate::support::binary::check;
 
 const FAILOVER: &str = "asynchronous-failover";
@@ -214,9 +219,9 @@ fn a_disagreement_is_told_with_its_first_position_and_a_restart_with_the_tie_tha
     let place =
         "They first differ in item 2 of versions: replica 0 has nothing, and replica 1 has [x = 2";
     assert!(told.contains(place), "{told}");
-    let told = check(&["explain", "design-partial-quorums-write"]).out;
-    assert!(
-        told.contains("starts again.\n       its versions now end in .1, and win a tie"),
-        "{told}"
-    );
+    let policy = Leaderless::majority(3);
+    let start = |durable| policy.start(ReplicaId(0), durable, Timestamp(0), &mut Effects::none());
+    let first = start(None);
+    let told = policy.change(None, &start(Some(&first.durable))).concat();
+    assert!(told.starts_with("its versions now end in .1, and win a tie"), "{told}");
 }

@@ -36,12 +36,12 @@ impl Log {
         Ok(Self(sender))
     }
 
-    /// Waits briefly until all lines are written.
-    pub(crate) fn drain(&self) {
+    /// Waits briefly until all lines are written. Returns whether they are.
+    pub(crate) fn drain(&self) -> bool {
         let (sender, confirmed) = channel();
         // If the queue is full, the whole time passes.
         _ = self.0.try_send(Job::Confirm(sender.clone()));
-        _ = confirmed.recv_timeout(FLUSHED_WITHIN);
+        confirmed.recv_timeout(FLUSHED_WITHIN).is_ok()
     }
 }
 

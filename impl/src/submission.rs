@@ -342,7 +342,7 @@ impl Submitter {
         *self.shared.status.write().unwrap_or_else(PoisonError::into_inner) = status;
     }
 
-    /// The replicas that are in charge of `key`, if that depends on the key.
+    /// The replicas that are in charge of `key`, if a dead one stops only some requests.
     pub(crate) fn homes(&self, key: &Key) -> Option<ReplicaSet> {
         self.shared
             .placement

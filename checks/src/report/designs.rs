@@ -25,7 +25,7 @@ pub(super) const SHORT_LEGEND: [&str; 3] = [
 ];
 
 pub(crate) const FAULTS: &str = "Messages may be late or lost. The first column tries a failover with a crash, skewed clocks, \
-    the loss of one machine, and two writers with a timeout. A fresh read returns the last acknowledged write or a concurrent one. \
+    two writers with a timeout, and the loss of one machine. A fresh read returns the last acknowledged write or a concurrent one. \
     Round trips are those between replicas, and depend on which replica the client asks.";
 
 /// The row whose first cell the table suggests to look at first.

@@ -13,7 +13,6 @@ pub(crate) mod accept;
 pub(crate) mod deliveries;
 pub(crate) mod exploring;
 pub(crate) mod findings;
-mod follow_up;
 pub(crate) mod gaps;
 pub(crate) mod plan;
 pub(crate) mod stages;
@@ -25,7 +24,9 @@ use crate::explore::interrupt;
 use findings::Findings;
 use plan::{Options, Plan};
 use stages::scenarios::{Part, Scenarios};
-use stages::{backlogs, generated, random, single_replica, stateright, theorems, vectors};
+use stages::{
+    backlogs, follow_up, generated, random, single_replica, stateright, theorems, vectors,
+};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Stage {
@@ -47,13 +48,15 @@ pub(crate) enum Stage {
     SlowScenarios,
     /// Are the guarantees kept for each pair of features?
     Generated,
-    /// Searches again where a result is in question, and lists what was never delivered.
+    /// Searches again where a result is in question, and lists messages that no stage has
+    /// delivered.
     FollowUp,
     /// Does Stateright's own checker find the same verdicts?
     Stateright,
 }
 
-/// The stages with their names, in the order of a run. Those that find most in a second come first.
+/// The stages with their names, in the order of a run. Those that find most in a second come first,
+/// and the last two use the results of the others.
 pub(crate) const STAGES: [(Stage, &str); 11] = [
     (Stage::Vectors, "Test vectors"),
     (Stage::Table, "Table of designs"),
@@ -102,8 +105,8 @@ fn has_to_stop(plan: &Plan<'_>, findings: &Findings<'_>) -> bool {
     interrupt::is_raised() || plan.options.fail_fast && findings.has_violation()
 }
 
-/// The report on a wrong step suggests editing the check. So even a run that has to stop first lets
-/// random runs show whether that step harms clients.
+/// A run that stops at a wrong step still takes that protocol's random runs, which show whether the
+/// step harms clients.
 fn is_skipped(stage: Stage, plan: &Plan<'_>, findings: &Findings<'_>) -> bool {
     has_to_stop(plan, findings)
         && !(stage == Stage::RandomRuns && findings.suspected_family().is_some())

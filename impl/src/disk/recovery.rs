@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::boots::BootRecords;
 use super::files::{
     BOOT, DiskIdentity, FLUSH_FORMAT, Head, IDENTITY, decode, encode, is_unfinished, numbered,
-    payload, replace, segment_name, snapshot_name, unknown,
+    payload, read_head, replace, segment_name, snapshot_name, unknown,
 };
 use super::heard::{self, Heard};
 use super::record::{Found, known_to_be_synced, write_record};
@@ -112,18 +112,16 @@ pub fn succeed<D: Disk>(disk: &D, identity: DiskIdentity, started: u64) -> Resul
     count_start(disk, identity, &Starts { count: started, ..Starts::default() })
 }
 
-/// Whether the folder has [`FLUSH_FORMAT`]. It gets that format if it `has_flush`.
-pub(super) fn raise_format<D: Disk>(
-    disk: &D,
-    identity: DiskIdentity,
-    has_flush: bool,
-) -> Result<bool, DiskError> {
-    let raised = encode(&Head { format: FLUSH_FORMAT, ..Head::new(identity, 0) }, 0, &());
-    let is_raised = read(disk, IDENTITY)? == raised;
-    if has_flush && !is_raised {
-        replace(disk, IDENTITY, &raised)?;
-    }
-    Ok(has_flush || is_raised)
+pub(super) fn has_flush_format<D: Disk>(disk: &D) -> Result<bool, DiskError> {
+    Ok(read_head(&read(disk, IDENTITY)?, IDENTITY)?.0.format == FLUSH_FORMAT)
+}
+
+pub(super) fn raise_format<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<(), DiskError> {
+    replace(
+        disk,
+        IDENTITY,
+        &encode(&Head { format: FLUSH_FORMAT, ..Head::new(identity, 0) }, 0, &()),
+    )
 }
 
 /// Writes the file `boot`.

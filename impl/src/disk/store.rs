@@ -15,7 +15,9 @@ use super::heard::{self, Heard};
 use super::lag::Lag;
 use super::log_thread::{Syncer, Syncing, Wake, Writing};
 use super::record::{RECORD_HEADER_LENGTH, check_length, finish_record};
-use super::recovery::{Recovered, Starts, claim, count_start, list, raise_format, recover};
+use super::recovery::{
+    Recovered, Starts, claim, count_start, has_flush_format, list, raise_format, recover,
+};
 use super::{Change, Disk, DiskError, Journal};
 
 /// How far the log has been written and synced, as record numbers. Also describes what a message
@@ -63,6 +65,8 @@ pub struct Store<D, J> {
     newly_heard: Heard,
     lag: Lag,
     has_flush: bool,
+    /// Opening does not raise the format, because that would change a backup that is only read.
+    has_flush_format: bool,
     durable: Option<J>,
     segment: u64,
     /// Bytes of the segment: reserved, written, synced, and stated as synced in a record.
@@ -132,7 +136,8 @@ impl<D: Disk, J: Journal> Store<D, J> {
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
         let wake = Wake::default();
         Ok(Self {
-            has_flush: raise_format(&disk, identity, recovered.has_flush)?,
+            has_flush: recovered.has_flush,
+            has_flush_format: has_flush_format(&disk)?,
             lag: Lag::of(&disk),
             disk,
             identity,
@@ -208,13 +213,14 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// Whether this folder has ever had a log entry that flushes a database.
     pub(crate) const fn has_flush(&self) -> bool {
-        self.has_flush
+        self.has_flush || self.has_flush_format
     }
 
-    /// Makes earlier releases refuse this folder, before it gets a record that `has_flush`.
+    /// Makes earlier releases refuse this folder if it has a flush, or its next record `has_flush`.
     pub(crate) fn note_flush(&mut self, has_flush: bool) -> Result<(), DiskError> {
-        if has_flush && !self.has_flush {
-            self.has_flush = raise_format(&self.disk, self.identity, true)?;
+        if (has_flush || self.has_flush) && !self.has_flush_format {
+            raise_format(&self.disk, self.identity)?;
+            self.has_flush_format = true;
         }
         Ok(())
     }

@@ -5,8 +5,8 @@
 //! second's worth of long updates in flight, and the others wait here.
 //!
 //! Where keys have different *homes*, which are the replicas in charge of them, each set of homes
-//! has a window of its own. So operations for a dead home take neither all bytes nor all client
-//! ids.
+//! has its own windows for reads and updates. So operations for a dead home take neither all bytes
+//! nor all client ids.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
@@ -29,6 +29,7 @@ const RECENT: Duration = Duration::from_millis(500);
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Class {
     homes: Option<ReplicaSet>,
+    is_update: bool,
     is_long: bool,
 }
 
@@ -59,8 +60,14 @@ impl Admission {
         if length.is_none() && homes.is_none() {
             return Some(wanted);
         }
-        let Window { waiting, .. } =
-            self.windows.entry(Class { homes, is_long: length.is_some() }).or_default();
+        let Window { waiting, .. } = self
+            .windows
+            .entry(Class {
+                homes,
+                is_update: wanted.operation.is_update(),
+                is_long: length.is_some(),
+            })
+            .or_default();
         let place = waiting.partition_point(|(other, _)| other.deadline <= wanted.deadline);
         waiting.insert(place, (wanted, length.unwrap_or(0)));
         None

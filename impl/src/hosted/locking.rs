@@ -2,9 +2,9 @@
 
 use holdfast_models::multi_leader::locking::{Locking, Message, Replica, Timer, Told, Transaction};
 use holdfast_models::protocol::Kinds;
-use holdfast_models::vocabulary::{ClientId, Refusal, ReplicaId, Request, RequestId};
+use holdfast_models::vocabulary::{ClientId, Refusal, ReplicaId, ReplicaSet, Request, RequestId};
 
-use super::{Contents, Coordination, Facts, Hosted, LockFacts, Observation, Service};
+use super::{Contents, Coordination, Facts, Hosted, LockFacts, Observation, Placement, Service};
 use crate::config::{Patience, Timers};
 
 /// A bound on logical times and lock counts: at a billion a second it is reached after thirty
@@ -121,6 +121,11 @@ impl Hosted for Locking {
             in_doubt: durable.doubt.is_some(),
         };
         Observation { role: "replica", facts: Facts::Locks(facts) }
+    }
+
+    fn placement(&self, _: &Replica) -> Option<Placement> {
+        let all = ReplicaSet::first(self.replicas);
+        Some(Box::new(move |_| all))
     }
 
     fn contents(replica: &Replica) -> Contents {

@@ -405,7 +405,7 @@ pub trait Hosted:
     /// The observable state of a replica.
     fn observe(&self, replica: &Self::Replica, observer: &mut Self::Observer) -> Observation;
 
-    /// Which replicas are in charge of each key, unless that is the same for all keys.
+    /// Which replicas are in charge of each key, if a dead one stops only some requests.
     #[doc(hidden)]
     fn placement(&self, _replica: &Self::Replica) -> Option<Placement> {
         None

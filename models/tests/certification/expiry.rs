@@ -139,11 +139,11 @@ fn with_an_absolute_deadline() -> (Bench, Operation) {
 fn a_follower_serves_a_key_until_its_absolute_deadline() {
     let elsewhere = Outcome::Refused(Refusal::NotLeader { leader: Some(ReplicaId(0)) });
     for (operation, in_time) in [
-        (with_an_absolute_deadline().1, Outcome::Swapped(true)),
+        (with_an_absolute_deadline().1, elsewhere.clone()),
         (read("x"), Outcome::Found(Some("1".into()))),
         (transact(&["x"], &[]), Outcome::Transacted(vec![Some("1".into())])),
         (Operation::Add { key: "x".into(), amount: 1 }, Outcome::Counted(2)),
-        (limit("x", None, 9), Outcome::Swapped(true)),
+        (limit("x", None, 9), elsewhere.clone()),
     ] {
         for (now, expected) in [(4, in_time), (5, elsewhere.clone())] {
             let (mut bench, _) = with_an_absolute_deadline();

@@ -23,6 +23,12 @@ fn small_quorums(configuration: &Configuration) -> Option<String> {
     })
 }
 
+/// The table of designs also tries a lost machine, so a *yes* without that fault has to say so.
+pub(super) fn lasting_machines(configuration: &Configuration) -> Option<&'static str> {
+    let is_tried = |fault| number(configuration.limits(), fault).is_some_and(|it| it > 0);
+    (!is_tried("permanent-crashes") && !is_tried("amnesias")).then_some("That assumes that no machine is lost for good. To try such a loss, add --permanent-crashes 1.")
+}
+
 /// A cluster that stops keeps its guarantees, which alone would make it look good.
 fn blocked_writes(configuration: &Configuration) -> Option<String> {
     let lost = number(configuration.limits(), "permanent-crashes").filter(|it| *it > 0)?;

@@ -2,6 +2,7 @@
 
 pub(crate) mod backlogs;
 pub(crate) mod counts;
+pub(super) mod follow_up;
 pub(crate) mod generated;
 pub(crate) mod random;
 pub(crate) mod scenarios;

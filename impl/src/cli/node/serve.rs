@@ -33,7 +33,10 @@ pub(super) fn run(
     let log = Log::to(std::io::stderr()).map_err(Failure::of)?;
     log_to(log.clone(), said.log == "json")?;
     let ended = run_logging(said, open, &log);
-    log.drain();
+    if !log.drain() && ended.is_err() {
+        // Printing the error would block, and a supervisor would never restart the node.
+        std::process::exit(1);
+    }
     ended
 }
 
@@ -67,7 +70,10 @@ fn run_logging(
             log.drain();
             Err(Failure(format!("{error} ({})", start_again())))
         }
-        ended => ended.map(|()| tracing::info!("stopped")).map_err(Failure::of),
+        ended => ended
+            .map(|()| tracing::info!("stopped"))
+            .inspect_err(|_| tracing::error!("stopped after an error"))
+            .map_err(Failure::of),
     }
 }
 

@@ -253,6 +253,8 @@ mod tests {
         // Release 0.5.0 leaves such a folder.
         replace(&disk, IDENTITY, &unmarked)?;
         assert_eq!(open()?.durable(), Some(&Remembered::Replica(durable)));
+        assert_eq!(format()?, 2);
+        open()?.note_flush(false)?;
         assert!(format()? == 4 && open()?.has_flush());
         Ok(())
     }

@@ -67,3 +67,18 @@ fn a_dead_replica_does_not_hold_up_the_other_protocols() {
     // Under locking, every write needs all replicas.
     assert_keeps_its_rate::<Locking>(&[], READER);
 }
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn blocked_writes_leave_client_ids_for_reads() {
+    let mut world = Simulation::new(&calm(0, deployed::<Locking>(3, &[]), Duration::ZERO));
+    world.settle(Duration::from_secs(3));
+    world.keep_down(DEAD.0.into());
+    let mut writers = world.callers(1, 100, |client, _| {
+        (0..64).map(|it| words(&format!("set w{client}-{it} 1"))).collect()
+    });
+    world.keep_calling(&mut writers, Duration::from_millis(50));
+    let mut reader = world.callers(1, 1, READER);
+    world.keep_calling(&mut reader, Duration::from_millis(300));
+    assert!(reader[0].served_at.len() > 5, "{:?}", reader[0].failures);
+}

@@ -9,7 +9,7 @@ use super::Expected;
 use super::replicas::Replicas;
 
 pub(super) struct Clients {
-    expected: Expected,
+    pub(super) expected: Expected,
     all: Vec<Client>,
     counters: Vec<Counter>,
     /// The counter whose update was acknowledged last, which a read is most likely to miss.
@@ -29,6 +29,8 @@ struct Client {
     done: usize,
     open: Option<Open>,
     has_sent: bool,
+    /// The counter of its last request, if that was an update.
+    updated: Option<usize>,
 }
 
 #[derive(Clone, Copy)]
@@ -67,7 +69,8 @@ impl Clients {
     }
 
     pub(super) fn are_done(&self) -> bool {
-        self.unread == Some(0) && self.all.iter().all(|it| it.open.is_none())
+        self.unread == Some(0)
+            && self.all.iter().all(|it| it.open.is_none() && it.updated.is_none())
     }
 
     /// Lets the clients that wait send their requests again, to the next replica if they may.
@@ -103,13 +106,16 @@ impl Clients {
         }
     }
 
-    /// Every fifth request of a client is a read.
+    /// Every fifth request of a client is a read, and so is its last.
     fn next(&mut self, id: usize) -> Option<Open> {
         let (done, counters) = (self.all[id].done, &self.counters);
         let read = |counter: usize, is_fresh| Open::Read {
             counter,
             at_least: if is_fresh { counters[counter].acknowledged } else { 0 },
         };
+        if let Some(counter) = self.all[id].updated.take().filter(|_| self.unread.is_some()) {
+            return Some(read(counter, self.expected.reads_are_fresh));
+        }
         Some(match &mut self.unread {
             Some(unread) => {
                 *unread = unread.checked_sub(1)?;
@@ -124,6 +130,7 @@ impl Clients {
     fn renew(&mut self, id: usize) {
         self.all[id].request += 1;
         if let Some(Open::Update { counter }) = self.all[id].open {
+            self.all[id].updated = Some(counter);
             self.counters[counter].attempted += 1;
         }
     }

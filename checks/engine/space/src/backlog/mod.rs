@@ -36,6 +36,8 @@ enum Fault {
     /// It hears only from replica 1, whose updates may depend on those of replica 0.
     HalfCutOff,
     Crashed,
+    /// Replica 0 hears nobody, so that one late acknowledgement covers many updates.
+    Deaf,
 }
 
 /// What happens while it catches up.
@@ -168,14 +170,8 @@ impl Run {
         &mut self,
         Backlog { fault, ending, updates, clients, .. }: Backlog,
     ) -> Result<(), String> {
-        self.begin(match fault {
-            Fault::Slow => "Replica 2 is slow.",
-            Fault::CutOff => "Replica 2 is cut off.",
-            Fault::HalfCutOff => "Replica 2 is cut off from replica 0.",
-            Fault::Crashed => "Replica 2 is down.",
-        });
         self.replicas.restart();
-        self.replicas.set_fault(Some(fault));
+        self.inflict(fault);
         // Some protocols rightly stall while a replica is missing.
         self.serve(updates, 2, false)?;
         self.replicas.set_fault(None);
@@ -185,7 +181,12 @@ impl Run {
         if !self.serve(updates, PATIENCE, true)? {
             return Err("No progress: the faults have ended, and no request succeeds".to_owned());
         }
-        self.begin("The clients finish their requests, and the replicas catch up.");
+        self.inflict(Fault::Deaf);
+        self.serve(self.clients.updates + 2 * clients, 1, false)?;
+        self.replicas.set_fault(None);
+        self.begin(
+            "The fault ends. The clients finish their requests, and read their last updates.",
+        );
         self.clients.stop();
         let keys = self.clients.keys();
         if !self.until(PATIENCE, true, |it| {
@@ -198,10 +199,24 @@ impl Run {
             };
             return Err(format!("No recovery: the faults have ended, and {what}"));
         }
+        if self.clients.expected.reads_are_fresh {
+            self.end_fault(Ending::RestartAll, clients)?;
+        }
         self.begin("Every key is read.");
         self.clients.read_all();
         let is_read = self.until(PATIENCE, true, |it| it.clients.are_done())?;
         is_read.then_some(()).ok_or_else(|| "No progress: a read is never answered".to_owned())
+    }
+
+    fn inflict(&mut self, fault: Fault) {
+        self.begin(match fault {
+            Fault::Slow => "Replica 2 is slow.",
+            Fault::CutOff => "Replica 2 is cut off.",
+            Fault::HalfCutOff => "Replica 2 is cut off from replica 0.",
+            Fault::Crashed => "Replica 2 is down.",
+            Fault::Deaf => "Replica 0 hears no other replica.",
+        });
+        self.replicas.set_fault(Some(fault));
     }
 
     fn end_fault(&mut self, ending: Ending, clients: usize) -> Result<(), String> {

@@ -111,7 +111,8 @@ impl<P: Narrate> InPlace<P> {
         for (to, message) in send {
             let is_cut = self.fault == Some(Fault::CutOff)
                 || self.fault == Some(Fault::HalfCutOff) && [me, to].contains(&FIRST);
-            if !(is_cut && [me, to].contains(&LAGGING)) {
+            let is_deaf = self.fault == Some(Fault::Deaf) && to == FIRST;
+            if !(is_cut && [me, to].contains(&LAGGING) || is_deaf) {
                 self.machine(to).inbox.push_back((me, message));
             }
         }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use holdfast_cluster::{Address, Verdict};
 use holdfast_products::Promise;
 
-use super::{Report, is_on_paper};
+use super::{DURABILITY, Report, is_on_paper};
 use crate::ask::Answer;
 use crate::catalog::program;
 use crate::command::ask::names::printed;
@@ -78,6 +78,13 @@ pub(super) fn write(
                 let is_first = !std::mem::replace(&mut has_yes, true);
                 let said = if is_first { report.words.of_design(said) } else { said };
                 put(out, Tone::Good, &format!("{said}."))?;
+                if report.words.product.is_none()
+                    && [DURABILITY, Promise::Kept.property(report.family.name)].contains(name)
+                {
+                    remarks::lasting_machines(report.configuration)
+                        .into_iter()
+                        .try_for_each(|it| put(out, Tone::Open, it))?;
+                }
             }
             (Told::Broken, Some(answer)) => {
                 put(out, Tone::Bad, &format!("{}.", broken(report, answer)))?;
@@ -454,7 +461,8 @@ fn evidence(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
             }
             (false, _) => format!("Explored: {explored}"),
         };
-        put(out, Tone::Quiet, &format!("{said}. Add --all for details."))?;
+        let hint = if report.options.all { "" } else { " Add --all for details." };
+        put(out, Tone::Quiet, &format!("{said}.{hint}"))?;
         if let Some(count) = decision.fewer() {
             let said = format!(
                 "Explored with {count} replicas, because more replicas would not change the answer."

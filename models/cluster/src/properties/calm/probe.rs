@@ -173,7 +173,9 @@ impl<'a, P: Protocol> Probe<'a, P> {
             let mut refused = self.keys.iter().filter(|key| !calm.accepts_a_write(key));
             let Some(key) = refused.nth(self.keys.len() - count) else { return Ok(()) };
             let left = named(calm.side);
-            calm.fails(format!("Unavailable: with only {left}, no write of {key} completes"))
+            calm.fails(format!(
+                "Unavailable: with only {left}, no write of the key {key} completes"
+            ))
         })
     }
 }

@@ -2,17 +2,17 @@
 
 use holdfast_cluster::Tier;
 
-use super::findings::Findings;
-use super::gaps::Deliverer;
-use super::plan::Plan;
-use super::stages::scenarios::Scenarios;
-use super::stages::{too_large, vanished};
 use crate::catalog::Family;
 use crate::explore::interrupt;
 use crate::outcome::Outcome;
+use crate::run::findings::Findings;
+use crate::run::gaps::Deliverer;
+use crate::run::plan::Plan;
+use crate::run::stages::scenarios::Scenarios;
+use crate::run::stages::{too_large, vanished};
 use crate::verdict::Status;
 
-pub(super) fn run<'a>(
+pub(in crate::run) fn run<'a>(
     plan: &Plan<'a>,
     scenarios: &mut Scenarios<'_, 'a>,
     results: &mut Findings<'a>,
