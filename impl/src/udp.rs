@@ -1,9 +1,9 @@
 //! Sends datagrams so that a dead host cannot hold up those to other hosts.
 
-use std::cell::RefCell;
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::sync::{Mutex, PoisonError};
 
 use mio::net::UdpSocket;
 
@@ -25,12 +25,12 @@ const MOST_SPARES: usize = 16;
 /// source port differs, but replicas know each other by their keys.
 pub(crate) struct Udp {
     pub(crate) socket: UdpSocket,
-    spares: RefCell<BTreeMap<IpAddr, UdpSocket>>,
+    spares: Mutex<BTreeMap<IpAddr, UdpSocket>>,
 }
 
 impl Udp {
     pub(crate) fn new(socket: UdpSocket) -> Self {
-        Self { socket, spares: RefCell::default() }
+        Self { socket, spares: Mutex::default() }
     }
 
     pub(crate) fn send(&self, datagram: &[u8], to: SocketAddr) -> io::Result<usize> {
@@ -38,7 +38,7 @@ impl Udp {
             Err(error) if error.kind() == ErrorKind::WouldBlock => {}
             sent => return sent,
         }
-        let mut spares = self.spares.borrow_mut();
+        let mut spares = self.spares.lock().unwrap_or_else(PoisonError::into_inner);
         if spares.len() == MOST_SPARES && !spares.contains_key(&to.ip()) {
             spares.pop_first();
         }

@@ -74,9 +74,10 @@ fn an_indeterminate_update_has_an_exit_code_of_its_own() {
     (1..3).for_each(|replica| three.cluster.silence(replica));
     let (code, _, stderr) = three.kv("--deadline 2000 put x 1");
     let open = "kv: indeterminate: the update took effect, or will, or never will";
-    assert_eq!((code, stderr.as_str()), (3, open));
+    assert_eq!((code, stderr.lines().next()), (3, Some(open)));
+    assert!(stderr.contains("\nkv: check that the nodes are ready"), "{stderr}");
     let (code, _, stderr) = three.kv("--deadline 2000 get x");
-    assert_eq!((code, stderr.as_str()), (1, "kv: not answered until the deadline"));
+    assert_eq!((code, stderr.lines().next()), (1, Some("kv: not answered until the deadline")));
 }
 
 /// The request terms that `kv` sends with an update. The test acknowledges it.

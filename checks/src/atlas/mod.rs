@@ -42,7 +42,13 @@ fn graded<T>(
     (time, resources): (Duration, &Resources),
     grade: fn(&Decision) -> T,
 ) -> Result<Vec<T>, Failure> {
-    let wanted = wanted.map_or_else(|| properties(family), <[_]>::to_vec);
+    // The invariants are left to the table of designs.
+    let mut own = properties(family);
+    own.retain(|name| {
+        family.invariants.iter().all(|it| it.name != *name)
+            || family.properties.iter().any(|it| it.name == *name)
+    });
+    let wanted = wanted.map_or(own, <[_]>::to_vec);
     let ways = ways(family, &wanted);
     let mut progress = Progress::new(questions.len());
     let decide = |(index, flags): (usize, &Vec<String>)| {

@@ -114,7 +114,7 @@ pub(super) fn text(
     gateway: Option<&Counters>,
     expiry: Option<SystemTime>,
 ) -> String {
-    let Report { status, work, messages, counters, unsent, stored, .. } = report;
+    let Report { status, work, stored, .. } = report;
     let mut text = String::new();
     let mut tell = |name: &str, kind: &str, help: &str, samples: &[(String, u64)]| {
         let _ = writeln!(text, "# HELP holdfast_{name} {help}\n# TYPE holdfast_{name} {kind}");
@@ -156,6 +156,24 @@ pub(super) fn text(
     tell("answers_total", "counter", "Answered requests.", &one(work.answers));
     let help = "Answers after the client had given up.";
     tell("answers_late_total", "counter", help, &one(work.late_answers));
+    network(report, &mut tell);
+    let lines = one(logging::DROPPED.load(Ordering::Relaxed));
+    tell("log_lines_dropped_total", "counter", "Lines that the log's reader did not take.", &lines);
+    tell(
+        "resident_memory_bytes",
+        "gauge",
+        "Resident memory of the process.",
+        &one(resident_memory()),
+    );
+    if let Some(gateway) = gateway {
+        clients(gateway, &mut tell);
+        latencies(gateway.latencies(), &mut text);
+    }
+    text
+}
+
+fn network(report: &Report, tell: &mut ReportMetric<'_>) {
+    let Report { messages, counters, unsent, .. } = report;
     tell("datagrams_received_total", "counter", "Authentic datagrams.", &one(counters.opened));
     tell("datagrams_sent_total", "counter", "Sealed datagrams.", &one(counters.sealed));
     tell(
@@ -164,8 +182,6 @@ pub(super) fn text(
         "Datagrams that the operating system did not take.",
         &one(*unsent),
     );
-    let lines = one(logging::DROPPED.load(Ordering::Relaxed));
-    tell("log_lines_dropped_total", "counter", "Lines that the log's reader did not take.", &lines);
     let dropped: Vec<_> = Dropped::ALL
         .iter()
         .map(|reason| (format!("{{reason=\"{}\"}}", reason.name()), counters.dropped(*reason)))
@@ -179,17 +195,6 @@ pub(super) fn text(
         let labelled = counted.iter().map(|(kind, count)| (format!("{{kind=\"{kind}\"}}"), *count));
         tell(name, "counter", help, &labelled.collect::<Vec<_>>());
     }
-    tell(
-        "resident_memory_bytes",
-        "gauge",
-        "Resident memory of the process.",
-        &one(resident_memory()),
-    );
-    if let Some(gateway) = gateway {
-        clients(gateway, &mut tell);
-        latencies(gateway.latencies(), &mut text);
-    }
-    text
 }
 
 fn clients(gateway: &Counters, tell: &mut ReportMetric<'_>) {

@@ -229,7 +229,8 @@ fn writes_with_one_replica_down(design: &str, expected: &str) -> &'static str {
     let attempt = || {
         let write = |key| ask(address, &["SET", key, "1"]).is_ok_and(|it| it == "+OK");
         let writers = std::thread::scope(|scope| {
-            ["x", "y", "z", "n", "a"]
+            // Each region is the home of one of these.
+            ["c", "y", "x"]
                 .map(|key| scope.spawn(move || write(key)))
                 .map(|it| it.join().expect("it ends"))
         });

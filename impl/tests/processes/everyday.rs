@@ -83,7 +83,8 @@ fn check_config_names_the_promise_that_a_setting_gives_up() {
     let warning = "# warning: partial = \"failed\" gives up the guarantee no-acknowledged-update-is-lost: \
                    `holdfast explain partial-write-is-called-failed`";
     assert!(said("partial = \"failed\"").contains(warning));
-    assert!(!said("").contains("warning"));
+    assert!(said("").lines().any(|it| it.contains("warning") && it.contains("replicas-converge")));
+    assert!(!said("anti-entropy = \"ranges\"").contains("warning"));
 }
 
 #[test]

@@ -6,7 +6,7 @@
 //!
 //! Searching for the known counterexamples would use up the time limit of `check ask`, so they are
 //! stored in a table. If a stored trace does not lead to the violation any more, it is searched for
-//! again. An outdated table therefore makes answers slower, but never wrong.
+//! again. The table also says which scenarios violate an invariant along with one of its lemmas.
 //!
 //! The command `check ask ways` regenerates the table of known traces, `ways.tsv`.
 
@@ -22,10 +22,12 @@ use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::vocabulary::ReplicaSet;
 
 use super::stale::StaleRead;
-use holdfast_family::catalog::{Entry, Family, entries};
+use holdfast_family::catalog::{Case, Entry, Family, entries};
 use holdfast_family::explore::{Shrunk, Sought, Supervisor, Trace};
 use holdfast_family::family::Setting;
-use holdfast_family::invariants::{Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT};
+use holdfast_family::invariants::{
+    INVARIANTS, Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT,
+};
 use holdfast_family::situations::Way;
 use holdfast_family::verdict::Kind;
 
@@ -75,13 +77,17 @@ pub(super) fn ways_of(entry: &Entry, properties: &[&'static str]) -> Vec<Way> {
 /// The ways that one scenario shows, each with its number of steps.
 fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
     let guarantees: Vec<_> = properties.iter().filter_map(|name| Guarantee::called(name)).collect();
-    let mut found = Vec::new();
+    // Where a lemma itself is asked about, it is the quicker check.
+    let is_asked = violated(entry).any(|(at, _)| properties.contains(&entry.claims[at].0.name));
+    let invariants = properties.iter().filter(|_| !is_asked);
+    let mut found = Vec::from_iter(invariants.filter_map(|name| to_invariant(entry, name)));
+    let shown: Vec<_> = found.iter().map(|(_, way)| way.property).collect();
     for (index, steps) in violated(entry) {
         let (statement, _) = entry.claims[index];
         let wanted = properties.iter().filter(|wanted| {
-            // Where the lemma itself is asked about, it is the quicker check.
             implies(wanted, statement.name)
                 || !properties.contains(&statement.name)
+                    && !shown.contains(wanted)
                     && endangers(statement.name, wanted, entry.family)
         });
         let wanted: Vec<_> = wanted.copied().collect();
@@ -103,6 +109,14 @@ fn steps_of(entry: &Entry, properties: &[&'static str]) -> Vec<(u16, Way)> {
         }
     }
     found
+}
+
+/// The way in which `entry` violates an invariant that it makes no claim about, if the table has
+/// one. It can take more requests than the way to the lemma that fails first.
+fn to_invariant(entry: &Entry, property: &'static str) -> Option<(u16, Way)> {
+    let steps = u16::try_from(TRACES.get(&(entry.name, property))?.len()).ok()?;
+    let (environment, clients) = shrunk(entry, &entry.case().with_invariant(property, false)?, 0)?;
+    Some((steps, Way { scenario: entry.name, property, environment, clients }))
 }
 
 /// The properties that `entry` violates, each with the number of steps.
@@ -137,10 +151,14 @@ fn smallest(entry: &Entry, index: usize) -> Option<(Environment, &'static [Clien
     if statement.kind == Kind::Liveness || entry.subjects[index] == Subject::Rest {
         return Some((spared(entry, entry.environment), entry.clients));
     }
-    let retraced = |path: &Vec<usize>| entry.cluster.retrace(path, index);
-    let known = TRACES.get(&(entry.name, statement.name)).and_then(retraced);
-    let trace = known.or_else(|| retraced(&searched(entry, index)?))?;
-    let Shrunk { mut environment, clients, .. } = entry.cluster.shrunk(&trace.path)?;
+    shrunk(entry, &entry.case(), index)
+}
+
+/// The requests and faults with which `case`, a form of `entry`, violates its property `index`.
+fn shrunk(entry: &Entry, case: &Case, index: usize) -> Option<(Environment, &'static [Client])> {
+    let trace =
+        known(case, index).or_else(|| case.cluster.retrace(&searched(case, index)?, index))?;
+    let Shrunk { mut environment, clients, .. } = case.cluster.shrunk(&trace.path)?;
     // Copies of messages multiply the states, and most violations need none.
     let is_repeated = environment.faults.repeats == FaultBudget::UNLIMITED || has_copies(&trace);
     if environment.network == NetworkKind::Datagram && !is_repeated {
@@ -188,21 +206,33 @@ fn spared(entry: &Entry, environment: Environment) -> Environment {
     Environment { spared, ..environment }
 }
 
+/// The trace in the table, if it still leads to the violation of property `index`.
+fn known(case: &Case, index: usize) -> Option<Trace> {
+    case.cluster.retrace(TRACES.get(&(case.name, case.statements[index].name))?, index)
+}
+
 /// The shortest trace to the violation of property `index`.
-fn searched(entry: &Entry, index: usize) -> Option<Vec<usize>> {
+fn searched(case: &Case, index: usize) -> Option<Vec<usize>> {
     let supervisor = Supervisor::new(MEMORY);
-    let found = entry.cluster.explore(&Sought::Nearest(vec![index]), 1, &supervisor.watch(TIME));
+    let found = case.cluster.explore(&Sought::Nearest(vec![index]), 1, &supervisor.watch(TIME));
     found.traces.into_iter().nth(index).flatten().map(|trace| trace.path)
 }
 
 /// Writes the table.
 pub fn write(families: &[Family], out: &mut dyn Write) -> io::Result<()> {
     for entry in entries(families) {
-        for (index, _) in violated(entry) {
-            let property = entry.claims[index].0.name;
-            let known = TRACES.get(&(entry.name, property));
-            let known = known.filter(|path| entry.cluster.retrace(path, index).is_some());
-            let Some(path) = known.cloned().or_else(|| searched(entry, index)) else { continue };
+        let is_endangered = |name: &&str| {
+            entry.section != DESIGNS
+                && violated(entry)
+                    .any(|(at, _)| endangers(entry.claims[at].0.name, name, entry.family))
+        };
+        let invariants = INVARIANTS.into_iter().map(|it| it.name).filter(is_endangered);
+        let invariants =
+            invariants.filter_map(|name| Some((entry.case().with_invariant(name, false)?, 0)));
+        for (case, index) in violated(entry).map(|(at, _)| (entry.case(), at)).chain(invariants) {
+            let property = case.statements[index].name;
+            let known = known(&case, index).map(|trace| trace.path);
+            let Some(path) = known.or_else(|| searched(&case, index)) else { continue };
             let steps: Vec<_> = path.iter().map(ToString::to_string).collect();
             writeln!(out, "{}\t{property}\t{}", entry.name, steps.join(" "))?;
         }

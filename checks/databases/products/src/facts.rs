@@ -9,21 +9,8 @@
 //! lines and flags from sample configurations, and requires that no deletion turns another answer
 //! into "the guarantee holds".
 
-use super::setting::{Setting, TEXT, count, fact};
+use super::setting::{COMMON, DISKS, MEMBERS, ON, Setting};
 use super::{Chosen, Product, Translation};
-
-const ON: &str = "replication";
-const MEMBERS: &str = "members";
-const DISKS: &str = "disks";
-
-/// The facts of every product. One that counts its servers by a setting of its own has no
-/// `members`.
-pub(crate) const COMMON: &[Setting] = &[
-    fact(ON, "on", &["on", "off"], "Whether replication is on"),
-    fact(MEMBERS, "3", TEXT, "How many members hold each write, or vote").read_as(count),
-    fact(DISKS, "lasting", &["lasting", "ephemeral"], "Whether data outlasts a restart"),
-    fact("overrides", "none", &["none"], "What overrides the files: flags, SET, other files"),
-];
 
 /// Settings that count servers, with the value for a single one.
 const COUNTS: &[(&str, u8)] =

@@ -1,6 +1,19 @@
 //! The settings of a database product: their names, the values that users may give, and how each is
 //! spelt in the product's own configuration.
 
+pub(crate) const ON: &str = "replication";
+pub(crate) const MEMBERS: &str = "members";
+pub(crate) const DISKS: &str = "disks";
+
+/// The facts of every product. One that counts its servers by a setting of its own has no
+/// `members`.
+pub(crate) const COMMON: &[Setting] = &[
+    fact(ON, "on", &["on", "off"], "Whether replication is on"),
+    fact(MEMBERS, "3", TEXT, "How many members hold each write, or vote").read_as(count),
+    fact(DISKS, "lasting", &["lasting", "ephemeral"], "Whether data outlasts a restart"),
+    fact("overrides", "none", &["none"], "What overrides the files: flags, SET, other files"),
+];
+
 /// A setting of a product, or a fact about how it is run.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::setting::{Setting, is_same};
+use super::setting::{COMMON, Setting, is_same};
 use super::{Product, SWITCH};
 
 /// The settings of a product, chosen or default.
@@ -51,12 +51,7 @@ impl<'a> Chosen<'a> {
     /// If the product has no such setting: a bug in the table, which a test finds.
     #[must_use]
     pub fn setting(&self, name: &str) -> &'a Setting {
-        let found = self
-            .product
-            .settings
-            .iter()
-            .chain(super::facts::COMMON)
-            .find(|setting| setting.name == name);
+        let found = self.product.settings.iter().chain(COMMON).find(|setting| setting.name == name);
         found.unwrap_or_else(|| panic!("{} has no {name}", self.product.name))
     }
 

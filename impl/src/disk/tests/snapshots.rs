@@ -65,7 +65,7 @@ fn what_a_newer_release_wrote_is_refused_as_that() {
     let refused =
         |content: &[u8]| read::<bool>(content, LENGTHS).expect_err("it is newer").to_string();
     let said = refused(&encode(&newer, 9, &true));
-    assert!(said.contains("written in format 4 by another release"), "{said}");
+    assert!(said.contains("written in format 5 by another release"), "{said}");
     let said = refused(&encode(&Head::new(US, 7), 9, &7_u8));
     assert!(said.contains("a newer release may have written it"), "{said}");
 }

@@ -13,7 +13,7 @@ use holdfast_models::vocabulary::{Key, ReplicaId};
 
 use super::calm;
 use crate::simulation::cluster::Simulation;
-use crate::simulation::cluster::crowd::Habit;
+use crate::simulation::cluster::crowd::{Caller, Habit};
 use crate::simulation::commands::words;
 use crate::simulation::subject::{Subject, deployed};
 
@@ -35,6 +35,15 @@ const LONG_WRITES: Habit = |_, _| vec![words(&format!("set {} {:020000}", KEYS[0
 const WRITER: Habit = |_, _| vec![words(&format!("set {} {:02000}", KEYS[1], 0))];
 const READER: Habit = |_, _| vec![words(&format!("get {}", KEYS[1]))];
 
+/// Simulated time jumps to the nodes' next event. In a blocked cluster those are rare, so callers
+/// would miss their turns if time did not also stop for them.
+fn call<P: Subject>(world: &mut Simulation<P>, callers: &mut [Caller], duration: Duration) {
+    let end = world.now + duration;
+    while world.now < end {
+        world.keep_calling(callers, Duration::from_millis(1));
+    }
+}
+
 fn assert_keeps_its_rate<P: Subject>(policies: &[(&'static str, &'static str)], bystander: Habit) {
     let [usual, during] = [false, true].map(|is_down| {
         let mut world = Simulation::new(&calm(0, deployed::<P>(3, policies), Duration::ZERO));
@@ -44,7 +53,7 @@ fn assert_keeps_its_rate<P: Subject>(policies: &[(&'static str, &'static str)], 
         }
         let mut callers = world.callers(1, 16, LONG_WRITES);
         callers.extend(world.callers(1, 1, bystander));
-        world.keep_calling(&mut callers, Duration::from_secs(2));
+        call(&mut world, &mut callers, Duration::from_secs(1));
         assert_eq!(world.violation.take(), None);
         callers[16].served_at.len()
     });
@@ -79,6 +88,6 @@ fn blocked_writes_leave_client_ids_for_reads() {
     });
     world.keep_calling(&mut writers, Duration::from_millis(50));
     let mut reader = world.callers(1, 1, READER);
-    world.keep_calling(&mut reader, Duration::from_millis(300));
+    call(&mut world, &mut reader, Duration::from_millis(300));
     assert!(reader[0].served_at.len() > 5, "{:?}", reader[0].failures);
 }

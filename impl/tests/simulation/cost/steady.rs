@@ -206,7 +206,8 @@ fn every_sustained_load_is_served_at_every_node() {
     assert_each(0..4 * LOADS.len() as u64, broken);
 }
 
-/// Simulated time cannot see a slow loop, so this counts the bytes that all nodes allocate.
+/// Simulated time cannot see a slow loop, so this counts the bytes that all nodes allocate. Long
+/// transactions on collections run on other threads, so `indexes.rs` counts theirs.
 #[test]
 fn the_work_for_a_request_grows_no_faster_than_its_size() {
     let listed = |count, item: &dyn Fn(usize) -> String| {
@@ -224,14 +225,6 @@ fn the_work_for_a_request_grows_no_faster_than_its_size() {
                 "zadd z {scores} ; zunionstore u 2 z z ; zrange u 0 -1 ; zmscore z {keys} ; zrem z {keys}"
             ),
             format!("watch {keys} ; multi ; {queued} exec"),
-            format!(
-                "hset h {pairs} ; multi ; {} exec",
-                listed(count, &|it| format!("hincrby h k{it} 1 ;"))
-            ),
-            format!(
-                "zadd z {scores} ; multi ; {} exec",
-                listed(count, &|it| format!("zincrby z 1 k{it} ;"))
-            ),
         ]
     };
     let work = |line: &String| {

@@ -184,6 +184,28 @@ mod tests {
     use crate::random::Random;
 
     #[test]
+    fn the_work_of_a_transaction_grows_no_faster_than_its_commands() {
+        for (command, place_of_name) in
+            [(Typed::Hash(OnHash::IncrBy), 0), (Typed::SortedSet(OnSortedSet::IncrBy), 1)]
+        {
+            let [less, more] = [300, 3_000].map(|count| {
+                let (mut indexes, mut view) = (Indexes::default(), View::of(std::iter::empty()));
+                let work = allocation_counter::measure(|| {
+                    for name in 0..count {
+                        let mut words = [b"1".to_vec(), b"1".to_vec()];
+                        words[place_of_name] = format!("k{name}").into_bytes();
+                        let response = indexes.execute(command, &["a".into()], &words, &mut view);
+                        assert!(response.is_ok_and(|it| !matches!(it, Response::Error(_))));
+                    }
+                    indexes.close_all(&mut view);
+                });
+                work.bytes_total
+            });
+            assert!(more <= 15 * less, "{less} bytes, and {more} for ten times as many");
+        }
+    }
+
+    #[test]
     fn indexes_change_no_response_and_no_write() {
         let hash =
             [OnHash::Set, OnHash::Set, OnHash::Del, OnHash::IncrBy, OnHash::MGet, OnHash::Len]

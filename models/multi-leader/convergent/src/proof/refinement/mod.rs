@@ -156,7 +156,20 @@ impl<'a> Step<'a> {
         let heard =
             self.step.message().filter(|_| is_judged).map_or(&[][..], |(_, it)| events_in(it));
         let waiting = kept(self.step.before).filter(|_| applies && !heard.is_empty());
-        heard.iter().chain(waiting).filter(|it| !self.is.delivered.contains(it.dot)).collect()
+        let taken = heard.iter().filter(|it| !self.has_overflowed(it, heard.len()));
+        taken.chain(waiting).filter(|it| !self.is.delivered.contains(it.dot)).collect()
+    }
+
+    /// Whether `event`, one of `heard` in a message, came before its causes and found no room to
+    /// wait. For the theorem, it was lost on its way.
+    fn has_overflowed(&self, event: &Event, heard: usize) -> bool {
+        let (before, policy) = (self.step.before, self.step.protocol);
+        let waiting = before.process.as_ref().map_or(0, |it| it.replica.waiting.len());
+        policy.delivery == Delivery::Causal
+            && policy.batch <= 2
+            && waiting + heard > policy.batch.into()
+            && !event.past.is_subset(&self.was.delivered)
+            && !self.claimed.contains(event)
     }
 
     fn omit(&mut self, event: &'a Event) {
