@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use super::{example, run, type_in};
 use crate::support::files::{files, text};
 
-const BEHAVIOUR: &str = "Behaviour changed, and no guarantee was found broken.";
+const VIOLATED: &str = "✗ A check is violated: steps-are-right (it does not stay idle).";
 const PROOF: &str = "✗ The proof no longer covers the code: ";
 
 /// A copy of the example under a name of its own, so that tests do not replace each other's
@@ -101,7 +101,8 @@ fn a_failed_postcondition_does_not_hide_a_step_outside_the_proof() {
         chain.line("src/protocol.rs", "fn step("),
     );
     let parts = ["it does not stay idle", &check, &handler, "8 of 8 scenarios as claimed"];
-    chain.assert_reports(&["--fail-fast"], (1, BEHAVIOUR), &parts);
+    chain.assert_reports(&[], (1, VIOLATED), &parts);
+    chain.assert_reports(&["--fail-fast"], (1, VIOLATED), &["stopped at the first failure"]);
     // The postcondition ends every path at its first write, and this bug takes two.
     chain.edit(
         "src/protocol.rs",
