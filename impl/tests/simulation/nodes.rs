@@ -131,6 +131,12 @@ fn a_follower_that_has_never_voted_reports_no_divergence() {
     assert_eq!(broken(13_000_124, Policies::Any, Mode::Search), None);
 }
 
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn an_earlier_release_joins_after_a_flush_once_it_is_upgraded() {
+    assert_eq!(broken(20_270_102_229, Policies::Any, Mode::Search), None);
+}
+
 /// Two peers hold different updates under one id, and merging does not make them equal.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]

@@ -175,6 +175,19 @@ fn trust_disks_if_needed<P: Subject>(world: &mut Simulation<P>, members: Replica
     world.fail(Fault::CrashAll { damage: CrashDamage::Kept, down: RETRIED_AFTER });
 }
 
+/// An earlier release would skip a `FLUSHDB` in the log, so it cannot join after one. The leader's
+/// log tells the operator to upgrade it.
+fn upgrade_if_refused<P: Subject>(world: &mut Simulation<P>, site: usize) {
+    let new = &world.sites[site];
+    if new.is_old_release()
+        && !new.stays_down
+        && world.sites.iter().any(|it| it.differs_in_format(new))
+    {
+        world.keep_down(site);
+        world.bring_up(site);
+    }
+}
+
 /// Repeats the procedures that have failed. Breaks if one cannot replace a lost member, and the
 /// policy needs that member.
 fn finish_procedures<P: Subject>(
@@ -186,6 +199,9 @@ fn finish_procedures<P: Subject>(
     for procedure in desk.pending.into_iter().chain(second.map(Procedure::Join)) {
         desk.joins_meanwhile.take_if(|new| procedure == Procedure::Join(*new));
         let before = desk.members;
+        if let Procedure::Join(new) | Procedure::Replace { new, .. } = procedure {
+            upgrade_if_refused(world, new.0.into());
+        }
         let Some(reason) = desk.execute(world, procedure, BOUND) else { continue };
         let left = world.sites.iter().filter(|site| !site.is_gone).map(|site| site.me).collect();
         if !world.plan.policy.serves(left, desk.members) {

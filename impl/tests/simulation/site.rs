@@ -11,7 +11,7 @@ use std::time::Duration;
 use holdfast_models::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 use holdfast_node::config::{Cluster, Keys, Secret};
 use holdfast_node::disk::{
-    CrashDamage, DiskError, DiskIdentity, Evidence, FaultyDisk, Injected, Store, Writing,
+    CrashDamage, Disk, DiskError, DiskIdentity, Evidence, FaultyDisk, Injected, Store, Writing,
 };
 use holdfast_node::driver::{Clock, Driver, EventLoop, Settings};
 use holdfast_node::gateway::{Ready, Server, Surroundings};
@@ -512,6 +512,13 @@ impl<P: Subject> Site<P> {
     /// Whether the node speaks only the oldest wire version.
     pub(crate) const fn is_old_release(&self) -> bool {
         self.is_upgraded && self.runs == 1
+    }
+
+    /// Whether the folder of `other` has a different disk format, as after a `FLUSHDB`. The format
+    /// follows the 32 bytes of a record's header, and is scrambled alike in all folders.
+    pub(crate) fn differs_in_format(&self, other: &Self) -> bool {
+        let format = |site: &Self| site.disk.read("identity").ok()?.get(32).copied();
+        format(self).zip(format(other)).is_some_and(|(own, other)| own != other)
     }
 
     /// Whether `/readyz` answers 200.
