@@ -64,6 +64,12 @@ pub(crate) fn are_collected() -> bool {
     NOTES.with_borrow(Option::is_some)
 }
 
+/// Whether another step is worth a report. A livelock has tens of thousands of steps, which would
+/// take minutes to describe.
+pub(crate) fn have_room_for_a_step() -> bool {
+    NOTES.with_borrow(|notes| notes.as_ref().is_some_and(|it| it.steps.len() < 200))
+}
+
 /// Lets `write` add to the notes, if any are collected.
 pub(crate) fn note(write: impl FnOnce(&mut Notes)) {
     NOTES.with_borrow_mut(|notes| notes.as_mut().map(write));

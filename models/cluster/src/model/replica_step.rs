@@ -145,7 +145,7 @@ impl<P: Protocol> Cluster<P> {
         replica: &P::Replica,
         input: Input<P>,
     ) -> (Result<Reaction<P>, Arc<str>>, Option<StepReport>) {
-        let trigger = notes::are_collected().then(|| Trigger::of(&input));
+        let trigger = notes::have_room_for_a_step().then(|| Trigger::of(&input));
         let (mut after, mut effects) = (replica.clone(), Effects::none());
         let stepped = without_unwinding(|| {
             self.protocol.step_at(me, &mut after, self.readings(me, place), input, &mut effects);

@@ -36,7 +36,7 @@ enum Fault {
     /// It hears only from replica 1, whose updates may depend on those of replica 0.
     HalfCutOff,
     Crashed,
-    /// Replica 0 hears nobody, so that one late acknowledgement covers many updates.
+    /// Replica 0 receives no messages, so that one late acknowledgement covers many updates.
     Deaf,
 }
 
