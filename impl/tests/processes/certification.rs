@@ -109,9 +109,10 @@ fn concurrent_increments_at_three_nodes_are_all_counted() {
         for replica in 0..3 {
             let (processes, open) = (&processes, &open);
             scope.spawn(move || {
-                let mut connection = Connection::to(processes, replica);
                 let mut done = 0;
                 while done < EACH {
+                    // After a timeout, a node that is not ready closes its connections.
+                    let mut connection = Connection::to(processes, replica);
                     said(&mut connection, &[("MULTI", "+OK"), ("INCR a", "+QUEUED")]);
                     said(&mut connection, &[("DECR b", "+QUEUED")]);
                     let heard = connection.ask("EXEC", 1).remove(0);
@@ -123,7 +124,7 @@ fn concurrent_increments_at_three_nodes_are_all_counted() {
                     } else {
                         assert!(heard.starts_with("-TRYAGAIN"), "{heard}");
                     }
-                    connection.ask("INCR single", 1);
+                    Connection::to(processes, replica).ask("INCR single", 1);
                 }
             });
         }
