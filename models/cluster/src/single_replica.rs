@@ -106,7 +106,7 @@ impl<P: Protocol> Alone<P> {
 }
 
 impl<P: Narrate> Alone<P> {
-    /// `cluster`, which has this world's configuration, with the replica alone.
+    /// `cluster`, which has this world's configuration, with only the replica under test.
     #[doc(hidden)]
     #[must_use]
     pub fn isolating(&self, cluster: Cluster<Erased>) -> Cluster<Erased> {
@@ -138,8 +138,8 @@ impl<P: Protocol> Cluster<P> {
         self.isolation().is_some_and(|it| it.me != replica)
     }
 
-    /// Adds the actions that only a replica alone has. Returns whether it may take any: not beyond
-    /// the bounds.
+    /// Adds the actions that only a replica in isolation has. Returns whether it may take any: not
+    /// beyond the bounds.
     pub(crate) fn single_replica_actions(
         &self,
         state: &State<P>,
@@ -158,7 +158,7 @@ impl<P: Protocol> Cluster<P> {
         true
     }
 
-    /// The crash after which a replica alone doubts its disk, if the budget allows another.
+    /// The crash after which a replica in isolation doubts its disk, if the budget allows another.
     pub(crate) fn forgetting_alone(&self, state: &State<P>) -> Option<Action<P>> {
         let replica = self.isolation()?.me;
         let place = state.place(replica);

@@ -116,7 +116,7 @@ impl Charge {
         Self { price, replies: Vec::new(), panicked: None, broken: 0 }
     }
 
-    /// The charge of a step of one replica alone, which has led to `after`.
+    /// The charge of a step of a single replica, which has led to `after`.
     pub(crate) fn of(price: FaultBudget, after: &State) -> Self {
         let replies = after.network.iter().filter(|sent| matches!(sent.to, Address::Client(_)));
         let (replies, panicked) = (replies.cloned().collect(), after.panicked.clone());

@@ -23,8 +23,8 @@ pub trait Peers<P: Protocol>: Send + Sync {
     }
 }
 
-/// The clients of a replica alone. Each sends its requests in order, each once the one before is
-/// taken up, and any number of times.
+/// The clients of a replica in isolation. Each sends its requests in order, each once the one
+/// before is taken up, and any number of times.
 #[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 pub struct Scripts(Vec<Vec<Request>>);

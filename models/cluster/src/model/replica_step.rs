@@ -290,7 +290,7 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Puts messages in flight, except those that would always be ignored and those to a replica
-    /// that has gone down for good. Nothing that a replica alone sends has a receiver.
+    /// that has gone down for good. Nothing that a replica in isolation sends has a receiver.
     pub fn send(
         &self,
         state: &mut State<P>,
@@ -334,7 +334,7 @@ impl<P: Protocol> Place<P> {
                 self.is_gone = true;
             }
             Crash::Forgetful => {
-                // A replica alone has no copy.
+                // A replica in isolation has no copy.
                 self.disk.synced = self.disk.copied.take().or(self.disk.synced.take());
                 self.disk.written = self.disk.synced.clone();
             }

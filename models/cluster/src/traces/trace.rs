@@ -76,7 +76,7 @@ pub fn narrate<P: Narrate>(cluster: &Cluster<P>, path: &[(State<P>, Option<Actio
         Some(moment)
     });
     let clients = (0..cluster.clients.len() as u64).map(ClientId).map(Address::Client);
-    // The clients of a replica alone have no scripts.
+    // The clients of a replica in isolation have no scripts.
     let senders = path.iter().filter_map(|(_, action)| Some(action.as_ref()?.arriving()?.from));
     let everyone: BTreeSet<_> =
         clients.chain(senders).chain(cluster.replicas().map(Address::Replica)).collect();
@@ -130,7 +130,7 @@ pub(crate) fn moment<P: Narrate>(
         changes.extend(refusal(cluster, before, action, after));
         sends = messages(cluster, before, after, replica);
         if after.panicked.is_none() {
-            // Nothing that a replica alone sends is in a state, and a search drops what its
+            // Nothing that a replica in isolation sends is in a state, and a search drops what its
             // receiver would ignore.
             let ending = if cluster.isolation().is_some() { "" } else { " (to no effect)" };
             let sent = sent_by(cluster, before, action, replica).into_iter();

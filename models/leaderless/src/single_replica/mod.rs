@@ -17,13 +17,13 @@ pub use cases::cases;
 use crate::proof::refinement::results;
 use crate::{Leaderless, Message};
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// Every step of a replica does only what the theorem allows, and all that its required actions and
 /// rules demand.
 pub const STEPS_ARE_RIGHT: Property<Leaderless> =
     Property::right_steps(|view| view.every_step(is_right));
 
-/// With settings that have no theorem, a step has only its duties. So has one that recovers
-/// registers.
+/// With settings that have no theorem, only a step's postconditions are checked. The same goes for
+/// a step that recovers registers.
 fn is_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
     let recovers = matches!(step.message(), Some((_, Message::Recovered { .. })));
     let is_in_doubt = step.after.disk.synced.as_ref().is_some_and(|disk| disk.doubt.is_some());

@@ -23,12 +23,13 @@ pub use peers::{Cast, Part};
 use crate::check::predicates::voter;
 use crate::{Participant, Role, SingleLeader};
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// Every step of a replica does only what the theorem allows, and all that its required actions and
 /// rules demand.
 pub const STEPS_ARE_RIGHT: Property<SingleLeader> =
     Property::right_steps(|view| view.every_step(is_right));
 
-/// Whether `step` is right. With settings that have no theorem, it has only its duties.
+/// Whether `step` is right. With settings that have no theorem, only its postconditions are
+/// checked.
 ///
 /// # Errors
 /// What it does or omits.

@@ -113,7 +113,7 @@ impl<'a> Things<'a> {
         self.account.take(action, &[&[self.me], arguments].concat());
     }
 
-    /// The replica does not take the obliged `action`.
+    /// The replica does not take the required `action`.
     #[track_caller]
     pub(super) fn omit(&mut self, action: &str, arguments: &[Thing]) {
         self.account.omit(action, &[&[self.me], arguments].concat());

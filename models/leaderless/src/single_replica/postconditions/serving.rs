@@ -83,9 +83,9 @@ impl Postconditions<'_> {
     }
 
     /// `to` is sent `answer`, and no other message of that kind.
-    fn answers(&self, to: ReplicaId, answer: &Message, duty: &str) -> Verdict {
+    fn answers(&self, to: ReplicaId, answer: &Message, rule: &str) -> Verdict {
         let alike = self.step.sent_to(to).filter(|it| discriminant(*it) == discriminant(answer));
-        demand(alike.eq([answer]), duty)
+        demand(alike.eq([answer]), rule)
     }
 
     fn hands_off(&self, from: ReplicaId, message: &Message) -> Verdict {

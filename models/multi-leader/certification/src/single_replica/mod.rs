@@ -17,7 +17,7 @@ pub use cases::cases;
 
 use crate::Certification;
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// Every step of a replica does only what the theorem allows, and all that its required actions and
 /// rules demand.
 pub const STEPS_ARE_RIGHT: Property<Certification> = Property::right_steps(|view| {
     view.every_step(|step| {

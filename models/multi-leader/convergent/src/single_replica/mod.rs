@@ -16,13 +16,13 @@ pub use cases::cases;
 
 use crate::{Convergent, Message};
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// Every step of a replica does only what the theorem allows, and all that its required actions and
 /// rules demand.
 pub const STEPS_ARE_RIGHT: Property<Convergent> =
     Property::right_steps(|view| view.every_step(is_right));
 
-/// With settings that have no theorem, a step has only its duties. So has one that loses a disk, or
-/// recovers.
+/// With settings that have no theorem, only a step's postconditions are checked. The same goes for
+/// a step that loses a disk, or recovers.
 fn is_right(step: &Handled<'_, Convergent>) -> Result<(), String> {
     let mut cells = step.after.disk.synced.iter().flat_map(|disk| disk.cells.iter());
     let has_text = cells.any(|(_, cell)| cell.text.elements().next().is_some());

@@ -18,12 +18,13 @@ pub use cases::cases;
 
 use crate::HomeRegion;
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// Every step of a replica does only what the theorem allows, and all that its required actions and
 /// rules demand.
 pub const STEPS_ARE_RIGHT: Property<HomeRegion> =
     Property::right_steps(|view| view.every_step(is_right));
 
-/// With settings that have no theorem, a step has only its duties. So has the loss of a disk.
+/// With settings that have no theorem, only a step's postconditions are checked. The same goes for
+/// the loss of a disk.
 fn is_right(step: &Handled<'_, HomeRegion>) -> Result<(), String> {
     if step.protocol.steps_as_proved() && step.before.doubts == step.after.doubts {
         HomeRegion::proof_allows(step)?;

@@ -16,12 +16,12 @@ pub use cases::cases;
 
 use crate::Locking;
 
-/// Every step of a replica does only what the theorem allows, and all that its obliged actions and
+/// Every step of a replica does only what the theorem allows, and all that its required actions and
 /// rules demand.
 pub const STEPS_ARE_RIGHT: Property<Locking> =
     Property::right_steps(|view| view.every_step(is_right));
 
-/// A replica in doubt has only its duties.
+/// For a replica that doubts its disk, only the postconditions are checked.
 fn is_right(step: &Handled<'_, Locking>) -> Result<(), String> {
     let mut disks = [step.before, step.after].into_iter().flat_map(|it| &it.disk.synced);
     if disks.all(|disk| disk.doubt.is_none()) {

@@ -82,8 +82,8 @@ impl Postconditions<'_> {
         reply.map(|Reply { outcome, token, .. }| (outcome.clone(), token.0.0))
     }
 
-    fn only_answers(&self, asked: Asked<'_>, right: Option<(Outcome, u64)>, duty: &str) -> Verdict {
-        demand(self.answer(asked) == right && self.was.durable == self.is.durable, duty)
+    fn only_answers(&self, asked: Asked<'_>, right: Option<(Outcome, u64)>, rule: &str) -> Verdict {
+        demand(self.answer(asked) == right && self.was.durable == self.is.durable, rule)
     }
 
     fn reads(&self, asked: Asked<'_>, record: &Record) -> Verdict {
