@@ -94,6 +94,8 @@ enum Phase {
     #[default]
     Running,
     Writing,
+    /// Whether a watched key has caused the last conflict.
+    Watching,
 }
 
 impl Lane {
@@ -262,9 +264,9 @@ impl Lane {
                     return next;
                 }
             }
-            (Phase::Reading(_), Err(CONFLICT)) if is_watching && !self.keeps_time => {
-                self.fail(&Response::NoArray)
-            }
+            (Phase::Watching, Err(CONFLICT)) => self.fail(&Response::NoArray),
+            (Phase::Watching, Ok(_)) => self.on_conflict(),
+            (_, Err(CONFLICT)) if is_watching => return self.check_watched(),
             // The conditions that keep the time have made the read too long. A new attempt needs
             // none.
             (Phase::Reading(_), Err(Failure::TooLong)) if self.keeps_time => {}
@@ -279,6 +281,13 @@ impl Lane {
             (_, Ok(_)) => self.fail(&unexpected()),
         }
         self.begin(now)
+    }
+
+    /// Asks only whether a watched key has changed. No other conflict may abort an `EXEC`.
+    fn check_watched(&mut self) -> Next {
+        let unchanged = self.batch.iter().flat_map(|job| job.transaction.watched.clone()).collect();
+        let (reads, writes) = Default::default();
+        self.ask(Phase::Watching, Operation::Transact { reads, writes, unchanged })
     }
 
     fn on_conflict(&mut self) {

@@ -18,16 +18,21 @@ struct Store {
     policy: Certification,
     replica: Replica,
     requests: u64,
+    /// Whether the next operation is aborted.
+    has_conflict: bool,
 }
 
 impl Store {
     fn new() -> Self {
         let policy = Certification::write_sets(1);
         let replica = policy.start(ReplicaId(0), None, Timestamp(0), &mut Effects::none());
-        Self { policy, replica, requests: 0 }
+        Self { policy, replica, requests: 0, has_conflict: false }
     }
 
     fn ask(&mut self, operation: &Operation) -> (Answered, LogPosition) {
+        if std::mem::take(&mut self.has_conflict) {
+            return (Err(Failure::Refused(Refusal::Conflict)), LogPosition::ZERO);
+        }
         self.requests += 1;
         let request = Request {
             id: RequestId(self.requests),
@@ -268,4 +273,15 @@ fn a_read_without_watched_keys_is_repeated_after_a_conflict() {
         let read = task.begin();
         assert_eq!(task.resume(vec![Err(Failure::Refused(Refusal::Conflict))]), read);
     }
+}
+
+/// Under certification, a read loses against another replica that deletes the same expired key.
+#[test]
+fn a_conflict_on_a_key_that_is_not_watched_does_not_abort_exec() {
+    let (mut store, mut one) = (Store::new(), Connection::new());
+    assert_eq!(one.say(&mut store, "WATCH x"), Response::OK);
+    one.queue(&mut store, &["GET y"]);
+    store.has_conflict = true;
+    assert_eq!(one.say(&mut store, "EXEC"), Response::Array(vec![Response::Nil]));
+    assert!(!store.has_conflict);
 }
