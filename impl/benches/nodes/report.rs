@@ -55,6 +55,10 @@ pub(crate) fn write(section: &str, text: &str) -> Result<(), String> {
     let Some((before, after)) = parts else {
         return Err(format!("{}: there is no section {section}", file.display()));
     };
-    let page = format!("{before}{begin}{}\n\n{end}{after}", text.trim_end());
+    let lines = text.trim_end().lines().map(|line| match line.starts_with('|') {
+        true => line.to_owned(),
+        false => holdfast_text::wrap_whole(line, 100).join("\n"),
+    });
+    let page = format!("{before}{begin}{}\n\n{end}{after}", Vec::from_iter(lines).join("\n"));
     std::fs::write(&file, page).map_err(failed)
 }
