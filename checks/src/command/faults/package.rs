@@ -88,8 +88,9 @@ impl Package {
         Ok(unusable.map_or(Ok(Mutant { program, switch: None }), Err))
     }
 
+    /// Not the folder of `seed-faults`, which may run at the same time with the same `target`.
     fn copy(&self) -> PathBuf {
-        self.target.join("seeded-faults")
+        self.target.join("seeded-package")
     }
 
     fn flags(&self) -> [&str; 2] {
