@@ -154,8 +154,10 @@ impl Backlog {
 
 impl fmt::Display for Backlog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { updates, clients, keys_per_client, .. } = self;
-        write!(f, "{updates} updates from {clients} clients on {} keys", clients * keys_per_client)
+        let counted = |count, noun| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
+        let (updates, clients) = (counted(self.updates, "update"), counted(self.clients, "client"));
+        let keys = counted(self.clients * self.keys_per_client, "key");
+        write!(f, "{updates} from {clients} on {keys}")
     }
 }
 
