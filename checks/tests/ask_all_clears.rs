@@ -1,7 +1,7 @@
 //! False all-clears and false alarms of `check ask`: earlier mistakes, and the table of scenarios
 //! in both directions.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use holdfast_check::catalog::{entries, families};
@@ -9,11 +9,17 @@ use holdfast_check::command::ask::judge::{Outcome, judge};
 use holdfast_check::explore::Storage;
 use holdfast_check::schedule::Resources;
 use holdfast_check::verdict::Kind;
+use holdfast_family::invariants::Invariant;
 use holdfast_models::cluster::{Tier, Verdict};
 use serde_json::Value;
 
 use crate::support::binary::check;
 use crate::support::sample::{some, turn};
+
+/// The table of known counterexamples, and the command that writes it.
+const WAYS: &str = include_str!("../databases/ask/src/ways.tsv");
+const RENEW_WAYS: &str =
+    "cargo run --bin check ask ways > new; mv new checks/databases/ask/src/ways.tsv";
 
 /// The share of the scenarios that each run tests: one of this many, another one each day.
 const ONE_OF: usize = 16;
@@ -159,8 +165,7 @@ fn an_unfinished_search_holds_nothing() {
 /// An old row costs time, and no truth: so a few may be out of date.
 #[test]
 fn most_known_ways_have_a_current_trace() {
-    let table = include_str!("../databases/ask/src/ways.tsv");
-    let known: BTreeMap<_, _> = table
+    let known: BTreeMap<_, _> = WAYS
         .lines()
         .filter_map(|row| {
             let (scenario, rest) = row.split_once('\t')?;
@@ -181,8 +186,22 @@ fn most_known_ways_have_a_current_trace() {
                 usize::from(path.is_some_and(|path| entry.cluster.retrace(path, index).is_some()));
         }
     }
-    let command = "cargo run --bin check ask ways > new; mv new checks/databases/ask/src/ways.tsv";
-    assert!(current * 10 >= all * 9, "{current} of {all} lead to the violation: {command}");
+    assert!(current * 10 >= all * 9, "{current} of {all} lead to the violation: {RENEW_WAYS}");
+}
+
+/// Only the table tells `ask` that a scenario violates an invariant beside its lemma, so a missing
+/// row could turn a *no* into a *yes*.
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn no_violation_of_an_invariant_is_missing_from_the_known_ways() {
+    fn violations(table: &str) -> BTreeSet<(&str, &str)> {
+        let rows = table.lines().filter_map(|row| row.rsplit_once('\t')?.0.split_once('\t'));
+        rows.filter(|(_, property)| Invariant::named(property).is_some()).collect()
+    }
+    let renewed = check(&["ask", "ways"]).out;
+    let found = violations(&renewed);
+    assert!(found.len() > 100, "{renewed}");
+    assert_eq!(&found - &violations(WAYS), BTreeSet::new(), "{RENEW_WAYS}");
 }
 
 /// A walk repeats messages a few times only: where that ends, a replica may have missed the last
