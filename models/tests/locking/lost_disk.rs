@@ -72,6 +72,34 @@ fn a_decision_is_kept_for_a_replica_that_may_have_forgotten_it() {
 }
 
 #[test]
+fn a_commit_survives_if_its_coordinator_recovers_while_another_replica_has_an_outdated_state() {
+    let orders = [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]];
+    for [coordinator, intact, copier] in orders {
+        for is_copier_first in [false, true] {
+            let mut network = Network::start(Locking::wait_die(3));
+            network.ask(coordinator, 1, 1, add(5));
+            network.deliver_if(|_, _, message| !is_decision(message));
+            network.forget(copier, &Durable::default(), NONCE);
+            network.deliver_if(|from, _, message| {
+                from != coordinator || matches!(message, Message::Disregarded(_))
+            });
+            network.deliver_if(|_, to, _| to == intact);
+            network.in_flight.clear();
+            network.forget(coordinator, &Durable::default(), NONCE);
+            if is_copier_first {
+                network.fire(copier, Timer::Repeat);
+            }
+            network.deliver_if(|_, _, message| !matches!(message, Message::Recovered(..)));
+            for me in [0, 1, 2] {
+                network.deliver();
+                network.fire(me, Timer::Repeat);
+            }
+            assert_eq!(at_rest(network, [0, 1, 2]), [Some(5); 3], "{coordinator}, {copier}");
+        }
+    }
+}
+
+#[test]
 fn a_recovered_coordinator_reuses_no_name() {
     let mut network = committed(1);
     network.forget(1, &Durable::default(), NONCE);
@@ -158,7 +186,10 @@ fn states_count_only_after_all_others_have_disregarded_the_old_promises() {
 fn all_return(disks: [&Durable; 3]) -> Network<Locking> {
     let mut network = Network::start(Locking::wait_die(3));
     (0..).zip(disks).for_each(|(me, disk)| network.forget(me, disk, NONCE));
-    network.deliver();
+    for me in 0..3 {
+        network.fire(me, Timer::Repeat);
+        network.deliver();
+    }
     network
 }
 

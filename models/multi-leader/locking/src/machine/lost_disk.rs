@@ -12,6 +12,12 @@
 //! 2. With the message `Recover`, it fetches the other replicas' states. Every committed
 //!    transaction is prepared or applied at every replica with an intact disk, so the state of any
 //!    one of them contains all committed writes.
+//!
+//! The states are fetched at different times. A replica can therefore copy a prepared transaction
+//! that its source has applied since. If the coordinator recovers at the same time, it sees nothing
+//! left to decide, and would later answer "abort". It can also commit a transaction that the source
+//! had not prepared yet. So replicas finish in the order of their ids, and the later one takes the
+//! earlier one's result into account.
 
 use std::collections::BTreeMap;
 
@@ -71,7 +77,8 @@ impl Turn<'_> {
     ///    `Locked`. Otherwise answer `Indeterminate`, because all other replicas may have prepared
     ///    it. If this replica then lost its disk too, its recovery could commit the transaction.
     ///    Then remove the sender's confirmations of commits from `heard`, so that those commits are
-    ///    sent to it again. Answer `Disregarded`.
+    ///    sent to it again. If this replica is recovering too, drop the state that the sender has
+    ///    sent. Answer `Disregarded`.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for (transaction, pending) in self.replica.pending.clone() {
             // Once `Prepare` was sent, the client cannot be told that the update failed. If all
@@ -86,6 +93,7 @@ impl Turn<'_> {
         for heard in self.replica.heard.values_mut() {
             *heard = heard.without(from);
         }
+        self.replica.recovery.told.remove(&from);
         self.send(from, Message::Disregarded(nonce));
     }
 
@@ -123,9 +131,11 @@ impl Turn<'_> {
     /// from them and ends the recovery.
     ///
     /// # Rule 4.5: On message `Recovered`, whose nonce equals `doubt`, after all other replicas have answered `Disregard`
-    /// 1. Keep the sender's state, and stop unless all other replicas have sent theirs. Then clear
-    ///    `doubt`, and raise `time` to the highest time in those states.
-    /// 2. Among the replicas that are not recovering, copy the state of the one with the lowest id.
+    /// 1. Drop the message if the sender is recovering too, and has a lower id. Otherwise keep its
+    ///    state, and stop unless all other replicas have sent theirs. Then clear `doubt`, and raise
+    ///    `time` to the highest time in those states.
+    /// 2. Among the replicas that are not recovering, copy the state of the one with the lowest id
+    ///    whose state is *complete* (rule 4.6) among theirs. If none is, take the lowest id.
     ///    To copy a state, replace the local `prepared` and the values of the keys by those of the
     ///    state. Each cell's `grants`, each time in its `granted`, and each client's request in
     ///    `answered` must never decrease, so for these keep the greater of the local and the copied
@@ -137,6 +147,9 @@ impl Turn<'_> {
     ///    In those cases the client may already have received an acknowledgement. Abort the
     ///    transaction otherwise. Add each committed transaction to `decided`, persist, and send
     ///    `Decided` to all replicas.
+    /// 4. A copied transaction may have a coordinator with a lower id, whose state has applied it
+    ///    (step 2 of rule 4.6). In that case, write its value and record its outcome. It stays in
+    ///    `prepared`.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Told) {
         let is_asked = self.replica.recovery.disregarding == self.others();
         if self.replica.durable.doubt != Some(nonce) || !is_asked {
@@ -144,16 +157,23 @@ impl Turn<'_> {
             // waiting for.
             return;
         }
+        if told.is_in_doubt && from < self.me {
+            // ignored: the sender has to finish first, and is asked again.
+            return;
+        }
         self.replica.recovery.told.insert(from, told);
         if self.replica.recovery.told.len() == self.others().len() {
             let mut told = std::mem::take(&mut self.replica.recovery).told;
             let latest = told.values().map(|told| told.time).max().unwrap_or_default();
-            if let Some(source) = told.values().find(|told| !told.is_in_doubt) {
+            let intact = || told.values().filter(|told| !told.is_in_doubt);
+            let complete = intact().find(|one| intact().all(|other| one.covers(other)));
+            if let Some(source) = complete.or_else(|| intact().next()) {
                 self.copy(source);
                 // Do not count replicas that are recovering themselves: their disks may have lost a
                 // vote that they had given.
                 told.retain(|_, told| !told.is_in_doubt);
                 self.decide_own(&told);
+                self.follow_coordinators(&told);
             } else {
                 told.insert(self.me, self.replica.durable.told());
                 self.take_latest(&told);
@@ -168,8 +188,8 @@ impl Turn<'_> {
     /// restored from backups of different ages.
     ///
     /// No transaction commits without all replicas, so the latest backup has applied or prepared
-    /// every transaction that any other backup has applied. All replicas rank the same backups by
-    /// the same rule, so they agree on which is the latest.
+    /// every transaction that any other backup has applied. Replica 0 ranks the backups, and the
+    /// others then copy its state.
     ///
     /// # Rule 4.6: Take the latest disk
     /// 1. Rank the states of all replicas, including this one. A state is *complete* if it has
@@ -188,16 +208,24 @@ impl Turn<'_> {
         states.iter().for_each(|state| self.copy(state));
         let durable = &mut self.replica.durable;
         for (key, prepared) in std::mem::take(&mut durable.prepared).iter() {
-            let Change { value, author, outcome } = &prepared.change;
-            let has_applied =
-                |state: &Told| state.has_answered(*author) && state.value(key) == value.as_ref();
-            if all.values().any(has_applied)
+            if all.values().any(|state| state.has_applied(key, &prepared.change))
                 || all.values().all(|state| state.prepared.get(key) == Some(prepared))
             {
-                durable
-                    .cells
-                    .insert(key.clone(), Cell { value: value.clone(), ..durable.cell(key) });
-                durable.note(*author, outcome.clone());
+                durable.adopt(key, &prepared.change);
+            }
+        }
+    }
+
+    /// Adopts the copied transactions that their coordinators have applied. A coordinator with a
+    /// lower id may have recovered without seeing this replica's copy, and then has no record of
+    /// the commit. Part of rule 4.5.
+    fn follow_coordinators(&mut self, told: &BTreeMap<ReplicaId, Told>) {
+        let durable = &mut self.replica.durable;
+        for (key, prepared) in durable.prepared.clone().iter() {
+            let coordinator = prepared.transaction.coordinator;
+            let state = told.get(&coordinator).filter(|_| coordinator < self.me);
+            if state.is_some_and(|state| state.has_applied(key, &prepared.change)) {
+                durable.adopt(key, &prepared.change);
             }
         }
     }
@@ -262,6 +290,10 @@ impl Told {
         self.answered.get(&client).is_some_and(|last| last.request >= request)
     }
 
+    fn has_applied(&self, key: &Key, change: &Change) -> bool {
+        self.has_answered(change.author) && self.value(key) == change.value.as_ref()
+    }
+
     /// Whether this state has applied or prepared every update that `other` records as the last one
     /// of a client.
     fn covers(&self, other: &Self) -> bool {
@@ -274,6 +306,11 @@ impl Told {
 }
 
 impl Durable {
+    fn adopt(&mut self, key: &Key, Change { value, author, outcome }: &Change) {
+        self.cells.insert(key.clone(), Cell { value: value.clone(), ..self.cell(key) });
+        self.note(*author, outcome.clone());
+    }
+
     /// The part of the durable state that is sent to a recovering replica.
     fn told(&self) -> Told {
         let Self { time, cells, prepared, answered, decided: _, doubt } = self.clone();

@@ -10,6 +10,8 @@ const FORGETFUL: Environment = QUIET.with_older_copies(1).with_repeats(1).in_ord
 /// The disk of the first replica does, and no message is repeated.
 const COORDINATOR_FORGETS: Environment = QUIET.in_order().with_older_copies(1).sparing(&[1, 2]);
 
+const TWO_FORGET: Environment = QUIET.in_order().with_older_copies(2);
+
 const EXPIRING: Locking = Locking { life: LockLife::Ticks(1), ..Locking::wait_die(2) };
 
 /// A lock expires, and the message about the abort is lost.
@@ -44,6 +46,18 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that lose synce
         Locking::wait_die(2), QUIET.with_older_copies(2).with_repeats(1).in_order(), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
         holds PARTS_FIT_TOGETHER, COUNTERS_SHOW_NO_MORE_THAN_ASKED, REPLICAS_RECOVER;
+
+    "coordinator-recovers-with-a-participant"
+        "Do three replicas agree on a write if two of them recover from backups at the same time?"
+        Locking::wait_die(3), TWO_FORGET, &[client(&[add("n", 1, 1)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
+        holds REPLICAS_RECOVER;
+
+    "three-recoveries-overlap" thorough
+        "Do three replicas agree on a write if disks return to backups three times, at any moments?"
+        Locking::wait_die(3), TWO_FORGET.with_older_copies(3), &[client(&[add("n", 1, 1)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
+        holds REPLICAS_RECOVER;
 
     "coordinator-recovers-its-decision"
         "Does an acknowledged write survive if its coordinator's disk loses the decision, and the commit message is lost?"

@@ -30,6 +30,20 @@ fn told(durable: &Durable) -> Told {
     Told { is_in_doubt: doubt.is_some(), time, cells, prepared, answered }
 }
 
+/// The states of replicas that are not recovering, beginning with those that lack no update.
+fn best_sources(states: &BTreeMap<ReplicaId, Told>) -> Vec<&Told> {
+    let mut trusted: Vec<_> = states.values().filter(|it| !it.is_in_doubt).collect();
+    let updates: Vec<_> = trusted.iter().flat_map(|it| it.answered.iter()).collect();
+    trusted.sort_by_key(|state| {
+        updates.iter().any(|(client, last)| {
+            let mut prepared = state.prepared.iter().map(|(_, it)| it.change.author);
+            state.answered.get(client).map(|it| it.request) < Some(last.request)
+                && !prepared.any(|it| (it.client, it.request) == (**client, last.request))
+        })
+    });
+    trusted
+}
+
 impl Postconditions<'_> {
     pub(super) fn helps(&self) -> Verdict {
         let Self { step, was, is } = *self;
@@ -58,9 +72,14 @@ impl Postconditions<'_> {
                 right.recovery.disregarding = was.recovery.disregarding.with(*from)
             }
             Some(Input::Message { from, message: Message::Recovered(of, told) })
-                if *of == nonce && was.recovery.disregarding == others =>
+                if *of == nonce
+                    && was.recovery.disregarding == others
+                    && (*from > step.me || !told.is_in_doubt) =>
             {
                 right.recovery.told.insert(*from, told.clone());
+            }
+            Some(Input::Message { from, message: Message::Disregard(_) }) => {
+                right.recovery.told.remove(from);
             }
             Some(Input::Request { .. }) => {
                 let outcomes = step.replies.iter().map(|(_, it)| &it.outcome);
@@ -102,7 +121,7 @@ impl Postconditions<'_> {
             is.doubt.is_none() && is_later && self.is.recovery == Default::default(),
             "finish its recovery with the latest logical time",
         )?;
-        let trusted: Vec<_> = states.values().filter(|it| !it.is_in_doubt).collect();
+        let trusted = best_sources(states);
         let sources = trusted
             .first()
             .map_or_else(|| states.values().chain([&own]).collect(), |first| vec![*first, &own]);
@@ -139,7 +158,15 @@ impl Postconditions<'_> {
             let prepared = source.prepared.get(key);
             let own = prepared.filter(|it| it.transaction.coordinator == self.step.me);
             let committed = own.filter(|it| is.decided.get(&it.transaction).is_some());
-            let value = committed.map_or(&cell.value, |it| &it.change.value);
+            let applied = prepared.filter(|it| {
+                let (coordinator, author) = (it.transaction.coordinator, it.change.author);
+                coordinator < self.step.me && {
+                    let Told { cells, answered, .. } = &states[&coordinator];
+                    cells.get(key).and_then(|it| it.value.clone()) == it.change.value
+                        && answered.get(&author.client).map(|it| it.request) >= Some(author.request)
+                }
+            });
+            let value = committed.or(applied).map_or(&cell.value, |it| &it.change.value);
             demand(
                 is.cell(key).value == *value
                     && is.prepared.get(key) == prepared.filter(|_| own.is_none()),
