@@ -129,10 +129,37 @@ fn a_timestamp_that_replaces_a_truncated_one_sets_the_cluster_time() {
     assert_eq!(cluster_time(&bench, 100), Some(20));
 }
 
+#[test]
+fn a_truncation_right_after_the_applied_timestamp_keeps_the_cluster_time() {
+    let mut bench = follower_since(100);
+    bench.now = Timestamp(105);
+    bench.receive(0, append(1, mark(1, 1), &[stamped(1, 2, 15)], 1));
+    bench.receive(2, append(2, mark(1, 1), &[stamped(2, 3, 15)], 1));
+    assert_eq!(bench.replica().durable.log.last_mark(), mark(2, 2));
+    assert_eq!(cluster_time(&bench, 107), Some(17));
+}
+
+#[test]
+fn a_leader_that_refuses_updates_does_not_show_an_expired_key() {
+    let mut bench = Bench::leader(SingleLeader { lag_limit: Some(1), ..POLICY }, 0);
+    bench.ask(1, 1, logging(0));
+    bench.receive(1, appended(1, 1));
+    for (now, is_refused) in [(999, false), (1_000, true)] {
+        bench.now = Timestamp(now);
+        let replies = bench.ask(2, now, Operation::Read { key: Key::from("lock") }).reply;
+        let refusal = Outcome::Refused(Refusal::Unavailable);
+        assert_eq!(replies.iter().any(|(_, it)| it.outcome == refusal), is_refused, "at {now}");
+    }
+}
+
 /// Otherwise a search would explore only one of the two.
 #[test]
 fn replicas_that_differ_only_in_their_cluster_time_are_different_states() {
-    let [early, late] = [100, 101].map(|now| follower_since(now).replica().replayed.clone());
+    let [early, late] = [10, 11].map(|time| {
+        let mut bench = Bench::follower(POLICY, &[]);
+        bench.receive(0, append(1, mark(0, 0), &[stamped(1, 1, time)], 1));
+        bench.replica().replayed.clone()
+    });
     let hasher = BuildHasherDefault::<DefaultHasher>::default();
     assert_ne!(early, late);
     assert_ne!(hasher.hash_one(early), hasher.hash_one(late));

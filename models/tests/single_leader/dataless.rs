@@ -40,6 +40,18 @@ fn a_witness_hears_of_an_entry_only_once_the_leaders_disk_has_it() {
 }
 
 #[test]
+fn a_leaving_leader_tells_a_witness_only_what_a_successor_has() {
+    let mut bench = Bench::start(WITNESSED, 0);
+    bench.ask(1, 1, Operation::RemoveReplica(ReplicaId(0)));
+    let heard = |position| to(2, append(1, mark(position, position), &[], 0));
+    assert!(bench.ask(2, 1, Operation::Clear).send.contains(&heard(0)));
+    assert_eq!(bench.receive(1, appended(1, 1)).send, [heard(1)]);
+    assert_eq!(bench.receive(1, appended(1, 1)).send, []);
+    let farewell = bench.receive(2, appended(1, 1)).send;
+    assert!(farewell.contains(&to(2, append(1, mark(1, 1), &[], 1))), "{farewell:?}");
+}
+
+#[test]
 fn a_witness_tells_a_deposed_leader_its_epoch_unless_check_quorum_ends_that_leader() {
     let answer = |policy, replica| {
         let mut bench = Bench::start(policy, replica);

@@ -124,6 +124,28 @@ fn a_leader_reminds_a_follower_that_claims_less_than_it_has_acknowledged() {
     assert!(!reminds(SingleLeader::majority(3), 1, NONCE));
 }
 
+/// The leader drops such answers, so the follower would otherwise never count again.
+#[test]
+fn a_leader_reminds_a_follower_of_its_incarnation_after_any_outdated_answer() {
+    let (epoch, position) = (Epoch(1), at(1));
+    for incarnation in [NONCE - 1, NONCE] {
+        for answer in [
+            Message::Appended { epoch, position, incarnation },
+            Message::AppendedInDoubt { epoch, position, incarnation, nonce: 1 },
+            Message::NotAppended { epoch, resume: None, incarnation },
+        ] {
+            let mut bench = Bench::leader(IN_DOUBT, 3);
+            bench.receive(1, appended_after(1, 2, NONCE));
+            let sent = bench.receive(1, answer.clone()).send;
+            assert_eq!(
+                sent.contains(&to(1, reminder(2, NONCE))),
+                incarnation < NONCE,
+                "{answer:?}"
+            );
+        }
+    }
+}
+
 #[test]
 fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
     let doubt = |policy, reminder| {

@@ -272,13 +272,10 @@ fn a_reminder_is_obsolete_only_where_a_log_keeps_what_it_has_acknowledged() {
 }
 
 #[test]
-fn an_answer_in_doubt_is_not_obsolete_where_it_keeps_the_leader_in_office() {
-    let answer =
-        Message::AppendedInDoubt { epoch: Epoch(1), position: at(1), incarnation: 1, nonce: 1 };
-    for (election, is_ignored) in [(Election::Majority, true), (Election::PreVote, false)] {
-        let mut bench =
-            Bench::leader(SingleLeader { election, rejoin: Rejoin::InDoubt, ..MAJORITY }, 1);
-        bench.receive(1, answer.clone());
-        assert_eq!(ignores(&mut bench, 1, answer.clone()), is_ignored, "{election:?}");
+fn a_repeated_answer_is_not_obsolete_where_it_may_later_cause_a_reminder() {
+    for (rejoin, is_ignored) in [(Rejoin::Trusted, true), (Rejoin::InDoubt, false)] {
+        let mut bench = Bench::leader(SingleLeader { rejoin, ..MAJORITY }, 1);
+        bench.receive(1, appended(1, 1));
+        assert_eq!(is_obsolete(&bench, 1, &appended(1, 1)), is_ignored, "{rejoin:?}");
     }
 }

@@ -32,16 +32,28 @@ impl SingleLeader {
 
 impl Leading<'_> {
     /// The last position of which a witness may hear. If it recorded an entry that the leader then
-    /// lost in a crash, it would refuse its vote to every replica for ever.
+    /// lost in a crash, or took out of the cluster, it would refuse every candidate for ever.
     ///
     /// # Other settings
     /// - `witnesses`: with `persistence in-parallel`, a witness hears only of the position
     ///   `max(synced, commit_position)`, and the leader *replicates* to it whenever `synced` grows.
-    ///   With `persistence while-sending`, the leader syncs each entry first.
+    ///   With `persistence while-sending`, the leader syncs each entry first. A leader that is
+    ///   removing itself also waits until the entry is committed, or a member with data has
+    ///   acknowledged it.
     pub(crate) fn witnessed_position(&self) -> LogPosition {
         let last = self.replica.durable.log.last_position();
-        let stored = self.leader.synced.max(self.replica.commit_position);
-        if self.policy.awaits_own_disk() { stored.min(last) } else { last }
+        let mut stored = if self.policy.awaits_own_disk() { self.leader.synced } else { last };
+        if self.is_leaving() {
+            let successors = self.replica.members.difference(self.policy.without_data());
+            let inherited = successors.iter().map(|id| self.leader.matched(id)).max();
+            stored = stored.min(inherited.unwrap_or(LogPosition::ZERO));
+        }
+        stored.max(self.replica.commit_position).min(last)
+    }
+
+    /// Whether this leader's log removes it from the members.
+    pub(crate) fn is_leaving(&self) -> bool {
+        !self.replica.members.contains(self.me)
     }
 
     pub(crate) fn replicate_to_witnesses(&mut self) {

@@ -196,17 +196,23 @@ impl Turn<'_> {
 
 impl Leading<'_> {
     /// Warns `follower` that it may have lost data, if it has earlier acknowledged more than it
-    /// reports now. `position` and `incarnation` are from the follower's report.
+    /// reports now. `resume` and `incarnation` are from the follower's report.
     ///
-    /// # Rule 6.4: *Remind* a follower, on `NotAppended`, before the incarnations are compared (6.8)
-    /// 1. If `m.resume` is not empty, compare the message with the follower's `Progress`. If
-    ///    `(m.incarnation, m.resume) < (incarnation, matched)`, comparing incarnations first, the
-    ///    follower may have lost data. Send it `AppendedInDoubt` with that `incarnation`, with
-    ///    `matched` as the position, and with the nonce 0.
+    /// # Rule 6.4: *Remind* a follower, before the incarnations are compared (6.8)
+    /// 1. Compare the message with the follower's `Progress`. The follower may have lost data if
+    ///    `m.incarnation < incarnation`, or if the two are equal and a `NotAppended` has
+    ///    `m.resume < matched`. In that case, send it `AppendedInDoubt` with that `incarnation`,
+    ///    with `matched` as the position, and with the nonce 0.
     /// 2. A cluster of fewer than three replicas sends no reminders, because its replicas trust
     ///    their disks.
-    pub(crate) fn remind(&mut self, follower: ReplicaId, position: LogPosition, incarnation: u64) {
+    pub(crate) fn remind(
+        &mut self,
+        follower: ReplicaId,
+        resume: Option<LogPosition>,
+        incarnation: u64,
+    ) {
         let Some(known) = self.leader.followers.get(&follower) else { return };
+        let position = resume.unwrap_or(known.matched);
         if self.policy.rejoin != Rejoin::Trusted
             && (incarnation, position) < (known.incarnation, known.matched)
         {
@@ -236,6 +242,7 @@ impl Leading<'_> {
         nonce: u64,
     ) {
         let last = self.replica.durable.log.last_position();
+        self.remind(from, None, incarnation);
         let Some(progress) = self.heard_from(from, incarnation) else { return };
         let held = position.min(last);
         let is_news = held > progress.held;

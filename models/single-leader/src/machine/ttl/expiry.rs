@@ -105,12 +105,15 @@ impl Leading<'_> {
     /// 3. The `Certify` writes the keys and TTL registers that changed, in ascending order of keys,
     ///    with each key before its TTL register. A key that the operation deletes counts as changed
     ///    even if it was absent.
+    /// 4. While the leader refuses updates, it thus also refuses a read of an expired key. A read
+    ///    that would only delete an invalid TTL register goes ahead without an entry.
     fn replace_by_result(&self, request: &mut Request, mut executed: Executed) {
         executed.withhold_values(&request.operation);
         let result = Operation::Certify(Box::new(executed));
-        // If the leader cannot log the deletion of the expired key now, a read goes ahead and still
-        // finds the key.
-        if request.operation.is_update() || self.refusal(&result, &request.terms).is_none() {
+        let stores = [&self.leader.tip, &self.replica.exposed];
+        let needs_entry = request.operation.is_update()
+            || stores.iter().any(|it| it.finds_expired(&request.operation, self.clocks()));
+        if needs_entry || self.refusal(&result, &request.terms).is_none() {
             request.operation = result;
         }
     }

@@ -160,7 +160,8 @@ impl Postconditions<'_> {
         (resume, incarnation): (Option<LogPosition>, u64),
     ) -> Verdict {
         let mut sent = self.step.sent_to(from);
-        if resume.is_some_and(|resume| (incarnation, resume) < (known.incarnation, known.matched)) {
+        let is_shorter = resume.is_some_and(|resume| resume < known.matched);
+        if incarnation < known.incarnation || incarnation == known.incarnation && is_shorter {
             let (epoch, position) = (self.is.durable.epoch, known.matched);
             let reminder = Message::AppendedInDoubt {
                 epoch,
