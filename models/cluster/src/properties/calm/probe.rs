@@ -17,7 +17,7 @@ use crate::properties::view::{Check, Data, Goal, Rules};
 use crate::{Property, View, properties};
 
 /// Enough keys for each of three replicas to be the home of one.
-pub(super) const KEYS: [&str; 5] = ["x", "y", "z", "n", "a"];
+pub(super) const KEYS: [&str; 6] = ["x", "y", "z", "n", "a", "c"];
 
 /// A protocol's data, for what reads cannot show. Each version of a key has the form of a read's
 /// answer, so a tombstone is `Found(None)`.
