@@ -31,6 +31,19 @@ fn causal_delivery_waits_for_everything_that_an_update_had_seen() {
 }
 
 #[test]
+fn only_the_tiny_batches_of_models_shrink_the_buffer_of_waiting_updates() {
+    for (batch, waiting) in [(1, 1), (2, 2), (3, 5)] {
+        let policy = Convergent { batch, ..delivering(Delivery::Causal) };
+        let (mut zero, mut one) = (Bench::start(policy, 0), Bench::start(policy, 1));
+        zero.write(1, 1);
+        for request in 2..=6 {
+            one.hear(0, &[&zero.write(1, request)]);
+        }
+        assert_eq!(one.replica.waiting.len(), waiting, "batch {batch}");
+    }
+}
+
+#[test]
 fn fifo_delivery_waits_for_earlier_updates_of_the_same_replica() {
     let [first, second, answer] = updates(Delivery::Fifo);
     let mut two = Bench::start(delivering(Delivery::Fifo), 2);

@@ -171,6 +171,14 @@ fn a_write_replaces_what_the_copy_had() {
 }
 
 #[test]
+fn a_write_replaces_an_earlier_one_that_the_copy_has_sent_to_a_peer() {
+    let sent = after(KEEPING_ALL, &new(KEEPING_ALL), 2, &[write("sent")]);
+    let copy = after(KEEPING_ALL, &sent, 2, &[write("unsent")]);
+    let saved = KEEPING_ALL.save(ME, &copy.durable, Fork::new(0, 0, false), None);
+    assert_eq!(result(KEEPING_ALL, saved, sent), ["unsent"]);
+}
+
+#[test]
 fn states_in_which_one_id_means_two_updates_merge_to_the_same() {
     let lamport = RegisterRule::LastWriter { clock: Clock::Lamport, ties: Ties::HigherReplica };
     for register in [RegisterRule::KeepAll, RegisterRule::HighestReplica, lamport] {

@@ -208,6 +208,7 @@ fn try_faults(
         let tried = faults.switched.iter().zip(&fates);
         let survivors = tried.filter(|(_, fate)| !fate.is_detected()).map(|(fault, _)| *fault);
         unit_tests.renew(root, faults.all(), &survivors.collect::<Vec<_>>(), effort)?;
+        unit_tests.prune(scope, sources);
         unit_tests.write(root)?;
     }
     let mut results = Results {

@@ -3,7 +3,7 @@
 //! Unit tests can detect further mutants, because they read private fields and call code that only
 //! nodes use. Building the tests takes minutes, so their results are recorded in a file.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -15,9 +15,9 @@ use holdfast_switch::{RECORD, VARIABLE};
 
 use crate::copy;
 use crate::process::{in_parallel, warn_of_lost_trial};
-use crate::protocols::protocol;
+use crate::protocols::{Scope, protocol};
 use crate::trial::Effort;
-use holdfast_mutants::Fault;
+use holdfast_mutants::{Fault, Sources};
 
 const FILE: &str = "checks/mutation/recorded/unit-tests.tsv";
 
@@ -66,6 +66,13 @@ impl Findings {
     /// The test that detects `fault`.
     pub(crate) fn test(&self, fault: &Fault) -> Option<&str> {
         self.0.get(&key(fault)).map(|test| &**test)
+    }
+
+    /// Drops the findings in `scope` whose mutants no longer exist in `sources`.
+    pub(crate) fn prune(&mut self, scope: &Scope, sources: &Sources) {
+        let alone = sources.alone.iter().map(|(fault, _)| fault);
+        let existing: BTreeSet<_> = sources.faults.values().chain(alone).map(key).collect();
+        self.0.retain(|key, _| !scope.has(&key.0) || existing.contains(key));
     }
 
     /// Runs the unit tests against the `survivors`, and replaces the recorded findings of all
