@@ -68,6 +68,7 @@ enum Form {
     /// `WATCH`: the log position from which changes count.
     Watch {
         at: LogPosition,
+        tries: u8,
     },
     /// A command that drops all watched keys, with its response.
     Unwatch(Response),
@@ -315,12 +316,14 @@ impl Task {
             Form::Change { pending: Some(_), .. } if is_refused => {
                 vec![Ok(Outcome::Swapped(false))]
             }
-            // The read has found the key expired, and another replica has deleted it first.
-            Form::Change { tries, .. } if is_refused && *tries + 1 < MOST_TRIES => {
+            // The read has found a key expired, and another replica has deleted it first.
+            Form::Change { tries, .. } | Form::Watch { tries, .. }
+                if is_refused && *tries + 1 < MOST_TRIES =>
+            {
                 *tries += 1;
-                return self.read();
+                return self.begin();
             }
-            // The command needs only the log position.
+            // The log position suffices, although an expired key may then abort `EXEC`.
             Form::Watch { .. } if is_refused => return Step::Answer(Response::OK),
             Form::Include { .. }
             | Form::Change { .. }

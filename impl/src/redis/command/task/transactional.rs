@@ -21,7 +21,7 @@ const MOST_WATCHED: usize = 1_024;
 
 impl Task {
     pub(in crate::redis::command) fn watch(keys: Vec<Key>) -> Self {
-        Self { keys, ..Self::of(Form::Watch { at: LogPosition::ZERO }) }
+        Self { keys, ..Self::of(Form::Watch { at: LogPosition::ZERO, tries: 0 }) }
     }
 
     /// Drops all watched keys, and sends `response`.
@@ -40,7 +40,7 @@ impl Task {
     /// position. Returns whether the limit is kept.
     #[must_use]
     pub(crate) fn put_watched(&self, watched: &mut Watched) -> bool {
-        if let Form::Watch { at } = &self.form {
+        if let Form::Watch { at, .. } = &self.form {
             for key in &self.keys {
                 watched.entry(key.clone()).or_insert(*at);
             }
@@ -50,7 +50,7 @@ impl Task {
 
     /// Notes the log position of the answer that comes next.
     pub(crate) fn see(&mut self, position: LogPosition) {
-        if let Form::Watch { at } = &mut self.form {
+        if let Form::Watch { at, .. } = &mut self.form {
             *at = position;
         }
     }

@@ -263,7 +263,9 @@ fn a_command_on_one_key_is_retried_after_a_conflict() {
 /// Under certification, the deletion of an expired key can make a read conflict.
 #[test]
 fn a_read_without_watched_keys_is_repeated_after_a_conflict() {
-    for (before, last) in [(&["MULTI", "GET x"][..], "EXEC"), (&[], "APPEND x 1")] {
+    for (before, last) in
+        [(&["MULTI", "GET x"][..], "EXEC"), (&[], "APPEND x 1"), (&[], "WATCH x y")]
+    {
         let (mut store, mut one) = (Store::new(), Connection::new());
         before.iter().for_each(|command| drop(one.say(&mut store, command)));
         let Plan::Task(mut task) = one.planner.plan(last.split(' ').map(Vec::from).collect())
