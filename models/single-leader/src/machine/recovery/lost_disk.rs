@@ -24,7 +24,7 @@
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
-use crate::{AckRule, Message, Rejoin, Remembered, Replica, Safeguard, SingleLeader};
+use crate::{AckRule, Message, Progress, Rejoin, Remembered, Replica, Safeguard, SingleLeader};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
     ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
@@ -194,9 +194,9 @@ impl Turn<'_> {
     }
 }
 
-impl Leading<'_> {
-    /// Warns `follower` that it may have lost data, if it has earlier acknowledged more than it
-    /// reports now. `resume` and `incarnation` are from the follower's report.
+impl Progress {
+    /// The warning that this follower may have lost data, if it has earlier acknowledged more than
+    /// it reports now. `resume` and `incarnation` are from the follower's report.
     ///
     /// # Rule 6.4: *Remind* a follower, before the incarnations are compared (6.8)
     /// 1. Compare the message with the follower's `Progress`. The follower may have lost data if
@@ -205,26 +205,24 @@ impl Leading<'_> {
     ///    with `matched` as the position, and with the nonce 0.
     /// 2. A cluster of fewer than three replicas sends no reminders, because its replicas trust
     ///    their disks.
-    pub(crate) fn remind(
-        &mut self,
-        follower: ReplicaId,
+    pub(crate) fn reminder(
+        &self,
+        epoch: Epoch,
         resume: Option<LogPosition>,
         incarnation: u64,
-    ) {
-        let Some(known) = self.leader.followers.get(&follower) else { return };
-        let position = resume.unwrap_or(known.matched);
-        if self.policy.rejoin != Rejoin::Trusted
-            && (incarnation, position) < (known.incarnation, known.matched)
-        {
-            let (epoch, position, incarnation) =
-                (self.replica.durable.epoch, known.matched, known.incarnation);
-            self.send(
-                follower,
-                Message::AppendedInDoubt { epoch, position, incarnation, nonce: REMINDER },
-            );
-        }
+    ) -> Option<Message> {
+        let reported = (incarnation, resume.unwrap_or(self.matched));
+        let (incarnation, position) = (self.incarnation, self.matched);
+        (reported < (incarnation, position)).then_some(Message::AppendedInDoubt {
+            epoch,
+            position,
+            incarnation,
+            nonce: REMINDER,
+        })
     }
+}
 
+impl Leading<'_> {
     /// Handles a recovering follower's report that it has the log up to `position`. The report does
     /// not count as an acknowledgement. The leader appends an entry whose commit will end the
     /// follower's recovery, unless the log already has that entry.
@@ -242,8 +240,7 @@ impl Leading<'_> {
         nonce: u64,
     ) {
         let last = self.replica.durable.log.last_position();
-        self.remind(from, None, incarnation);
-        let Some(progress) = self.heard_from(from, incarnation) else { return };
+        let Some(progress) = self.heard_from(from, None, incarnation) else { return };
         let held = position.min(last);
         let is_news = held > progress.held;
         progress.held = progress.held.max(held);
