@@ -13,6 +13,7 @@ pub mod document;
 pub mod explain;
 pub mod explore;
 pub mod faults;
+mod fill;
 #[cfg(feature = "judge")]
 pub mod judge;
 pub mod list;

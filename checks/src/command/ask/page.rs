@@ -12,6 +12,7 @@ use super::Limits;
 use super::words::{Words, cause};
 use crate::ask::Answer;
 use crate::catalog::{Family, family};
+use crate::command::fill::filled;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::report::happened;
@@ -61,7 +62,7 @@ A few known bugs prevent a *yes* if you name an exact release that lacks the fix
 | Input | What is read |
 |---|---|
 | Configuration files with their includes and postgresql.auto.conf, connection strings, environment variables, lines pasted as arguments | Settings |
-| A server's *output*: SHOW ALL, `pg_settings`, SHOW VARIABLES, CONFIG GET, `getCmdLineOpts`, kafka-configs, `patronictl show-config`, NATS's `/jsz` | Settings |
+| A server's *output*: SHOW ALL, `pg_settings`, SHOW VARIABLES, CONFIG GET, `getCmdLineOpts`, kafka-configs, `patronictl show-config`, NATS's `GET /jsz` | Settings |
 | A server's *report*: `rs.conf()`, `pg_stat_replication`, a primary's SHOW STATUS, `kafka-topics --describe`, a NATS stream as JSON | The facts that it shows |
 | A *manifest*: Compose, Kubernetes, Terraform | Settings in the servers' commands and environments. The rest is skipped |
 
@@ -83,7 +84,8 @@ even if you paste it beside your files. If `synchronous_standby_names` is empty 
 
 **Nothing is ignored silently.** The answer names each setting that it does not understand, and each included file or part of a manifest that it \
 has skipped. Such settings and files prevent a *yes* until you accept them by name, for example with `--accept-unknown=compose.yml,env_file`. Without names, the flag \
-accepts all unknown settings and a release that the model does not cover, but nothing that was skipped.
+accepts all unknown settings and a release that the model does not cover, but nothing that was skipped. An unknown line also withholds a *no* if it \
+names a path, or if its words suggest that it concerns replication or durability.
 
 ## Designs
 
@@ -166,7 +168,7 @@ pub(super) fn execute(
     interrupt::listen();
     let resources = limits.of_a_question();
     let time = limits.time.unwrap_or(USUAL_TIME);
-    writeln!(out, "{HEAD}")?;
+    writeln!(out, "{}", filled(HEAD))?;
     let titles = Promise::ALL.map(Promise::title).join(" | ");
     writeln!(
         out,
@@ -196,17 +198,20 @@ pub(super) fn execute(
     #[cfg(feature = "judge")]
     {
         let servers = holdfast_servers::names().map(|name| format!("`{name}`"));
-        write!(out, "\n{}", REAL.replace("SERVERS", &servers.collect::<Vec<_>>().join(", ")))?;
+        write!(
+            out,
+            "\n{}",
+            filled(&REAL.replace("SERVERS", &servers.collect::<Vec<_>>().join(", ")))
+        )?;
     }
     writeln!(out, "\n## How guarantees break\n\n{WAYS}\n")?;
     for way in &ways {
-        write(way, out)?;
+        write!(out, "{}", filled(&section(way)))?;
     }
     Ok(if is_open { Status::Truncated } else { Status::Fine })
 }
 
-/// The paragraph above the counterexamples. Its anchor keeps an earlier address of the section
-/// valid.
+/// The paragraph above the counterexamples.
 const WAYS: &str = "Each *no* in the table links to one of these counterexamples.";
 
 const OPEN: &str = "not decided";
@@ -299,12 +304,26 @@ fn broken(
     format!("[no](#{})", ways[at].anchor())
 }
 
-fn write(way: &Way, out: &mut dyn Write) -> Result<(), Failure> {
-    writeln!(out, "### {}\n", capitalised(&way.why))?;
-    let concerns: Vec<_> = way.concerns.iter().copied().collect();
-    writeln!(out, "This affects {}. For example, in {}:\n", concerns.join(", "), way.example)?;
-    for (index, step) in way.steps.iter().enumerate() {
-        writeln!(out, "{}. {step}.", index + 1)?;
+fn section(Way { why, example, steps, end, concerns }: &Way) -> String {
+    let (title, concerns) = (capitalised(why), Vec::from_iter(concerns.iter().copied()).join(", "));
+    let steps =
+        String::from_iter((1..).zip(steps).map(|(number, it)| format!("{number}. {it}.\n")));
+    format!(
+        "### {title}\n\nThis affects {concerns}. For example, in {example}:\n\n{steps}\n**{end}.**\n\n"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// An edit of the page itself would be lost when it is generated again.
+    #[test]
+    fn the_manual_has_the_generated_introduction() {
+        let page = include_str!("../../../../spec-docs/tools/ask.md");
+        assert!(
+            page.starts_with(&filled(HEAD)),
+            "run check ask databases > spec-docs/tools/ask.md"
+        );
     }
-    Ok(writeln!(out, "\n**{}.**\n", way.end)?)
 }

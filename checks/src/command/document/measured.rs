@@ -3,9 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use super::fill::filled;
 use super::{nearest_root, pages};
 use crate::bench::{Report, markdown};
+use crate::command::fill::filled;
 use crate::error::Failure;
 use crate::files;
 

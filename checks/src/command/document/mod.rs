@@ -6,7 +6,6 @@
 
 mod costs;
 mod designs;
-mod fill;
 mod generate;
 mod mapped;
 mod markers;
@@ -181,7 +180,7 @@ impl Pages {
         let stale = |(page, generators): (&Page, &Vec<Generator>)| {
             let written: Vec<_> = generators
                 .iter()
-                .map(|section| fill::filled(&section.generate(&outcomes)))
+                .map(|section| super::fill::filled(&section.generate(&outcomes)))
                 .collect();
             let sections: Vec<_> = page
                 .sections()
