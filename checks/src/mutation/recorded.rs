@@ -78,7 +78,7 @@ impl Seeded {
         format!(
             "- Of {} [mutants](../internals/tests.md#mutation-testing) of the handlers, `check` detects {}, and unit tests detect {} more. For {} mutants we know\n  \
              nothing: no explored state reaches the changed code in a way that affects the result. {} undetected mutants have a written\n  \
-             argument for why they are harmless, and {} remain undetected without an explanation.\n",
+             argument for why they are harmless. That leaves {} undetected without an explanation.\n",
             thousands(self.sum(|it| it.tried)),
             thousands(self.sum(|it| it.noticed)),
             thousands(self.sum(|it| it.unit_tested)),
