@@ -152,6 +152,20 @@ fn a_leader_that_refuses_updates_does_not_show_an_expired_key() {
     }
 }
 
+#[test]
+fn a_read_deletes_a_cancelled_ttl_if_the_leader_takes_updates_and_is_never_refused_for_it() {
+    for (lag_limit, entries) in [(None, 3), (Some(2), 2)] {
+        let mut bench = Bench::leader(SingleLeader { lag_limit, ..POLICY }, 0);
+        bench.ask(1, 1, logging(0));
+        bench.ask(2, 1, Operation::Write { key: "lock".into(), value: "2".into() });
+        bench.receive(1, appended(1, 2));
+        let reads = vec![Key::from("lock").deadline()];
+        let ttl = Operation::Transact { reads, writes: Vec::new(), unchanged: Vec::new() };
+        assert_eq!(bench.ask(3, 1, ttl).reply, []);
+        assert_eq!(bench.replica().durable.log.last_mark(), mark(1, entries));
+    }
+}
+
 /// Otherwise a search would explore only one of the two.
 #[test]
 fn replicas_that_differ_only_in_their_cluster_time_are_different_states() {

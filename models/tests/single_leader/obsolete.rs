@@ -170,6 +170,13 @@ fn a_confirmation_is_obsolete_once_the_leader_has_a_later_one() {
 }
 
 #[test]
+fn a_repeated_confirmation_is_not_obsolete_where_it_keeps_the_leader_in_office() {
+    let mut bench = Bench::leader(SingleLeader { election: Election::PreVote, ..MAJORITY }, 0);
+    bench.receive(1, confirmed(1, 2, 5));
+    assert!(!is_obsolete(&bench, 1, &confirmed(1, 2, 5)));
+}
+
+#[test]
 fn a_vote_is_obsolete_once_it_is_counted_or_the_election_is_over() {
     let mut bench = candidate();
     assert!(!is_obsolete(&bench, 0, &vote(3, true)));

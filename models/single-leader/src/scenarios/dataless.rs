@@ -62,6 +62,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
+    "leader-leaves-a-replica-and-a-witness"
+        "Does the witness vote for the remaining replica after the leader has removed itself during a write?"
+        WITNESSED, CALM.in_order(), &[client(&[remove(0, 0)]), client(&[write("x", "1", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_LEADER_STEPS_DOWN;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
     "leader-dies-and-the-witness-knows-more"
         "Can a new leader be elected if the old one dies after only a witness has acknowledged a write?"
         WITNESSED, CALM, ONE_WRITE;

@@ -39,7 +39,7 @@ impl Leading<'_> {
     ///   `max(synced, commit_position)`, and the leader *replicates* to it whenever `synced` grows.
     ///   With `persistence while-sending`, the leader syncs each entry first. A leader that is
     ///   removing itself also waits until the entry is committed, or a member with data has
-    ///   acknowledged it.
+    ///   acknowledged it. It never names a position before the witness's `matched`.
     pub(crate) fn witnessed_position(&self) -> LogPosition {
         let last = self.replica.durable.log.last_position();
         let mut stored = if self.policy.awaits_own_disk() { self.leader.synced } else { last };
