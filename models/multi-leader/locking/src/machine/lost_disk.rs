@@ -143,7 +143,7 @@ impl Turn<'_> {
     ///    (rule 4.6) instead, persist, and stop.
     /// 3. Decide each transaction that this replica coordinates, and that is prepared at some
     ///    replica that is not recovering. Commit the transaction if it is in `decided`, or if every
-    ///    replica that is not recovering has either prepared it or holds the value that it writes.
+    ///    replica that is not recovering has either prepared or applied it (step 2 of rule 4.6).
     ///    In those cases the client may already have received an acknowledgement. Abort the
     ///    transaction otherwise. Add each committed transaction to `decided`, persist, and send
     ///    `Decided` to all replicas.
@@ -260,7 +260,8 @@ impl Turn<'_> {
     /// If all other replicas had prepared such a transaction, it may have committed, so it is
     /// committed again. A replica may have applied the transaction in the meantime, in which case
     /// its key holds the transaction's value. That value cannot have changed again, because the
-    /// transaction still holds the key at another replica.
+    /// transaction still holds the key at another replica. But the value alone shows nothing, since
+    /// the key may have had it before.
     fn decide_own(&mut self, told: &BTreeMap<ReplicaId, Told>) {
         let prepared = told.values().flat_map(|told| told.prepared.iter());
         let own = prepared.filter(|(_, prepared)| prepared.transaction.coordinator == self.me);
@@ -269,7 +270,7 @@ impl Turn<'_> {
         for (transaction, (key, prepared)) in own {
             let has_it = |told: &Told| {
                 told.prepared.get(&key) == Some(prepared)
-                    || told.value(&key) == prepared.change.value.as_ref()
+                    || told.has_applied(&key, &prepared.change)
             };
             let is_known = self.replica.durable.decided.get(&transaction).is_some();
             let commit = is_known || told.values().all(has_it);

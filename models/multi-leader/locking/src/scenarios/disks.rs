@@ -59,6 +59,12 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that lose synce
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT, A_DOUBT_ENDS;
         holds REPLICAS_RECOVER;
 
+    "coordinator-recovers-a-write-that-changes-nothing"
+        "Does a recovering coordinator abort the deletion of an absent key if one replica has not prepared it?"
+        Locking::wait_die(3), COORDINATOR_FORGETS.with_losses(1).with_retries(1), &[client(&[delete("x", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds READERS_HAVE_WHAT_WAS_ACKNOWLEDGED;
+
     "coordinator-recovers-its-decision"
         "Does an acknowledged write survive if its coordinator's disk loses the decision, and the commit message is lost?"
         Locking::wait_die(2), COORDINATOR_FORGETS.with_losses(1).with_repeats(2),

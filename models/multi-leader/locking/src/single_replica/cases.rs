@@ -36,7 +36,11 @@ pub fn cases(settings: Vec<(String, Locking)>) -> Vec<Case> {
         |asks: &[Ask]| none().and(&asks.iter().map(|it| it.operation()).collect::<Vec<_>>());
     let write = asking(&[Ask::Write(KEY, "0")]);
     let mut all = roles("", three);
-    for (name, last) in [("another", transaction(1, 0, 3)), ("its-own", transaction(2, ME, 3))] {
+    for (name, last) in [
+        ("another", transaction(1, 0, 3)),
+        ("its-own", transaction(2, ME, 3)),
+        ("its-deletion", transaction(2, ME, 2)),
+    ] {
         let recovers = cast(three, &[last], write.clone(), 2);
         all.push(
             case(format!("recovers-{name}"), recovers, A_DOUBT_ENDS)

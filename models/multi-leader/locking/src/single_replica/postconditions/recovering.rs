@@ -179,11 +179,13 @@ impl Postconditions<'_> {
         let prepared = trusted.iter().flat_map(|state| state.prepared.iter());
         prepared.filter(|(_, it)| it.transaction.coordinator == self.step.me).try_for_each(
             |(key, prepared)| {
-                let transaction = prepared.transaction;
+                let (transaction, author) = (prepared.transaction, prepared.change.author);
                 let has_it = |it: &&Told| {
                     it.prepared.get(key) == Some(prepared)
                         || it.cells.get(key).and_then(|it| it.value.as_ref())
                             == prepared.change.value.as_ref()
+                            && it.answered.get(&author.client).map(|it| it.request)
+                                >= Some(author.request)
                 };
                 let commit = self.was.durable.decided.get(&transaction).is_some()
                     || trusted.iter().all(has_it);
