@@ -279,10 +279,7 @@ impl SingleLeader {
                 && meets_majorities
                 && self.ack_timeout != AckTimeout::Degrade
             || self.appoints_from_in_sync_set() && self.ack_timeout != AckTimeout::Degrade;
-        // Followers would take what a majority holds for committed, and the next leader need not be
-        // among it.
-        let is_misled = self.visibility == Visibility::Committed && self.controller().is_some();
-        self.keeps_logs(under) && are_inherited && !is_misled && self.outlasts_losses(under)
+        self.keeps_logs(under) && are_inherited && self.outlasts_losses(under)
     }
 
     /// Whether the property `elections-meet-write-quorums` holds. It counts the members that a

@@ -138,7 +138,6 @@ impl SingleLeader {
             Election::Anyone | Election::BestReachable | Election::Fenced => true,
         };
         let is_unsynced = self.persistence != Persistence::BeforeAck && !self.sends_first();
-        let is_misled = self.visibility == Visibility::Committed && self.controller().is_some();
         let is_witnessed = self.ack == AckRule::Majority
             && !self.witnesses.is_empty()
             && majority(members) < self.witnesses.len() + 2;
@@ -160,7 +159,6 @@ impl SingleLeader {
             (lacks_updates && self.elects_by_majority(), "ack", "majority-of-five-elects"),
             (lacks_updates && self.controller().is_some(), "election", "anybody-may-be-appointed"),
             (lacks_updates, "election", "unreachable-follower-had-it"),
-            (is_misled, "visibility", "readers-see-what-is-committed"),
             (is_witnessed, "witnesses", "leader-dies-and-the-witness-knows-more"),
             (
                 self.rejoin == Rejoin::Trusted && self.replicas >= 3,

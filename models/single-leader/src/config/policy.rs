@@ -255,8 +255,8 @@ pub enum Visibility {
     Appended,
     /// Reads see the updates that have the acknowledgements that the acknowledgement rule requires.
     Acknowledged,
-    /// Reads see the updates that a majority of the members has stored, whatever the
-    /// acknowledgement rule is.
+    /// Reads see the updates that have those acknowledgements, and that a majority of the members
+    /// has stored.
     Committed,
 }
 

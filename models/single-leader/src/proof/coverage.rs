@@ -176,9 +176,9 @@ impl SingleLeader {
         };
         let syncs = self.persistence == Persistence::BeforeAck
             || self.sends_first() && self.can_send_first();
-        // Followers would take for committed what their leader has not committed.
-        let tells_more = self.visibility == Visibility::Committed && self.ack != AckRule::Majority;
-        *self == usual && syncs && self.ack_means != AckMeans::Received && !tells_more
+        // Followers are not told their leader's own commit index.
+        let tells_less = self.visibility == Visibility::Committed && self.ack != AckRule::Majority;
+        *self == usual && syncs && self.ack_means != AckMeans::Received && !tells_less
     }
 
     /// Whether every set of replicas that acknowledges an update has a member in every majority.

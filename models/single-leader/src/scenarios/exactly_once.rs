@@ -1,6 +1,7 @@
 //! In these scenarios, a request is sent more than once, and must take effect only once.
 
 use super::*;
+use crate::Visibility;
 
 const EXACTLY_ONCE: Property<SingleLeader> = Property::guarantee(Guarantee::ExactlyOnce);
 
@@ -43,6 +44,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
         ASYNCHRONOUS, suspicions(1).with_retries(1).at_most_once(), ADD_ANYWHERE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, REQUESTS_ARE_APPENDED_ONCE;
+
+    "duplicate-waits-for-every-follower"
+        "Does a new synchronous leader wait for all followers before it confirms a retried write that a majority has stored?"
+        SingleLeader { ack: AckRule::All, visibility: Visibility::Committed, ..MAJORITY },
+        suspicions(1).suspected_by(&[1]).with_retries(1).with_repeats(1).in_order(), ADD_ANYWHERE;
+        reached AN_INHERITED_UPDATE_IS_AWAITED, A_LATER_LEADER_ACKNOWLEDGES;
+        holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK;
 
     "duplicate-after-a-later-update" [A62]
         "Does a restarted leader answer a retry with the result of the right write?"

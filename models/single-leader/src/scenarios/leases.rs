@@ -62,6 +62,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Clocks that jump
         holds REPLICAS_ARE_WELL_FORMED;
         violated DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING 10;
 
+    "only-replica-waits-out-its-lease"
+        "Does a single replica serve again after a restart, once any lease that it may have granted has ended?"
+        SingleLeader { read: lease(PROMISE).read, ..SingleLeader::majority(1) }, failures(1, 0), ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
     "suspended-leader-trusts-its-key"
         "Does only one leader at a time acknowledge writes if a leader was suspended while its lease expired?"
         keyed(PROMISE), LEADER_SUSPENDED, ONE_WRITE;

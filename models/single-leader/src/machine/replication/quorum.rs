@@ -115,7 +115,8 @@ impl Leading<'_> {
     pub(crate) fn shared_position(&self) -> LogPosition {
         match self.policy.visibility {
             Visibility::Appended | Visibility::Acknowledged => self.replica.commit_position,
-            Visibility::Committed => self.majority_position(),
+            // A follower that becomes leader confirms retried updates up to this position.
+            Visibility::Committed => self.majority_position().min(self.replica.commit_position),
         }
     }
 
