@@ -27,7 +27,10 @@ fn every_protocol_behaves_as_recorded_in_under_a_megabyte() {
             None,
             "see the behaviour diff of `check {name}`"
         );
-        assert!(text(&root().join(specified.cases_file())).len() < 1_000_000, "{name}");
+        assert!(
+            text(&root().join(specified.cases_file())).len() < 1_000_000,
+            "{name}: delete the new cases that your change does not need"
+        );
         let is_current = cases.iter().all(|case| annotated(&specification, case) == *case);
         assert!(is_current, "{name}: `seed-faults --vectors` records the eager outputs again");
         let rules = specified.rules(root(), &specification).expect(name);

@@ -64,7 +64,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
 
     "leader-leaves-a-replica-and-a-witness"
         "Does the witness vote for the remaining replica after the leader has removed itself during a write?"
-        WITNESSED, CALM.in_order(), &[client(&[remove(0, 0)]), client(&[write("x", "1", 0)])];
+        WITNESSED, CALM.in_order().with_losses(1), &[client(&[remove(0, 0)]), client(&[write("x", "1", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_LEADER_STEPS_DOWN;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
