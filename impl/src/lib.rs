@@ -49,6 +49,8 @@ pub mod time;
 pub mod tls;
 pub mod trace;
 mod udp;
+#[cfg(test)]
+mod uninterrupted;
 pub mod wire;
 
 // These paths were released, and have to keep working.

@@ -8,8 +8,8 @@ use std::net::{SocketAddr, TcpListener};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::support::Wire;
 use crate::support::cluster::Cluster;
+use crate::support::{Wire, uninterrupted};
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::redis::commands::Expiry;
 
@@ -263,7 +263,7 @@ fn answers(wire: &mut Wire, bytes: &[u8], round: usize) -> String {
     let mut heard = Vec::new();
     let mut chunk = [0; 4096];
     while !heard.ends_with(&end) {
-        let length = wire.0.read(&mut chunk).expect("it answers");
+        let length = uninterrupted(|| wire.0.read(&mut chunk)).expect("it answers");
         assert!(length > 0, "it closed after {}", heard.escape_ascii());
         heard.extend(&chunk[..length]);
     }

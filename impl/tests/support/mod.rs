@@ -6,26 +6,20 @@ pub(crate) mod cluster;
 pub(crate) mod encryption;
 pub(crate) mod ports;
 pub(crate) mod threads;
+#[path = "../../src/uninterrupted.rs"]
+mod uninterrupted;
 
-use std::io::{self, ErrorKind, Read, Write};
+use std::io::{self, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::time::Duration;
+
+pub(crate) use uninterrupted::uninterrupted;
 
 /// Says that a part of a test is left out, also if the output of tests is captured.
 pub(crate) fn skipped(what: &str, reason: &str) {
     // Ignored: standard error may be closed.
     let _ = writeln!(io::stderr(), "SKIPPED {what}: {reason}");
-}
-
-/// Repeats a read that a signal interrupts: on a socket with a timeout, the system does not.
-pub(crate) fn uninterrupted<T>(mut read: impl FnMut() -> io::Result<T>) -> io::Result<T> {
-    loop {
-        match read() {
-            Err(error) if error.kind() == ErrorKind::Interrupted => {}
-            result => return result,
-        }
-    }
 }
 
 /// A Redis connection that sends exactly the given bytes.

@@ -5,6 +5,7 @@ use std::sync::Mutex;
 use std::sync::mpsc::Sender;
 
 use super::*;
+use crate::uninterrupted::uninterrupted;
 
 type Event = Box<dyn FnOnce() + Send>;
 
@@ -65,7 +66,7 @@ fn heard(follower: &UdpSocket) -> Vec<Message> {
     follower.set_nonblocking(true).expect("it is bound");
     while follower.recv(&mut buffer).is_ok() {}
     follower.set_nonblocking(false).expect("it is bound");
-    while let Ok(length) = follower.recv(&mut buffer) {
+    while let Ok(length) = uninterrupted(|| follower.recv(&mut buffer)) {
         wire.open(&mut buffer[..length], Moment(1), &mut delivered).expect("it is authentic");
     }
     let read = |(_, bytes): &(_, Vec<u8>)| postcard::from_bytes(bytes).expect("it is a message");

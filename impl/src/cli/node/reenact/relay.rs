@@ -143,6 +143,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+    use crate::uninterrupted::uninterrupted;
 
     #[test]
     fn a_datagram_passes_when_its_step_is_delivered_and_everything_once_the_network_has_healed() {
@@ -166,7 +167,7 @@ mod tests {
         assert_eq!(relay.deliver(0, 1, 4), Passed::Nothing);
         assert_eq!(relay.deliver(0, 1, 2), Passed::Now);
         assert_eq!(relay.deliver(0, 1, 2), Passed::Before);
-        assert_eq!(to.recv(&mut received).expect("it was delivered"), 1);
+        assert_eq!(uninterrupted(|| to.recv(&mut received)).expect("it was delivered"), 1);
         assert_eq!(received[0], 2);
         relay.heal();
         from.send_to(&[9], way).expect("loopback takes it");
