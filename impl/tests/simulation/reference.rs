@@ -148,7 +148,10 @@ impl Reference {
             // The command may have changed its other keys.
             self.excused.extend(keys.iter().map(|key| (*key).clone()));
         }
-        if !is_judged || is_refusal(response) || *response == Response::NoArray {
+        if !is_judged || is_refusal(response) {
+            return Ok(());
+        }
+        if *response == Response::NoArray && self.may_abort(request, &during) {
             return Ok(());
         }
         let mut stores = vec![Store::new()];
@@ -184,6 +187,13 @@ impl Reference {
             );
         }
         Ok(())
+    }
+
+    /// Whether `EXEC` may return nil. No other client writes a watched key, but it may expire or be
+    /// flushed. A store without tombstones also cannot always tell that an absent key is unchanged.
+    fn may_abort(&self, request: &[Words], during: &Range<Moment>) -> bool {
+        request[0][0] == "watch"
+            && request[0][1..].iter().any(|key| self.possible(key, during).contains(&None))
     }
 
     /// What a key may hold when a command is executed.

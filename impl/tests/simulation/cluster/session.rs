@@ -221,9 +221,14 @@ impl<P: Subject> Simulation<P> {
         let (mut at, mut open, mut moves) =
             (0, BTreeSet::new(), session.random.per_mille(session.habits.moves));
         for request in std::mem::take(&mut session.sent) {
+            let first = responses.get(at);
             at += request.len();
-            let response =
-                responses.get(at - 1).filter(|response| !is_open(response) || is_invalid(&request));
+            let response = match (first, responses.get(at - 1)) {
+                // A `WATCH` that has failed aborts its transaction.
+                (Some(Response::Error(_)), Some(Response::NoArray)) => first,
+                (_, last) => last,
+            };
+            let response = response.filter(|response| !is_open(response) || is_invalid(&request));
             let response = response.filter(|_| !may_be_stale);
             moves |= response.is_none() || request[0][0] == "reset";
             if let Err(reason) = self.judge_response(index, (&request, response), &mut open) {
