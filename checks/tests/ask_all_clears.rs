@@ -18,8 +18,7 @@ use crate::support::sample::{some, turn};
 
 /// The table of known counterexamples, and the command that writes it.
 const WAYS: &str = include_str!("../databases/ask/src/ways.tsv");
-const RENEW_WAYS: &str =
-    "cargo run --bin check ask ways > new; mv new checks/databases/ask/src/ways.tsv";
+const RENEW_WAYS: &str = "run .ci/renew";
 
 /// The share of the scenarios that each run tests: one of this many, another one each day.
 const ONE_OF: usize = 16;

@@ -24,7 +24,12 @@ fn all_designs_face_the_same_faults_with_all_their_safeguards() {
         // Where convergence is checked in the calm period, retransmission happens there.
         let conditions = |name| (of(name).environment.with_repeats(0), of(name).clients);
         for design in &designs {
-            assert_eq!(conditions(design.name), conditions("majority"), "{} {trial}", design.name);
+            let mut expected = conditions("majority");
+            // The guide states this exception: two timeouts take millions of states.
+            if design.name == "certification" && ["write", "read"].contains(&trial) {
+                expected.0 = expected.0.with_suspicions(1);
+            }
+            assert_eq!(conditions(design.name), expected, "{} {trial}", design.name);
             assert!(
                 of(design.name).settings == design.settings && of(design.name).without.is_empty()
             );

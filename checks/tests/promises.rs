@@ -1,16 +1,23 @@
 //! Tests that the guarantees of the protocols that nodes run are complete, and agree with their
 //! scenarios and with their warnings.
 
+use holdfast_cluster::calm::SURVIVORS_SERVE;
 use holdfast_cluster::script::{client, delete, read, write};
-use holdfast_cluster::{Client, Conditions, Environment, Verdict};
+use holdfast_cluster::{
+    Client, Conditions, Crash, Environment, Property, Stage, Verdict, preparation,
+};
 use holdfast_family::family::Protocols;
 use holdfast_models::leaderless::Leaderless;
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
-use holdfast_models::settings::{Deployed, Deployment};
+use holdfast_models::settings::limits::{
+    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, PROGRESS,
+};
+use holdfast_models::settings::{Deployed, Deployment, GivenUp};
 use holdfast_models::single_leader::SingleLeader;
+use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
 macro_rules! of_all {
     ($find:ident) => {
@@ -60,7 +67,8 @@ fn no_scenario_violates_what_its_settings_promise() {
 /// What operators expect a cluster to survive, one at a time.
 fn troubles() -> [Conditions; 3] {
     const CLIENTS: &[Client] = &[client(&[write("x", "1", 0), delete("x", 0), read("x", 0)])];
-    let failover = Environment::CALM.in_order().with_suspicions(1);
+    // The last participant of each size may be a controller, which is not replicated.
+    let failover = Environment::CALM.in_order().with_suspicions(1).sparing(&[2, 4]);
     [
         failover.with_unclean_crashes(1),
         failover.with_permanent_crashes(1),
@@ -87,12 +95,99 @@ fn pairs<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
     pairs.filter_map(read).collect()
 }
 
+/// The guarantees that are checked wherever no limit applies.
+const GUARANTEES: [&str; 6] =
+    [DURABILITY, INTERSECTION, CONVERGENCE, FRESH_READS, LINEARIZABILITY, PROGRESS];
+
+fn is_checked<P: Protocols>(policy: &P, guarantee: &str, under: &Conditions) -> bool {
+    let made = P::promises().iter().filter(|promise| promise.is_made(policy, under));
+    let mut names = made.flat_map(|promise| promise.properties).map(|it| it.name);
+    names.any(|it| it == guarantee || (it, guarantee) == (LINEARIZABILITY, FRESH_READS))
+}
+
+fn first_members<P: Protocols>(policy: &P) -> ReplicaSet {
+    let members = P::table().and_then(|it| Some(it.find("members")?.text(policy)));
+    let ids = members.iter().flat_map(|it| it.split(',')).filter_map(|it| it.parse().ok());
+    let members: ReplicaSet = ids.map(ReplicaId).collect();
+    if members.is_empty() { ReplicaSet::first(policy.replicas()) } else { members }
+}
+
+#[test]
+fn every_guarantee_is_either_checked_or_withheld_by_a_limit() {
+    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+        let mut wrong = Vec::new();
+        for (chosen, policy) in [2, 3, 5].into_iter().flat_map(pairs::<P>) {
+            for under in troubles() {
+                let withheld = policy.withheld(&under.for_limits(first_members(&policy)));
+                let is_withheld = |name: &str| withheld.iter().any(|it| it.property == name);
+                let is_wrong = |it: &&str| is_checked(&policy, it, &under) == is_withheld(it);
+                wrong.extend(
+                    GUARANTEES.into_iter().filter(is_wrong).map(|it| format!("{chosen}: {it}")),
+                );
+            }
+        }
+        wrong
+    }
+    assert_eq!([wrong::<SingleLeader>(), wrong::<Certification>()].concat(), Vec::<String>::new());
+}
+
+#[test]
+fn each_limit_applies_in_a_scenario_that_violates_its_guarantee() {
+    fn is_shown<P: Protocols + Deployed>(limit: &GivenUp) -> bool {
+        let mut scenarios = P::sections().iter().flat_map(|section| section.scenarios);
+        let Some(scenario) = scenarios.find(|it| it.name == limit.scenario) else { return false };
+        let is_violation = |(property, verdict): &(Property<P>, Verdict)| {
+            let name = if property.name == SURVIVORS_SERVE { PROGRESS } else { property.name };
+            name == limit.property && matches!(verdict, Verdict::Violated { .. })
+        };
+        let members = first_members(&scenario.protocol);
+        let faults = Conditions::of(scenario.environment, scenario.clients).for_limits(members);
+        let lost = preparation(scenario.clients).iter().filter_map(|stage| match *stage {
+            Stage::Crash(id, Crash::Permanent) => Some(ReplicaId(id)),
+            _ => None,
+        });
+        let down = lost.chain(scenario.environment.down.iter()).collect();
+        let withheld = scenario.protocol.withheld(&faults.leaving(down, members));
+        scenario.verdicts.iter().any(is_violation)
+            && withheld.iter().any(|it| (it.property, it.when) == (limit.property, limit.when))
+    }
+    fn unshown<P: Protocols + Deployed>() -> Vec<String> {
+        // Certification also has the limits of its log.
+        let unshown = P::limits()
+            .into_iter()
+            .filter(|it| !is_shown::<P>(it) && !is_shown::<SingleLeader>(it));
+        unshown.map(|it| format!("{}: {it:?}", P::NAME)).collect()
+    }
+    assert_eq!(of_all!(unshown), Vec::<String>::new());
+}
+
+#[test]
+fn nodes_name_each_guarantee_of_the_defaults_that_their_settings_give_up() {
+    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+        let mut wrong = Vec::new();
+        for nodes in [3, 5] {
+            let usual = Deployment::<P>::of().read(nodes, &[]).expect("defaults fit");
+            for (chosen, policy) in pairs::<P>(nodes) {
+                let is_given_up = |name: &&str| {
+                    let mut troubles = troubles().into_iter();
+                    troubles
+                        .any(|it| is_checked(&usual, name, &it) && !is_checked(&policy, name, &it))
+                };
+                let warned = policy.gives_up();
+                let unsaid = GUARANTEES.into_iter().filter(is_given_up);
+                let unsaid = unsaid.filter(|name| warned.iter().all(|it| it.property != *name));
+                wrong.extend(unsaid.map(|name| format!("{chosen} gives up {name}")));
+            }
+        }
+        wrong
+    }
+    assert_eq!([wrong::<SingleLeader>(), wrong::<Certification>()].concat(), Vec::<String>::new());
+}
+
 #[test]
 fn nodes_warn_exactly_where_settings_give_up_a_promise_to_clients() {
     const TO_CLIENTS: &[&str] = &[
         "no-acknowledged-update-is-lost",
-        "no-read-is-undone",
-        "acknowledged-transactions-are-remembered",
         "homes-count-what-was-acknowledged",
         "equal-updates-mean-equal-stores",
         "no-write-gives-way-unseen",
@@ -100,17 +195,13 @@ fn nodes_warn_exactly_where_settings_give_up_a_promise_to_clients() {
         "linearizable",
     ];
     fn wrong<P: Protocols + Deployed>() -> Vec<String> {
-        let promises = |policy: &P, property: &str, under: &Conditions| {
-            let made = P::promises().iter().filter(|promise| promise.is_made(policy, under));
-            made.flat_map(|promise| promise.properties).any(|it| it.name == property)
-        };
         let (troubles, mut wrong) = (troubles(), Vec::new());
         for nodes in [3, 5] {
             let usual = Deployment::<P>::of().read(nodes, &[]).expect("defaults fit");
             for (chosen, policy) in pairs::<P>(nodes) {
                 let is_given_up = |property: &&str| {
                     troubles.iter().any(|it| {
-                        promises(&usual, property, it) && !promises(&policy, property, it)
+                        is_checked(&usual, property, it) && !is_checked(&policy, property, it)
                     })
                 };
                 let mut warned: Vec<_> = policy.gives_up().iter().map(|it| it.property).collect();
@@ -124,10 +215,10 @@ fn nodes_warn_exactly_where_settings_give_up_a_promise_to_clients() {
         }
         wrong
     }
-    assert_eq!(of_all!(wrong), Vec::<String>::new());
+    let wrong =
+        [wrong::<Leaderless>(), wrong::<Convergent>(), wrong::<HomeRegion>(), wrong::<Locking>()];
+    assert_eq!(wrong.concat(), Vec::<String>::new());
 }
-
-const CONVERGENCE: &str = "replicas-converge";
 
 #[test]
 fn leaderless_nodes_warn_that_they_do_not_converge_without_anti_entropy() {

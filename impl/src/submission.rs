@@ -106,6 +106,8 @@ struct Shared {
     /// that sent the request.
     unbound: RwLock<ReplicaSet>,
     placement: RwLock<Option<Placement>>,
+    /// Whether a transaction that only reads may miss updates that other clients have completed.
+    reads_may_lag: AtomicBool,
     is_stopping: AtomicBool,
     /// Whether the replica could serve clients at the last report.
     is_ready: AtomicBool,
@@ -157,6 +159,8 @@ impl Submitter {
             status: RwLock::new(status),
             unbound: RwLock::default(),
             placement: RwLock::default(),
+            // That is the safe assumption until the driver has reported.
+            reads_may_lag: AtomicBool::new(true),
             is_stopping: AtomicBool::new(false),
             is_ready: AtomicBool::new(false),
             has_been_ready: AtomicBool::new(false),
@@ -354,6 +358,14 @@ impl Submitter {
 
     pub(crate) fn set_placement(&self, placement: Option<Placement>) {
         *self.shared.placement.write().unwrap_or_else(PoisonError::into_inner) = placement;
+    }
+
+    pub(crate) fn reads_may_lag(&self) -> bool {
+        self.shared.reads_may_lag.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_reads_may_lag(&self, may_lag: bool) {
+        self.shared.reads_may_lag.store(may_lag, Ordering::Relaxed);
     }
 
     pub(crate) fn unbound(&self) -> ReplicaSet {

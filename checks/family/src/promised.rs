@@ -37,8 +37,8 @@ pub(crate) fn promised<P: Protocols>(
     if P::promises().is_empty() {
         return Promised::Unknown;
     }
-    if let Some(invariant) = Invariant::named(property).filter(|_| !P::SHARED_INVARIANTS.is_empty())
-    {
+    let is_derived = !P::SHARED_INVARIANTS.is_empty() && !is_listed::<P>(property);
+    if let Some(invariant) = Invariant::named(property).filter(|_| is_derived) {
         return of_invariant(protocol, invariant, environment, clients);
     }
     let weaker = Guarantee::called(property);
@@ -55,7 +55,12 @@ pub(crate) fn promised<P: Protocols>(
     about.next().map_or(Promised::Nowhere, |promise| Promised::Elsewhere(promise.when))
 }
 
-/// An invariant is guaranteed where the properties are from which it follows.
+/// Whether the protocol states where it guarantees `property`.
+pub(crate) fn is_listed<P: Protocols>(property: &str) -> bool {
+    P::promises().iter().flat_map(|it| it.properties).any(|it| it.name == property)
+}
+
+/// An invariant that is not listed is guaranteed where the properties are from which it follows.
 fn of_invariant<P: Protocols>(
     protocol: &P,
     invariant: &Invariant,
@@ -68,7 +73,10 @@ fn of_invariant<P: Protocols>(
     } else {
         vec![lemma(invariant), lemma(&NO_ACKNOWLEDGED_WRITE_IS_LOST), FINAL_READS_ARE_ALLOWED]
     };
+    let mut environment = environment;
     if invariant.name == QUORUMS_INTERSECT.name {
+        // Replicas that are cut off time out.
+        environment.faults.suspicions = environment.faults.suspicions.max(1);
         // A snapshot, for example, may lag for as long as a replica is cut off.
         premises.push(Guarantee::Regular.name());
     }

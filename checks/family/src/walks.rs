@@ -176,13 +176,26 @@ pub fn walk_each_promised(
     sought: impl Fn(&Statement) -> bool,
     is_promised: Promised<'_>,
 ) -> Walks {
+    let gait = Gait { steps: longest, seed: 0, threads: cores() as u64 };
+    walk_each_from(places, (gait, count), sought, is_promised)
+}
+
+/// Like [`walk_each_promised`], with the first seed and the threads of `gait`.
+#[doc(hidden)]
+pub fn walk_each_from(
+    places: &[Place<'_>],
+    (gait, count): (Gait, u64),
+    sought: impl Fn(&Statement) -> bool,
+    is_promised: Promised<'_>,
+) -> Walks {
+    let seeds = || gait.seed..gait.seed.saturating_add(count);
     let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
     let mut walks = Walks::default();
     let open = |at| (at, Walks::default().open(places, at, &sought, is_promised));
     let open: Vec<_> = (0..places.len()).map(open).collect();
     let walk =
-        |(at, open): &(usize, Vec<_>)| places[*at].cluster.walk(0..count, longest, open, &ticket);
-    for (at, walked) in on_threads(&open, cores(), walk).into_iter().enumerate() {
+        |(at, open): &(usize, Vec<_>)| places[*at].cluster.walk(seeds(), gait.steps, open, &ticket);
+    for (at, walked) in on_threads(&open, gait.threads as usize, walk).into_iter().enumerate() {
         walks.take(places, at, walked, is_promised);
     }
     walks

@@ -80,12 +80,13 @@ pub(crate) fn warnings(family: &Family) -> Vec<String> {
 
 fn warnings_of<P: Deployed>(policy: &P) -> Vec<String> {
     let deployment = Deployment::<P>::of();
-    let told = |GivenUp { property, setting, scenario, .. }| {
+    let told = |GivenUp { property, setting, scenario, when, .. }| {
         let mut settings = deployment.settings().iter();
         let chosen = settings.find(|it| it.name == setting).map(|it| value(&it.text(policy)));
         let chosen = chosen.unwrap_or_default();
+        let when = if when.is_empty() { String::new() } else { format!(" if {when}") };
         format!(
-            "{setting} = {chosen} gives up the guarantee {property}: `holdfast explain {scenario}` shows what can happen"
+            "{setting} = {chosen} gives up the guarantee {property}{when}: `holdfast explain {scenario}` shows what can happen"
         )
     };
     policy.gives_up().into_iter().map(told).collect()

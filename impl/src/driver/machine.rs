@@ -85,6 +85,10 @@ impl<P: Hosted> Machine<P> {
         self.protocol.placement(&self.replica)
     }
 
+    pub(super) fn reads_may_lag(&self) -> bool {
+        self.protocol.reads_may_lag()
+    }
+
     pub(super) fn contents(&self) -> Contents {
         P::contents(&self.replica)
     }

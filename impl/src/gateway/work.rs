@@ -111,6 +111,7 @@ impl Work {
     /// Reads the status of the replica.
     pub(super) fn look_at_status(&mut self) {
         let before = std::mem::replace(&mut self.status, self.submitter.status());
+        self.lanes.reads_may_lag = self.submitter.reads_may_lag();
         // After a recovery, the node may skip boot numbers that its lost disk had used.
         if self.status.boot > before.boot
             && let Ok(ids) = ClientIds::new(self.status.replica, self.status.boot)

@@ -1,7 +1,9 @@
 //! Runs the certification protocol on a node. That protocol checks transactions for conflicts in
 //! the order of a replicated log.
 
-use holdfast_models::multi_leader::certification::{Certification, Message, Replica, Timer};
+use holdfast_models::multi_leader::certification::{
+    Certification, Message, Replica, SnapshotRule, Timer,
+};
 use holdfast_models::protocol::Kinds;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{
@@ -34,6 +36,14 @@ impl Hosted for Certification {
 
     fn at_pace(self, pace: Pace) -> Self {
         Self { log: self.log.at_pace(pace), ..self }
+    }
+
+    fn reads_may_lag(&self) -> bool {
+        self.snapshot == SnapshotRule::Local
+    }
+
+    fn is_needed(&self, me: ReplicaId, remembered: &Self::Durable) -> bool {
+        self.log.is_needed(me, remembered)
     }
 
     fn is_in_doubt(replica: &Replica) -> bool {

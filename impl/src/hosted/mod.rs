@@ -123,6 +123,11 @@ pub trait Hosted:
         self
     }
 
+    /// Whether a transaction that only reads may miss updates that other clients have completed.
+    fn reads_may_lag(&self) -> bool {
+        false
+    }
+
     /// Whether replica `me` has to take part with `durable` without recovering first, because the
     /// other replicas cannot make progress without it.
     fn is_needed(&self, _me: ReplicaId, _durable: &Self::Durable) -> bool {

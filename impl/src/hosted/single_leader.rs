@@ -70,8 +70,12 @@ impl Hosted for SingleLeader {
         })
     }
 
+    fn reads_may_lag(&self) -> bool {
+        self.reads_anywhere()
+    }
+
     fn is_needed(&self, me: ReplicaId, remembered: &Remembered) -> bool {
-        remembered.durable().is_some_and(|durable| self.is_indispensable(me, durable.members()))
+        remembered.durable().is_some_and(|durable| !self.recovers(me, durable.members()))
     }
 
     fn is_in_doubt(participant: &Participant) -> bool {

@@ -28,28 +28,30 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
         (evidence.is_some() && store.durable().is_none()).then(|| first(protocol, me)).flatten();
     let Some(durable) = store.durable().or(first.as_ref()) else { return Ok(()) };
     let doubting = protocol.doubting(durable, evidence.is_some(), nonce(random));
-    let doubting = doubting.filter(|doubting| !protocol.is_needed(me, doubting));
+    // A replica that takes part at once still has to tell its leader of a loss.
+    let recovers = doubting.as_ref().is_some_and(|doubting| !protocol.is_needed(me, doubting));
+    let doubting = doubting.filter(|_| recovers || evidence.is_some());
     if P::NAMES_UPDATES && prepare_repetition(protocol, me, store)? {
         return Ok(());
     }
     if evidence.is_some() || doubting.is_some() {
         store.count_from(starts_before())?;
     }
-    match (evidence, &doubting) {
-        (Some(evidence), Some(_)) => tracing::error!(
+    match (evidence, recovers) {
+        (Some(evidence), true) => tracing::error!(
             %evidence,
             "this disk has lost synced data. The replica serves no client until it has recovered the forgotten writes from the other \
              replicas. GET /readyz shows what it is waiting for. See spec-docs/nodes/runbook.md#a-disk-has-lost-synced-data"
         ),
-        (Some(evidence), None) => tracing::error!(
+        (Some(evidence), false) => tracing::error!(
             %evidence,
             "this disk has lost synced data, but the replica takes part without recovering the forgotten writes, so the next failover \
              may lose acknowledged writes. See `rejoin` in spec-docs/nodes/runbook.md#a-disk-has-lost-synced-data"
         ),
-        (None, Some(_)) => tracing::info!(
+        (None, true) => tracing::info!(
             "the replica is recovering: it neither votes nor acknowledges until the other replicas have committed an entry without it"
         ),
-        (None, None) => {}
+        (None, false) => {}
     }
     let Some(durable) = doubting.or(first) else { return Ok(()) };
     store.write(&durable)?;

@@ -63,7 +63,7 @@ impl Task {
             return Self::plain(task.clone());
         }
         let keys = usize::from(transaction.only_key().is_some());
-        let (lane, seen, now) = (Lane::new(None), Token::default(), Instant::now());
+        let (lane, seen, now) = (Lane::new(None, false), Token::default(), Instant::now());
         Self { keys, form: Form::Transaction(Box::new(Alone { transaction, lane, seen, now })) }
     }
 
@@ -144,7 +144,7 @@ impl Task {
 
 impl Alone {
     fn begin(&mut self) -> Step {
-        self.lane = Lane::new(None);
+        self.lane = Lane::new(None, false);
         self.lane.push(Job {
             ticket: Ticket::default(),
             transaction: self.transaction.clone(),

@@ -63,6 +63,24 @@ impl<P: Subject> Plan<P> {
         plan
     }
 
+    /// A plan in which the whole network fails three times, for longer than an election timeout,
+    /// and then all replicas restart.
+    pub(crate) fn of_outages(seed: u64, policy: P) -> Self {
+        let random = &mut Random::new(Random::new(seed).next());
+        let (mut faults, lasts) = (Vec::new(), Duration::from_millis(1_500));
+        for at in [500, 2_700, 4_900].map(Duration::from_millis) {
+            let all = ReplicaSet::first(policy.replicas()).iter();
+            faults.extend(all.map(|replica| (at, Fault::Isolate { replica, lasts })));
+        }
+        let (damage, down) = (CrashDamage::Lost, millis(random, 200));
+        faults.push((Duration::from_secs(7), Fault::CrashAll { damage, down }));
+        let mut plan =
+            Self { faults, procedures: Vec::new(), ..Self::running(seed, policy, random) };
+        (plan.distances, plan.timers) =
+            (vec![Default::default(); plan.distances.len()], Timers::default());
+        plan
+    }
+
     /// Lets the last replica join during the first procedure, or moves a replica then.
     fn overlap_procedures(&mut self, random: &mut Random) {
         match self.procedures[..] {

@@ -26,6 +26,7 @@ mod flush;
 mod home_region;
 mod host;
 mod judge;
+mod lagging;
 mod leaderless;
 mod link;
 mod locking;

@@ -9,14 +9,16 @@ use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
+use holdfast_models::settings::Design;
+use holdfast_models::settings::limits::PROGRESS;
 use holdfast_models::single_leader::SingleLeader;
 
 use super::cluster::{SIMULATED, UNDECIDED};
 use super::judge::{Verdict, run};
 use super::plan::Plan;
 use super::shrink::shrunk;
-use super::subject::Subject;
-use super::{assert_each, number};
+use super::subject::{Subject, deployed};
+use super::{assert_each, number, sample};
 
 /// The policies that a seed draws.
 #[derive(Clone, Copy, Debug)]
@@ -81,6 +83,35 @@ fn whole_nodes_make_progress_under_any_policy() {
     let usual = if cfg!(feature = "long-tests") { 0..30 } else { 0..10 };
     let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
     assert_each(seeds, |seed| broken(seed, Policies::Any, Mode::Usual));
+}
+
+#[test]
+fn every_design_ends_with_equal_copies_after_repeated_outages() {
+    fn of<P: Subject>(seed: u64) -> Vec<Option<String>> {
+        let broken = |design: &Design<P>| {
+            let lines = P::table().differences(&design.settings);
+            let lines = lines.iter().filter(|(name, _)| !P::ABSENT.contains(name));
+            let lines = Vec::from_iter(lines.map(|(name, value)| (*name, value.as_str())));
+            let plan = Plan::<P>::of_outages(seed, deployed(design.settings.replicas(), &lines));
+            assert!(plan.keeps(PROGRESS) && plan.converges(), "{} is excused", design.name);
+            let Verdict::Broken(reason) = run(&plan, &[]) else { return None };
+            Some(format!("{}, {reason}\n{}\nSEED={seed}", design.name, plan.told()))
+        };
+        P::DESIGNS.iter().map(broken).collect()
+    }
+    assert_each(number("SEED").map_or_else(sample, |seed| seed..seed + 1), |seed| {
+        let all = [
+            of::<SingleLeader>,
+            of::<Locking>,
+            of::<Certification>,
+            of::<HomeRegion>,
+            of::<Convergent>,
+            of::<Leaderless>,
+        ];
+        let results = all.map(|of| of(seed)).concat();
+        assert_eq!(results.len(), 13);
+        results.into_iter().flatten().next()
+    });
 }
 
 /// Scenarios in which a defect was found, and which the usual seeds lack: a store whose client id

@@ -8,6 +8,7 @@
 use std::ops::ControlFlow;
 use std::time::Duration;
 
+use holdfast_models::settings::limits::PROGRESS;
 use holdfast_models::vocabulary::{Key, ReplicaId, ReplicaSet};
 use holdfast_node::config::Limits;
 use holdfast_node::disk::CrashDamage;
@@ -43,9 +44,9 @@ pub(crate) fn run<P: Subject>(world: &mut Simulation<P>) {
     let members = world.plan.policy.members();
     let mut desk = Desk::new(members);
     desk.joins_meanwhile = world.plan.joins_meanwhile;
-    world.reference.is_void = !world.plan.policy.gives_up().is_empty();
+    world.reference.is_void = !world.plan.policy.is_as_safe_as_usual();
     trouble(world, &mut desk, random);
-    if !world.plan.policy.is_live() || liveness(world, &mut desk, random).is_break() {
+    if !world.plan.keeps(PROGRESS) || liveness(world, &mut desk, random).is_break() {
         return;
     }
     audit(world, desk.members);
@@ -53,7 +54,7 @@ pub(crate) fn run<P: Subject>(world: &mut Simulation<P>) {
         return;
     }
     // Where one write can overrule later ones, a deletion may free nothing.
-    if world.plan.limits.store < Limits::default().store && world.plan.policy.gives_up().is_empty()
+    if world.plan.limits.store < Limits::default().store && world.plan.policy.is_as_safe_as_usual()
     {
         empty(world, desk.members, random);
     }
@@ -271,8 +272,7 @@ fn audit<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) {
     let differing = |world: &Simulation<P>| {
         let hindered = members.iter().find(|id| !world.sites[index(*id)].is_ready());
         let hindered = hindered.map(|id| format!("not ready: {id}, long after the last fault"));
-        hindered
-            .or_else(|| differing(&world.sites, members).filter(|_| world.plan.policy.converges()))
+        hindered.or_else(|| differing(&world.sites, members).filter(|_| world.plan.converges()))
     };
     world.settle(Duration::from_secs(1) + world.plan.round_trip() * 2);
     while let Some(reason) = differing(world).filter(|_| world.violation.is_none()) {
@@ -320,7 +320,7 @@ fn judge_read<P: Subject>(
     let (counted, (sure, open)) = (shown(response).parse().unwrap_or(0), reference.increments);
     let may_lose =
         !reference.is_judged(COUNTER) || reference.flushes.iter().any(|it| !it.is_empty());
-    let may_gain = !world.plan.policy.gives_up().is_empty();
+    let may_gain = !world.plan.policy.is_as_safe_as_usual();
     let is_possible = (may_gain || counted <= sure + open) && (may_lose || counted >= sure);
     is_possible.then_some(()).ok_or_else(|| {
         format!("miscounted: {counted}, of {sure} acknowledged increments and {open} open ones")

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use holdfast_models::vocabulary::{Key, Operation, ReplicaId, Value};
+use holdfast_models::settings::limits::{CONVERGENCE, Faults};
+use holdfast_models::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, Value};
 use holdfast_node::config::{Limits, Timers};
 use holdfast_node::disk::{CrashDamage, Injected};
 use holdfast_node::native::Procedure;
@@ -117,6 +118,27 @@ impl<P: Subject> Plan<P> {
             skew: Duration::from_mins(1),
             faults,
         }
+    }
+
+    /// Whether no limit of the protocol withholds `guarantee` under the faults of this plan. The
+    /// defaults of nodes get no such excuse.
+    pub(crate) fn keeps(&self, guarantee: &str) -> bool {
+        let mut faults = Faults::failovers(self.policy.members());
+        let count =
+            |is_it: fn(&Fault) -> bool| self.faults.iter().filter(|it| is_it(&it.1)).count();
+        faults.power_failures = true;
+        faults.restored_disks = count(|it| it.loses_synced_data());
+        faults.undetected_losses = count(|it| matches!(it, Fault::WrittenOver { .. })) > 0;
+        if !self.procedures.is_empty() {
+            let all = ReplicaSet::first(self.policy.replicas());
+            (faults.added, faults.removed) = (all, all);
+        }
+        self.policy.gives_up().is_empty() || self.policy.keeps(guarantee, &faults)
+    }
+
+    /// Whether all copies have to become equal in the end.
+    pub(crate) fn converges(&self) -> bool {
+        self.policy.converges() && self.keeps(CONVERGENCE)
     }
 
     /// The longest round trip between two replicas, without random delays.

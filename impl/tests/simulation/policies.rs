@@ -56,7 +56,7 @@ pub(crate) fn drawn<P: Subject>(
             lines.push((name, any(random, values)));
         }
         if let Ok(policy) = deployment.read(nodes, &[given, &lines].concat())
-            && (guarantees == Guarantees::MayBeGivenUp || policy.gives_up().is_empty())
+            && (guarantees == Guarantees::MayBeGivenUp || policy.is_as_safe_as_usual())
         {
             return (policy, lines);
         }

@@ -242,9 +242,10 @@ impl<P: Subject> Site<P> {
     fn host(&mut self, started: Started<P, FaultyDisk>, own: Moment) -> Result<Node<P>, Stopped> {
         let (Started { store, wire, boot }, me, cluster) = (started, self.me, &*self.cluster);
         // A replica may recover once more than needed. After a second loss, a peer that answers
-        // late may know a boot of the disk in between. Some of the policies that are not live never
-        // sync, and so keep the evidence of the first loss.
-        let may_doubt_again = self.losses > u32::from(self.policy.is_live());
+        // late may know a boot of the disk in between. Some policies never sync, and so keep the
+        // evidence of the first loss.
+        let syncs = self.policy.gives_up().iter().all(|it| it.setting != "persistence");
+        let may_doubt_again = self.losses > u32::from(syncs);
         let is_whole = !self.has_forgotten && !self.may_refuse && !may_doubt_again;
         if let Some(evidence) = store.evidence().filter(|_| is_whole) {
             return Err(Stopped::Doubted(evidence));

@@ -9,10 +9,9 @@ use holdfast_models::multi_leader::convergent::{Convergent, Propagation, Topolog
 use holdfast_models::multi_leader::home_region::{Durable, HomeRegion};
 use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::Protocol;
+use holdfast_models::settings::limits::{Faults, PROGRESS};
 use holdfast_models::settings::{Deployed, Deployment};
-use holdfast_models::single_leader::{
-    AckRule, Election, Participant, Persistence, Rejoin, SingleLeader, Truncation,
-};
+use holdfast_models::single_leader::{AckRule, Election, Participant, Rejoin, SingleLeader};
 use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value, is_majority};
 use holdfast_node::config::{Chosen, Family};
 use holdfast_node::hosted::Hosted;
@@ -57,9 +56,17 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
         self.outlives(members.difference(core).len())
     }
 
-    /// Whether the cluster has to make progress once faults have ended.
-    fn is_live(&self) -> bool {
-        true
+    /// Whether the settings keep what the defaults guarantee about answers and data.
+    fn is_as_safe_as_usual(&self) -> bool {
+        // Replicas that differ only while too few of them run give no wrong answer.
+        self.gives_up()
+            .iter()
+            .all(|it| it.property == PROGRESS || it.scenario == "survivors-cannot-commit")
+    }
+
+    /// Whether no limit of the protocol withholds `guarantee` under the `faults` of a plan.
+    fn keeps(&self, guarantee: &str, faults: &Faults) -> bool {
+        self.withheld(faults).iter().all(|it| it.property != guarantee)
     }
 
     /// Whether the cluster makes progress although a replica can send but not receive.
@@ -94,7 +101,7 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
 
     /// Whether replicas send nothing but heartbeats once they have converged.
     fn is_quiet_when_idle(&self) -> bool {
-        self.gives_up().is_empty()
+        self.is_as_safe_as_usual()
     }
 
     /// Whether a replica can recover from its peers after its disk has lost synced data.
@@ -219,21 +226,8 @@ impl Subject for SingleLeader {
         log_commits(self, core, members)
     }
 
-    /// The manual lists the policies under which a cluster can stall for good.
-    fn is_live(&self) -> bool {
-        let forgets = [Persistence::Nothing, Persistence::EpochOnly, Persistence::LogOnly];
-        let splits = [Election::Anyone, Election::BestReachable];
-        let is_misappointed = self.controller().is_some() && !self.gives_up().is_empty();
-        let reuses_positions =
-            self.election == Election::Never && self.persistence == Persistence::Lazy;
-        let stalls = forgets.contains(&self.persistence) || splits.contains(&self.election);
-        let undoes_changes =
-            self.truncation == Truncation::HighWatermark && self.changes().is_some();
-        !(stalls || undoes_changes || is_misappointed || reuses_positions)
-    }
-
     fn tolerates_a_deaf_replica(&self) -> bool {
-        self.election != Election::Majority
+        self.election == Election::PreVote
     }
 
     fn keeps_data(&self, replica: ReplicaId) -> bool {
@@ -246,10 +240,6 @@ impl Subject for SingleLeader {
 
     fn doubts(&self) -> bool {
         self.rejoin != Rejoin::Trusted && self.members.len() >= 3
-    }
-
-    fn converges(&self) -> bool {
-        self.gives_up().is_empty()
     }
 
     fn changes(&self) -> Option<[Operation; 2]> {
@@ -292,7 +282,7 @@ impl Subject for Leaderless {
     }
 
     fn converges(&self) -> bool {
-        self.anti_entropy == AntiEntropy::Ranges && self.gives_up().is_empty()
+        self.anti_entropy == AntiEntropy::Ranges
     }
 
     /// Whichever replicas a key has, enough of them are left.
@@ -424,10 +414,6 @@ impl Subject for Certification {
         log_commits(&self.log, core, members)
     }
 
-    fn is_live(&self) -> bool {
-        self.log.is_live()
-    }
-
     fn tolerates_a_deaf_replica(&self) -> bool {
         self.log.tolerates_a_deaf_replica()
     }
@@ -440,12 +426,8 @@ impl Subject for Certification {
         self.log.doubts()
     }
 
-    fn converges(&self) -> bool {
-        self.gives_up().is_empty()
-    }
-
-    fn agree(&self, (_, one): Of<'_, Self>, (_, other): Of<'_, Self>) -> bool {
-        one.copy().map(|copy| &copy.exposed) == other.copy().map(|copy| &copy.exposed)
+    fn agree(&self, (me, one): Of<'_, Self>, (you, other): Of<'_, Self>) -> bool {
+        self.log.agree((me, &one.log), (you, &other.log))
     }
 
     /// Few operations: the search for a serial order takes exponential time.

@@ -6,6 +6,7 @@
 //! configurations.
 
 mod deployed;
+pub mod limits;
 mod spelt;
 mod table;
 

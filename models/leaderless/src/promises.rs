@@ -109,7 +109,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
                 && under.notices_forgetting()
         },
     )
-    .in_the_table(),
+    .in_random_runs(),
     Promise::new(
         &[HINTS_CAN_BE_HANDED_OVER, EVERY_REQUEST_IS_ANSWERED],
         "where messages are resent until they arrive, and no other fault occurs",

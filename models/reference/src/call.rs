@@ -20,6 +20,8 @@ pub(crate) struct Call<'a> {
     pub(crate) position: LogPosition,
     /// Whether the request was sent after the cluster had recovered from all faults.
     pub(crate) is_final: bool,
+    /// Whether the request is an update that never acts on an earlier snapshot.
+    pub(crate) is_atomic: bool,
 }
 
 impl Call<'_> {
@@ -80,6 +82,8 @@ pub(crate) fn calls<'a>(history: &'a History, reference: &Reference) -> Vec<Call
                 .filter(|_| reference.has_one_log)
                 .map_or(LogPosition::ZERO, |it| it.token.0),
             is_final: recovered.is_some(),
+            is_atomic: reference.certifies_single_keys
+                && !matches!(record.operation, Operation::Read { .. } | Operation::Transact { .. }),
         });
     }
     calls.sort_by_key(|it| (it.returned, it.position));

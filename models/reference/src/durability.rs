@@ -5,12 +5,21 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_contract::consistency::{History, Record};
-use holdfast_contract::vocabulary::{Edit, Key, Only, Operation, Outcome, Timed, Until, Value};
+use holdfast_contract::consistency::{History, OperationId, Record};
+use holdfast_contract::vocabulary::{
+    Edit, Key, Only, Operation, Outcome, Refusal, ReplicaId, Timed, Until, Value,
+};
 
 use crate::register::{Register, database, is_special, number};
 
-#[derive(PartialEq)]
+/// Whether an addition may count more than once.
+#[derive(Clone, Copy, PartialEq)]
+enum Repeats {
+    Never,
+    Any,
+}
+
+#[derive(Clone, PartialEq)]
 enum Effect {
     /// Writes a register, or deletes it.
     Put(Option<Value>),
@@ -23,11 +32,14 @@ enum Effect {
 }
 
 /// What one request may have done to one key.
+#[derive(Clone)]
 struct Update<'a> {
     record: &'a Record,
     effect: Effect,
     /// Whether its client was told that it took effect.
     is_certain: bool,
+    /// The replica that answered, if that is known.
+    replica: Option<ReplicaId>,
 }
 
 /// The keys that clients have tried to update.
@@ -46,12 +58,67 @@ pub fn missing_update<'a>(
     key: &Key,
     versions: &[Outcome],
 ) -> Option<&'a Record> {
-    let records = history.operations().map(|(_, it)| it);
-    let records = records.filter(|it| !it.is_refused() && !it.changed_nothing());
-    let updates: Vec<_> = records.flat_map(|it| updates(it, key)).collect();
+    missing_among(history, key, versions, |_| true)
+}
+
+/// Whether `versions` show every acknowledged update of `key` even if no unanswered update has
+/// taken effect.
+#[must_use]
+pub fn shows_only_acknowledged(history: &History, key: &Key, versions: &[Outcome]) -> bool {
+    missing_among(history, key, versions, |it| it.returned.is_some()).is_none()
+}
+
+fn missing_among<'a>(
+    history: &'a History,
+    key: &Key,
+    versions: &[Outcome],
+    counts: impl Fn(&Record) -> bool,
+) -> Option<&'a Record> {
     let versions = if versions.is_empty() { &[Outcome::Found(None)] } else { versions };
-    let missing = versions.iter().map(|it| missing_in(it, &updates));
-    Some(missing.reduce(Option::and)??.record)
+    let missing = |is_effective: fn(&Record) -> bool| {
+        let records = history.operations();
+        let records = records.filter(|(_, it)| !it.is_refused() && counts(it) && is_effective(it));
+        let updates: Vec<_> = records.flat_map(|it| updates(history, it, key)).collect();
+        let missing = versions.iter().map(|it| missing_in(it, &updates));
+        Some(missing.reduce(Option::and)??.record)
+    };
+    // A deletion that has found nothing excuses no loss. But the key must not come back after it.
+    missing(|it| !it.changed_nothing()).or_else(|| {
+        missing(|it| !it.changed_nothing() || matches!(it.operation, Operation::Take { .. }))
+    })
+}
+
+/// What a value has to satisfy if updates may be lost or undone.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Demand {
+    /// It results from updates that some replica may have executed. That includes one which
+    /// another replica has refused because of the data.
+    Least,
+    /// It results from updates that were not refused.
+    NoInvention,
+    /// As [`Self::Least`], and it shows every update that was acknowledged before the read.
+    Freshness,
+}
+
+/// Whether the updates of `key` that had begun when `read` was answered can result in `value`.
+pub(crate) fn can_show(
+    history: &History,
+    (read, key, value): (&Record, &Key, Option<&Value>),
+    demand: Demand,
+) -> bool {
+    let may_act = |record: &Record| match record.outcome() {
+        Some(Outcome::Refused(Refusal::Conflict | Refusal::NotANumber | Refusal::OutOfRange)) => {
+            demand != Demand::NoInvention
+        }
+        _ => !record.is_refused(),
+    };
+    let is_fresh = demand == Demand::Freshness;
+    let records = history.operations().filter(|(_, it)| may_act(it) && !read.precedes(it));
+    let each = records.flat_map(|it| updates(history, it, key)).map(|it| {
+        let is_due = is_fresh && it.record.precedes(read) && !it.record.changed_nothing();
+        Update { is_certain: it.is_certain && is_due, ..it }
+    });
+    is_result(value, &Vec::from_iter(each), Repeats::Never)
 }
 
 /// An acknowledged write whose value is in none of these `versions`, although no client that had
@@ -70,7 +137,8 @@ pub fn missing_sibling<'a>(
             |it: &Record| it == *write || !it.told.is_empty() || it.outcome().is_some_and(shows);
         let mut others = history
             .operations()
-            .filter(|(_, it)| it != write && it.operation.is_update() && is_of_key(it));
+            .filter(|(_, it)| it != write && it.operation.is_update() && is_of_key(it))
+            .filter(|(_, it)| !it.precedes(write));
         let is_replaced = others.any(|(id, other)| {
             // Any other update reads the key itself.
             let is_blind =
@@ -93,8 +161,16 @@ fn values(answer: &Outcome) -> &[Value] {
 fn missing_in<'u, 'a>(version: &Outcome, updates: &'u [Update<'a>]) -> Option<&'u Update<'a>> {
     let values = values(version);
     let elements = if let Outcome::Elements(elements) = version { &elements[..] } else { &[] };
-    let is_current = values.iter().any(|it| is_result(Some(it), updates))
-        || values.is_empty() && is_result(None, updates);
+    // An addition that counts twice violates `exactly-once`, but is not lost. That explanation
+    // comes last, because it would also fit a counter whose reset was lost.
+    let is_current = |value| {
+        let optional = updates.iter().map(|it| Update { is_certain: false, ..it.clone() });
+        is_result(value, updates, Repeats::Never)
+            || is_result(value, updates, Repeats::Any)
+                && !is_result(value, &Vec::from_iter(optional), Repeats::Never)
+    };
+    let is_current =
+        values.iter().any(|it| is_current(Some(it))) || values.is_empty() && is_current(None);
     let is_missing = |update: &&Update<'_>| match &update.effect {
         Effect::Put(_) | Effect::Add(_) => !is_current,
         Effect::Include(it) => !elements.contains(it) && !may_be_removed(update, it, updates),
@@ -106,7 +182,7 @@ fn missing_in<'u, 'a>(version: &Outcome, updates: &'u [Update<'a>]) -> Option<&'
 
 /// Whether a register or counter can end with `value`: after a write that may be the last one, and
 /// the additions that may follow it.
-fn is_result(value: Option<&Value>, updates: &[Update<'_>]) -> bool {
+fn is_result(value: Option<&Value>, updates: &[Update<'_>], repeats: Repeats) -> bool {
     let writes =
         || updates.iter().filter(|it| it.is_certain && matches!(it.effect, Effect::Put(_)));
     let mut last_writes = updates.iter().filter_map(|last| match &last.effect {
@@ -115,16 +191,17 @@ fn is_result(value: Option<&Value>, updates: &[Update<'_>]) -> bool {
         Effect::Expire => Some((None, Record { returned: None, ..last.record.clone() })),
         Effect::Add(_) | Effect::Include(_) | Effect::Exclude(_) => None,
     });
-    writes().next().is_none() && is_sum(value, None, None, updates)
-        || last_writes.any(|(written, last)| is_sum(value, written, Some(&last), updates))
+    writes().next().is_none() && is_sum(value, (None, None), updates, repeats)
+        || last_writes
+            .any(|(written, last)| is_sum(value, (written, Some(&last)), updates, repeats))
 }
 
 /// Whether `value` is `base` plus the additions after the `write` of `base`.
 fn is_sum(
     value: Option<&Value>,
-    base: Option<&Value>,
-    write: Option<&Record>,
+    (base, write): (Option<&Value>, Option<&Record>),
     updates: &[Update<'_>],
+    repeats: Repeats,
 ) -> bool {
     let additions = updates.iter().filter_map(|it| {
         let Effect::Add(amount) = it.effect else { return None };
@@ -143,11 +220,10 @@ fn is_sum(
         let without = sums.iter().copied().filter(|_| !is_required);
         sums = sums.iter().map(|sum| sum + amount).chain(without).collect();
     }
-    // An addition that counts twice violates `exactly-once`, but is not lost.
     let is_exceeded =
         |sum: &i128| additions.iter().all(|(it, _)| it.signum() == (value - sum).signum());
     sums.iter().any(|sum| value == *sum.clamp(&i64::MIN.into(), &i64::MAX.into()))
-        || sums.iter().all(is_exceeded)
+        || repeats == Repeats::Any && sums.iter().all(is_exceeded)
 }
 
 fn may_be_removed(inclusion: &Update<'_>, element: &Value, updates: &[Update<'_>]) -> bool {
@@ -158,14 +234,20 @@ fn may_be_removed(inclusion: &Update<'_>, element: &Value, updates: &[Update<'_>
     })
 }
 
-/// A removal takes only the inclusions that its replica has seen, so one of several may remain.
+/// A removal takes only the inclusions that its replica has seen, so one of several may remain. The
+/// replica has seen those that it has acknowledged itself.
 fn may_remain(removal: &Update<'_>, element: &Value, updates: &[Update<'_>]) -> bool {
-    let mut inclusions = updates.iter().filter(|it| it.effect == Effect::Include(element.clone()));
-    inclusions.next().is_some_and(|it| !it.record.precedes(removal.record))
-        || inclusions.next().is_some()
+    let inclusions = || updates.iter().filter(|it| it.effect == Effect::Include(element.clone()));
+    let is_seen = |it: &Update<'_>| it.replica.is_some() && it.replica == removal.replica;
+    inclusions().any(|it| !it.record.precedes(removal.record))
+        || inclusions().count() > 1 && !inclusions().all(is_seen)
 }
 
-fn updates<'a>(record: &'a Record, key: &Key) -> impl Iterator<Item = Update<'a>> + use<'a> {
+fn updates<'a>(
+    history: &History,
+    (id, record): (OperationId, &'a Record),
+    key: &Key,
+) -> impl Iterator<Item = Update<'a>> + use<'a> {
     let timed = Timed::of(&record.operation).filter(|it| it.key == *key);
     // Such a request is answered with the previous value, whether or not its condition was met.
     let is_unclear = timed.as_ref().is_some_and(|it| it.tells && it.only != Only::Always);
@@ -177,7 +259,8 @@ fn updates<'a>(record: &'a Record, key: &Key) -> impl Iterator<Item = Update<'a>
         },
     );
     let is_certain = record.is_acknowledged() && !is_unclear;
-    effects.into_iter().map(move |effect| Update { record, effect, is_certain })
+    let replica = history.details(id).and_then(|it| Some(it.answer?.replica));
+    effects.into_iter().map(move |effect| Update { record, effect, is_certain, replica })
 }
 
 fn effects(record: &Record, key: &Key) -> Vec<Effect> {
@@ -219,9 +302,9 @@ mod tests {
     use super::*;
 
     /// One client for each word, in turn: `=1` writes, `-` deletes, `+1` adds, `<a` includes and
-    /// `>a` excludes. A request with `?` gets no answer.
+    /// `>a` excludes. `!` deletes and finds nothing. A request with `?` gets no answer.
     fn history(words: &str) -> History {
-        let mut history = History::new(words.len());
+        let mut history = History::detailed(words.len());
         for (client, word) in words.split(' ').enumerate() {
             let (key, (kind, rest)) = (Key::from("x"), word.trim_end_matches('?').split_at(1));
             let operation = match kind {
@@ -229,11 +312,13 @@ mod tests {
                 "+" => Operation::Add { key, amount: rest.parse().expect("a number") },
                 "<" => Operation::Edit { key, edit: Edit::Include(rest.into()) },
                 ">" => Operation::Edit { key, edit: Edit::Exclude(rest.into()) },
+                "!" => Operation::Take { key },
                 _ => Operation::Delete { key },
             };
-            let id = history.invoke(client, operation);
+            let id = history.invoke_at(client, operation, 0);
             if !word.ends_with('?') {
-                history.complete(id, Outcome::Done);
+                let outcome = if kind == "!" { Outcome::Found(None) } else { Outcome::Done };
+                history.complete_at(id, outcome, 0, ReplicaId(0), Default::default());
             }
         }
         history
@@ -256,9 +341,14 @@ mod tests {
             ("+1", found("2"), nothing()),
             ("+1 +-1", found("0"), found("1")),
             ("+2 =5 +1", found("6"), found("5")),
+            ("=100 =0 +1", found("1"), found("101")),
+            ("+5 - +1", found("1"), found("6")),
+            ("=1 -? !", nothing(), found("1")),
+            ("=1 ! =2", found("2"), nothing()),
             ("<a <b", set("a b"), set("b")),
             ("<a >a", set(""), set("a")),
             ("<a >a <a", set("a"), set("")),
+            ("<a <a >a", set(""), set("a")),
         ] {
             let is_lost = |it| missing_update(&history(words), &"x".into(), &[it]).is_some();
             assert_eq!([kept, lost].map(is_lost), [false, true], "{words}");
@@ -270,7 +360,8 @@ mod tests {
         let (mut history, key) = (history("=1 =2"), Key::from("x"));
         let second = [Outcome::Found(Some("2".into()))];
         assert!(missing_sibling(&history, &key, &second).is_some());
-        history.invoke(0, Operation::Delete { key: key.clone() });
+        history.invoke_at(0, Operation::Delete { key: key.clone() }, 0);
         assert!(missing_sibling(&history, &key, &second).is_none());
+        assert!(missing_sibling(&self::history("! =1 =2"), &key, &second).is_some());
     }
 }

@@ -4,7 +4,8 @@
 //! protocol. So it cannot share a bug with them. `store` says what each request does to a single
 //! store, `ttl` how long a key lasts, and `time_of_day` what time scripts see. `ordered` requires
 //! one order of all updates that explains every answer. `convergent` specifies the replicated data
-//! types, which have no such order. `durability` says when an acknowledged update is lost.
+//! types, which have no such order. `durability` says when an acknowledged update is lost, and
+//! `lossy` what clients may see if updates can be lost or undone.
 //!
 //! ```
 //! use holdfast_contract::consistency::History;
@@ -25,6 +26,7 @@
 mod call;
 mod convergent;
 mod durability;
+mod lossy;
 mod model;
 mod ordered;
 mod register;
@@ -37,7 +39,8 @@ mod tests;
 
 use holdfast_contract::consistency::History;
 
-pub use durability::{missing_sibling, missing_update, updated_keys};
+use durability::Demand;
+pub use durability::{missing_sibling, missing_update, shows_only_acknowledged, updated_keys};
 pub use model::{Consistency, Freshness, Overwrites, Reference, Verdict, WrongAnswer};
 pub use register::is_special;
 pub use ttl::ttls;
@@ -52,7 +55,15 @@ impl Reference {
             Consistency::Serializable(reads) => (reads, None),
             Consistency::SnapshotIsolation(all) => (all, Some(all)),
             Consistency::Convergent(overwrites) => return convergent::check(&calls, overwrites),
+            Consistency::Lossy => return lossy::check(history, &calls, Demand::NoInvention),
+            Consistency::LossyWithRetries => return lossy::check(history, &calls, Demand::Least),
         };
+        if self.has_dirty_reads {
+            let dirty = Vec::from_iter(calls.extract_if(.., |it| call::is_read(it.operation)));
+            let demand = if reads == Freshness::Latest { Demand::Freshness } else { Demand::Least };
+            let of_reads = lossy::check(history, &dirty, demand);
+            return of_reads.max(ordered::check(&calls, reads, updates));
+        }
         if self.has_one_log || calls.iter().any(|it| it.operation.key().is_none()) {
             return ordered::check(&calls, reads, updates).max(time_of_day::check(
                 &calls,

@@ -15,6 +15,12 @@ pub enum Consistency {
     /// Each replica answers from the updates that it has received, and receives them in causal
     /// order.
     Convergent(Overwrites),
+    /// Any update may be lost. But every value that a client sees results from updates that had
+    /// begun by then, and that were not refused.
+    Lossy,
+    /// The same, where a request may reach two leaders. One of them may refuse it because of the
+    /// data, for example with `Conflict`, while the other executes it.
+    LossyWithRetries,
 }
 
 impl Consistency {
@@ -54,6 +60,8 @@ pub struct Reference {
     pub(crate) wall_clocks: (i64, i64),
     pub(crate) has_one_log: bool,
     pub(crate) has_one_leader: bool,
+    pub(crate) has_dirty_reads: bool,
+    pub(crate) certifies_single_keys: bool,
     pub(crate) recovered: Option<(Phase, u64)>,
 }
 
@@ -66,6 +74,8 @@ impl Reference {
             wall_clocks: (0, 0),
             has_one_log: false,
             has_one_leader: false,
+            has_dirty_reads: false,
+            certifies_single_keys: false,
             recovered: None,
         }
     }
@@ -73,7 +83,21 @@ impl Reference {
     /// Whether its model is linearizability.
     #[must_use]
     pub const fn is_linearizable(&self) -> bool {
-        matches!(self.consistency, Consistency::LINEARIZABLE)
+        matches!(self.consistency, Consistency::LINEARIZABLE) && !self.has_dirty_reads
+    }
+
+    /// States that a read may show an update that has not taken effect yet, and perhaps never will.
+    /// Such reads need not fit the order of the updates.
+    #[must_use]
+    pub const fn with_dirty_reads(self) -> Self {
+        Self { has_dirty_reads: true, ..self }
+    }
+
+    /// States that an update of a single key is atomic under snapshot isolation, even if it writes
+    /// nothing. For example, a deletion finds every key that was written before it began.
+    #[must_use]
+    pub const fn with_atomic_updates(self) -> Self {
+        Self { certifies_single_keys: true, ..self }
     }
 
     /// Sets by how much the slowest and the fastest wall clock are ahead of the history's time.

@@ -118,7 +118,7 @@ fn constrained<'a>(
     };
     let keys = keys(call.operation);
     let snapshot = if is_read(call.operation) { Some(reads) } else { updates };
-    let snapshot = snapshot.filter(|_| !call.is_final);
+    let snapshot = snapshot.filter(|_| !call.is_final && !call.is_atomic);
     // `WATCH` names the position of a read. It protects what was read only if the read includes all
     // updates up to that position.
     let is_watched = is_read(call.operation)

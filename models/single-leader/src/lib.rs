@@ -30,11 +30,11 @@
 //!
 //! # A failure
 //!
-//! 1. The leader fails, and a follower's election timeout fires. `on_suspect` in `election/vote.rs`
-//!    handles it.
+//! 1. The leader fails, and a follower's election timeout fires. `on_suspect` in
+//!    `election/timeout.rs` handles it.
 //! 2. In `election/pre_vote.rs`, the follower asks whether a majority has also lost contact with
 //!    the leader. The same file makes a leader step down if no majority answers it.
-//! 3. In `election/vote.rs`, `become_candidate` starts a new epoch. `on_request_vote` grants at
+//! 3. In `election/vote.rs`, `ask_for_votes` starts a new epoch. `on_request_vote` grants at
 //!    most one vote in each epoch, and only to a candidate whose log passes `is_up_to_date`. The
 //!    winner runs `become_leader`, which appends a no-op entry. Committing that entry also commits
 //!    all earlier entries.
@@ -59,7 +59,7 @@
 //! | AppendEntries 3 and 4: truncate conflicts, append new entries | `append_entries` |
 //! | AppendEntries 5: take the leader's commit index | `commit_up_to` |
 //! | RequestVote: one vote in a term, for an up-to-date log | `grant_vote`, `is_up_to_date` |
-//! | Candidates: vote for oneself, win by a majority | `become_candidate`, `count_votes` |
+//! | Candidates: vote for oneself, win by a majority | `ask_for_votes`, `count_votes` |
 //! | Leaders: heartbeats; next and match index | `on_heartbeat`, `on_appended`, `on_not_appended` |
 //! | Leaders: count replicas only for entries of the current term (§5.4.2) | `advance_commit_index` |
 //! | InstallSnapshot (§7) | `send_snapshot`, `on_snapshot` |

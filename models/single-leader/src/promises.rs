@@ -1,15 +1,22 @@
 //! Lists which properties are guaranteed under which settings and faults.
 
 use crate::check::properties::*;
+use crate::config::limits::TOO_FEW_ARE_LEFT;
 use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{
     AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Persistence, ReadRule,
-    Rejoin, Safeguards, SingleLeader, Truncation, Visibility,
+    Safeguards, SingleLeader, Truncation,
 };
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::{Conditions, Promise, Property, Session};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::vocabulary::majority;
+use holdfast_contract::settings::limits::{
+    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, PROGRESS,
+};
+
+/// The condition of the guarantees whose exceptions `config/limits.rs` lists.
+#[doc(hidden)]
+pub const UNLESS_LIMITED: &str = "where no limit applies";
 
 const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no key expires, and either no disk loses synced data or such a \
     replica goes through recovery while the members are fixed";
@@ -18,14 +25,35 @@ const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no 
 pub const PROMISES: &[Promise<SingleLeader>] = &[
     Promise::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
-        "where no committed entry can be lost, readers see only committed entries, and no clock jumps while keys have TTLs",
+        "with all safeguards. Where a write can be lost or a TTL cannot be measured, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
+    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(DURABILITY, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(INTERSECTION, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(CONVERGENCE, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[MAKES_PROGRESS], UNLESS_LIMITED, SingleLeader::promises_progress),
     Promise::new(
-        &[MAKES_PROGRESS, REPLICAS_RECOVER],
-        "where the conditions for `logs-match` are met, no committed entry can be lost, in-sync replicas sync before they acknowledge \
-         or never restart, and, if a member is lost, new replicas join as learners and no removal is forced",
-        SingleLeader::promises_progress,
+        &[REPLICAS_RECOVER],
+        "where the replicas would converge if none were lost",
+        SingleLeader::promises_recovery,
+    ),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Regular)],
+        "where no limit applies, and no key has a TTL",
+        |policy, under| {
+            policy.keeps(FRESH_READS, under)
+                && !policy.keeps(LINEARIZABILITY, under)
+                && !under.expires_keys()
+        },
     ),
     Promise::new(
         &[NO_ACKNOWLEDGED_UPDATE_IS_LOST, LEADERS_ARE_COMPLETE, ACKNOWLEDGED_LOGS_AGREE],
@@ -44,14 +72,12 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where readers see only committed entries, and a majority either confirms each read or grants a lease while \
-         clocks stay within their skew",
+        "where no limit applies, and no key has a TTL",
         SingleLeader::reads_linearizably,
     ),
     Promise::new(
         &[ONE_LEADER_PER_EPOCH, LOGS_MATCH, REQUESTS_ARE_APPENDED_ONCE],
-        "where a majority or a controller chooses leaders, followers truncate conflicting entries, and a replica whose \
-         disk loses synced data recovers from other members",
+        "where followers truncate conflicting entries, and a replica whose disk loses synced data recovers from other members",
         SingleLeader::keeps_logs,
     ),
     Promise::new(
@@ -68,6 +94,7 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
                 && under.lost() == 0
                 && policy.ack_timeout != AckTimeout::Degrade
                 && matches!(policy.eviction, Eviction::Never | Eviction::Registered)
+                && (policy.controller().is_none() || policy.ack != AckRule::All)
                 && !under.changes_members()
         },
     ),
@@ -94,12 +121,12 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     ),
     Promise::new(
         &[READS_HAVE_A_QUORUM],
-        "where the conditions for `logs-match` are met, a membership change takes effect as soon as it is in the log, and no fixed \
-         leader restarts",
+        "where the conditions for `logs-match` are met, a membership change takes effect as soon as it is in the log, and no \
+         leader resumes its epoch after a restart",
         |policy, under| {
-            // A fixed leader may count confirmations from before its restart, which is safe because
-            // no other replica can lead.
-            let resumes_its_epoch = policy.election == Election::Never && under.restarts();
+            // A leader that resumes its epoch may count confirmations from before its restart.
+            // Where reads are fresh, no other leader can commit without it.
+            let resumes_its_epoch = policy.owns_epochs() && under.restarts();
             policy.keeps_logs(under)
                 && policy.changing != Changing::JointlyOnceCommitted
                 && !resumes_its_epoch
@@ -149,10 +176,15 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
     )
     .in_the_table(),
     Promise::new(&[REFINES_THE_PROOF], WITH_A_THEOREM, SingleLeader::has_a_theorem),
-    Promise::new(&[STEPS_ARE_PROVED, STEPS_ARE_RIGHT], WITH_A_THEOREM, SingleLeader::has_a_theorem)
-        .in_the_table(),
+    Promise::new(&[STEPS_ARE_PROVED], WITH_A_THEOREM, SingleLeader::has_a_theorem).in_the_table(),
+    Promise::new(&[STEPS_ARE_RIGHT], WITH_A_THEOREM, SingleLeader::has_a_theorem).in_random_runs(),
     Promise::new(
-        &[HEARD_LEADERS_ARE_KEPT, LEADERS_CAN_BE_REPLACED, DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING],
+        &[
+            SURVIVORS_SERVE,
+            HEARD_LEADERS_ARE_KEPT,
+            LEADERS_CAN_BE_REPLACED,
+            DEPOSED_LEADERS_ACKNOWLEDGE_NOTHING,
+        ],
         "only in the scenarios that claim it",
         |_, _| false,
     )
@@ -179,7 +211,7 @@ impl Specified for SingleLeader {
 
     fn reference(&self, under: &Conditions) -> Option<Reference> {
         let reads = match self.read {
-            _ if self.reads_the_latest(under) => Freshness::Latest,
+            _ if self.keeps(FRESH_READS, under) => Freshness::Latest,
             ReadRule::FollowerWithToken if under.all_clients_use(Session::WithToken) => {
                 Freshness::Session
             }
@@ -189,21 +221,56 @@ impl Specified for SingleLeader {
             | ReadRule::FollowerLocal
             | ReadRule::FollowerWithToken => Freshness::Any,
         };
-        let reference = Reference::new(Consistency::Serializable(reads)).with_one_log();
         let has_one_leader = reads == Freshness::Latest
             && under.faults().suspicions == 0
             && under.environment.clock_skew == 0
             && !under.restarts()
             && !under.changes_members();
-        (self.shows_commits(under) && under.can_measure_ttls()).then_some(if has_one_leader {
-            reference.with_one_leader()
-        } else {
-            reference
-        })
+        let mut reference = Reference::new(Consistency::Serializable(reads)).with_one_log();
+        if self.reads_dirty() {
+            reference = reference.with_dirty_reads();
+        } else if has_one_leader {
+            reference = reference.with_one_leader();
+        }
+        let is_ordered = self.orders_updates(under) && under.can_measure_ttls();
+        (self.safeguards == Safeguards::ALL)
+            .then(|| if is_ordered { reference } else { lossy(under) })
     }
 }
 
+/// The reference for a log that may lose or undo updates.
+#[doc(hidden)]
+#[must_use]
+pub fn lossy(under: &Conditions) -> Reference {
+    Reference::new(if under.repeats_requests() {
+        Consistency::LossyWithRetries
+    } else {
+        Consistency::Lossy
+    })
+}
+
 impl SingleLeader {
+    /// Whether all safeguards are on, and no limit withholds `guarantee`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits(self.members))
+    }
+
+    /// Whether all safeguards are on, and the network does nothing that matters and that nodes
+    /// prevent. The scenario `without-bound-answers` shows what it could do.
+    fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL
+            && (under.fences_forgotten_messages() || self.needs_no_binding(under.faults().forgets))
+    }
+
+    /// Whether every leader continues the acknowledged updates of its predecessors.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn orders_updates(&self, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under) && !self.loses_commits(&under.for_limits(self.members))
+    }
+
     /// Whether all safeguards are on, and everything that a replica says is on a disk that keeps
     /// its synced data.
     fn syncs(&self, under: &Conditions) -> bool {
@@ -223,36 +290,20 @@ impl SingleLeader {
         is_synced && self.ack_means != AckMeans::Received
     }
 
-    /// Whether a replica that restarts still has its votes and acknowledged entries, or goes
-    /// through recovery.
-    fn remembers(&self, under: &Conditions) -> bool {
-        let is_written = self.persists_before_acknowledging()
-            || under.faults().unclean_crashes == 0
-                && self.writes_log()
-                && self.persistence != Persistence::LogOnly;
-        let is_bound = self.needs_no_binding(under.faults().forgets);
-        // A replica that was the only member has no peer to recover from, and cannot know that
-        // others have joined since its disk was copied.
-        let may_be_alone = under.changes_members() && under.fewest_members(self.members) == 1;
-        let is_doubted = self.rejoin != Rejoin::Trusted
-            && under.notices_forgetting()
-            && is_bound
-            && !may_be_alone;
-        !under.restarts()
-            || is_written
-                && self.truncation != Truncation::HighWatermark
-                && (under.disks_remember() || is_doubted)
-    }
-
-    /// Whether each epoch has one leader, and followers take its log.
+    /// Whether each epoch has one leader, followers take its log, and a replica that restarts still
+    /// has its votes and acknowledged entries, or goes through recovery.
     #[must_use]
     pub fn keeps_logs(&self, under: &Conditions) -> bool {
-        let has_one_leader = self.elects_by_majority()
-            || matches!(self.election, Election::Never | Election::Appointed { .. });
-        self.safeguards == Safeguards::ALL
-            && has_one_leader
-            && self.truncation != Truncation::Never
-            && self.remembers(under)
+        // These are the limits that remain if no write could be lost in a failover.
+        let careful = Self {
+            ack: AckRule::Majority,
+            ack_timeout: AckTimeout::Block,
+            election: Election::Majority,
+            ..*self
+        };
+        let is_written =
+            !self.sends_first() || self.can_send_first() || under.faults().unclean_crashes == 0;
+        careful.orders_updates(under) && is_written && (self.can_doubt() || under.disks_remember())
     }
 
     fn appoints_from_in_sync_set(&self) -> bool {
@@ -264,22 +315,12 @@ impl SingleLeader {
     /// Whether every later leader has every committed entry.
     #[must_use]
     pub fn keeps_commits(&self, under: &Conditions) -> bool {
-        // The members may grow to all replicas.
-        let most = if under.changes_members() { self.replicas.into() } else { self.members.len() };
-        let meets_majorities = match self.ack {
-            AckRule::Majority => true,
-            AckRule::Followers(count) => {
-                usize::from(count) + 1 + majority(most) > most && !under.changes_members()
-            }
-            AckRule::All => self.eviction == Eviction::Never,
-            AckRule::Asynchronous | AckRule::InSync { .. } => false,
-        };
-        let are_inherited = self.election == Election::Never
-            || self.elects_by_majority()
-                && meets_majorities
-                && self.ack_timeout != AckTimeout::Degrade
-            || self.appoints_from_in_sync_set() && self.ack_timeout != AckTimeout::Degrade;
-        self.keeps_logs(under) && are_inherited && self.outlasts_losses(under)
+        // Lemmas also speak of the leaders that could be elected.
+        let mut faults = under.for_limits(self.members);
+        faults.timeouts = true;
+        // A replica may promote itself and lack entries while it is removed, but commits nothing.
+        let has_impostor = self.has_impostors() && faults.change_members();
+        self.keeps_logs(under) && self.guarantees(DURABILITY, &faults) && !has_impostor
     }
 
     /// Whether the property `elections-meet-write-quorums` holds. It counts the members that a
@@ -288,31 +329,14 @@ impl SingleLeader {
     #[must_use]
     pub fn has_intersecting_quorums(&self, under: &Conditions) -> bool {
         self.keeps_commits(under)
+            && (self.elects_by_majority() || self.members.len() == usize::from(self.replicas))
             && (self.changing != Changing::JointlyOnceCommitted || !under.changes_members())
-    }
-
-    /// Whether more replicas keep the data of an acknowledged update than may be lost or may lose
-    /// synced data.
-    fn outlasts_losses(&self, under: &Conditions) -> bool {
-        let members = under.fewest_members(self.members);
-        let copies = match self.ack {
-            _ if self.ack_timeout == AckTimeout::Degrade => 1,
-            AckRule::All if self.eviction == Eviction::Never => members,
-            AckRule::Asynchronous | AckRule::All => 1,
-            AckRule::Followers(count) => usize::from(count) + 1,
-            AckRule::InSync { at_least } => at_least.into(),
-            AckRule::Majority => majority(members).saturating_sub(self.witnesses.len()).max(1),
-        };
-        under.lost() + usize::from(under.faults().forgets) < copies
     }
 
     /// Whether readers see only entries that every later leader has.
     #[must_use]
     pub fn shows_commits(&self, under: &Conditions) -> bool {
-        self.keeps_commits(under)
-            && self.visibility != Visibility::Appended
-            && self.ack_means != AckMeans::Applied
-            && self.ack_timeout != AckTimeout::Expose
+        self.keeps_commits(under) && !self.reads_dirty() && self.ack_means != AckMeans::Applied
     }
 
     /// Whether the property `linearizable` holds, which knows only keys without a TTL.
@@ -324,33 +348,24 @@ impl SingleLeader {
     /// Whether a read returns the latest acknowledged update.
     #[must_use]
     pub fn reads_the_latest(&self, under: &Conditions) -> bool {
-        let is_confirmed = match self.read {
-            ReadRule::ReadIndex => true,
-            ReadRule::Lease { duration, promise } => {
-                duration + 2 * under.environment.clock_skew <= promise
-                    && under.faults().clock_jumps == 0
-            }
-            ReadRule::LeaderLocal | ReadRule::FollowerLocal | ReadRule::FollowerWithToken => false,
-        };
-        let is_shown = self.visibility == Visibility::Acknowledged || self.ack == AckRule::Majority;
-        self.shows_commits(under) && self.elects_by_majority() && is_confirmed && is_shown
+        self.keeps(LINEARIZABILITY, under)
     }
 
-    /// Whether the cluster serves again once faults end.
+    /// Whether the cluster serves again once faults end, if enough replicas run.
     #[must_use]
     pub fn promises_progress(&self, under: &Conditions) -> bool {
-        let checks_changes = self.joining == Joining::AsLearner
-            && self.ack == AckRule::Majority
-            && self.elects_by_majority()
-            && self.without_data().is_empty()
-            && self.lag_limit.is_none()
-            && !under.terms().any(|it| it.is_forced());
-        // A replica that may have lost entries leaves the in-sync set when it restarts, so that set
-        // can become empty.
-        let may_empty_the_set =
-            self.controller().is_some() && self.may_forget() && under.restarts();
-        self.keeps_commits(under)
-            && !may_empty_the_set
-            && (checks_changes || !under.changes_members() || under.lost() == 0)
+        // The calm period heals a partial partition that the settings do not tolerate.
+        let mut faults = under.for_limits(self.members);
+        faults.cut_links = false;
+        self.runs_as_on_nodes(under) && self.guarantees(PROGRESS, &faults)
+    }
+
+    /// Whether the replicas catch up with each other once faults end, if enough of them run.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn promises_recovery(&self, under: &Conditions) -> bool {
+        let reasons = self.limited_by(&under.for_limits(self.members));
+        self.promises_progress(under)
+            && reasons.iter().all(|it| it.property != CONVERGENCE || it.when == TOO_FEW_ARE_LEFT)
     }
 }

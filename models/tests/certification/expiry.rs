@@ -43,7 +43,7 @@ fn keys_that_are_only_read_are_compared_where_the_certificate_has_reads() {
         assert_eq!(executed.compared.contains(&y), is_compared, "{executed:?}");
         assert_eq!(executed.unchanged, [(Key::from("w"), LogPosition(9))]);
         let finds_no_y = submitted(certificate, 0, limit("y", None, 9));
-        assert_eq!(finds_no_y.compared.contains(&y), is_compared, "{finds_no_y:?}");
+        assert!(finds_no_y.compared.contains(&y), "an update always compares its own key");
     }
 }
 

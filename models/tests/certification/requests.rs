@@ -4,7 +4,9 @@
 use super::bench::{Bench, Copies, add, after, over_one_leader, read, write};
 use holdfast_certification::{Certification, Message, SnapshotRule, Timer};
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{Author, ClientId, Outcome, Refusal, RequestId, Value};
+use holdfast_contract::vocabulary::{
+    Author, ClientId, Outcome, Refusal, ReplicaSet, RequestId, Value,
+};
 use holdfast_single_leader::{
     self as single_leader, Election, FIRST_LEADER, Persistence, SingleLeader,
 };
@@ -119,4 +121,13 @@ fn a_controller_refuses_transactions() {
         bench.heard(),
         [(1, Outcome::Refused(Refusal::NotLeader { leader: Some(FIRST_LEADER) }))]
     );
+}
+
+#[test]
+fn a_witness_sends_its_clients_to_the_leader() {
+    let log = SingleLeader { witnesses: ReplicaSet::of(&[2]), ..SingleLeader::majority(3) };
+    let mut bench = Bench::start(Certification { log, ..Certification::write_sets(3) });
+    bench.ask(2, 1, 1, read("x"));
+    let refusal = Refusal::NotLeader { leader: Some(FIRST_LEADER) };
+    assert_eq!(bench.heard(), [(1, Outcome::Refused(refusal))]);
 }

@@ -52,15 +52,15 @@ fn a_leaving_leader_tells_a_witness_only_what_a_successor_has() {
 }
 
 #[test]
-fn a_witness_tells_a_deposed_leader_its_epoch_unless_check_quorum_ends_that_leader() {
-    let answer = |policy, replica| {
-        let mut bench = Bench::start(policy, replica);
-        bench.receive(3 - replica, request_vote(2, mark(0, 0)));
-        bench.receive(0, append(1, mark(0, 0), &[], 0)).send
-    };
-    assert_eq!(answer(WITNESSED, 2), [to(0, vote(2, false))]);
-    assert_eq!(answer(SingleLeader { election: Election::PreVote, ..WITNESSED }, 2), []);
-    assert_eq!(answer(WITNESSED, 1), [], "a replica with data starts an election by itself");
+fn a_witness_tells_a_deposed_leader_its_epoch_when_it_times_out() {
+    for election in [Election::Majority, Election::PreVote] {
+        let mut bench = Bench::start(SingleLeader { election, ..WITNESSED }, 2);
+        bench.receive(1, request_vote(2, mark(0, 0)));
+        assert_eq!(bench.receive(0, append(1, mark(0, 0), &[], 0)).send, []);
+        let effects = bench.fire(Timer::Suspect);
+        assert_eq!(effects.send, [0, 1].map(|id| to(id, vote(2, false))));
+        assert_eq!(effects.arm, [Timer::Suspect]);
+    }
 }
 
 #[test]

@@ -67,7 +67,7 @@ fn a_replica_that_has_joined_and_is_leaving_may_lead_until_that_is_committed() {
     bench.receive(0, appended(2, 4));
     bench.receive(2, appended(2, 4));
     assert_eq!(bench.replica().role, Role::Follower);
-    assert_eq!(bench.fire(Timer::Suspect).send, []);
+    assert_eq!(bench.fire(Timer::Suspect).send, [0, 2].map(|id| to(id, vote(2, false))));
 }
 
 #[test]
@@ -193,24 +193,15 @@ fn a_candidate_that_is_no_member_is_heard_unless_its_log_is_behind() {
 }
 
 #[test]
-fn only_a_candidate_that_would_never_hear_the_epoch_is_told_it() {
-    let told = |policy, me, from, epoch| {
-        let mut bench = Bench::start(policy, me);
-        bench.receive(2, vote(3, false));
-        let asked = [
-            request_vote(epoch, mark(1, 1)),
-            Message::PreVote { epoch: Epoch(epoch), last: mark(1, 1) },
-        ];
-        asked.map(|asked| bench.receive(from, asked).send == [to(from, vote(3, false))])
+fn a_timeout_tells_the_epoch_to_every_replica_that_is_not_asked_for_its_vote() {
+    let told = |me| {
+        let mut bench = Bench::start(WITH_A_SPARE, me);
+        bench.receive(2, append(3, mark(0, 0), &[], 0));
+        let sent = bench.fire(Timer::Suspect).send;
+        Vec::from_iter((0..4).filter(|id| sent.contains(&to(*id, vote(3, false)))))
     };
-    assert_eq!(told(WITH_A_SPARE, 1, 3, 2), [true; 2]);
-    assert_eq!(told(WITH_A_SPARE, 3, 1, 2), [true; 2]);
-    assert_eq!(told(WITH_A_SPARE, 1, 0, 2), [false; 2]);
-    assert_eq!(told(WITH_A_SPARE, 1, 3, 3), [false; 2]);
-    assert_eq!(
-        told(SingleLeader { election: Election::Anyone, ..WITH_A_SPARE }, 1, 3, 2),
-        [false; 2]
-    );
+    assert_eq!(told(1), [3]);
+    assert_eq!(told(3), [0, 1, 2]);
 }
 
 /// A node changes the rule from step to step. A leader without followers gets no other input while
@@ -235,14 +226,16 @@ fn the_only_member_compacts_at_its_heartbeats() {
 }
 
 #[test]
-fn stale_requests_for_votes_count_only_where_replicas_can_join() {
+fn stale_requests_for_votes_count_only_where_silence_means_consent() {
     let is_obsolete = |policy: SingleLeader, message| {
         let mut bench = Bench::start(policy, 1);
         bench.receive(2, vote(3, false));
         policy.is_obsolete(&message, ReplicaId(0), &bench.replica)
     };
     assert!(is_obsolete(SingleLeader::majority(3), request_vote(2, mark(0, 0))));
-    assert!(!is_obsolete(WITH_A_SPARE, request_vote(2, mark(0, 0))));
+    assert!(is_obsolete(WITH_A_SPARE, request_vote(2, mark(0, 0))));
+    let asking = SingleLeader { election: Election::BestReachable, ..WITH_A_SPARE };
+    assert!(!is_obsolete(asking, request_vote(2, mark(0, 0))));
     assert!(is_obsolete(WITH_A_SPARE, vote(2, true)));
 }
 
@@ -255,4 +248,14 @@ fn a_witness_hears_every_candidate() {
     assert!(
         matches!(&bench.replica, Participant::Witness(witness) if witness.durable.epoch == Epoch(2))
     );
+}
+
+#[test]
+fn a_replica_that_is_no_member_ignores_a_leader_that_has_joined_and_was_removed() {
+    let policy = SingleLeader { election: Election::Fenced, ..GROWING };
+    for (changes, epoch) in [(&[][..], 3), (&[add(2), remove(2)], 1)] {
+        let mut bench = Bench::boot(policy, 1, Some(disk(&policy, changes)), 0).0;
+        bench.receive(2, append(3, mark(0, 0), &[], 0));
+        assert_eq!(bench.replica().durable.epoch, Epoch(epoch), "{changes:?}");
+    }
 }

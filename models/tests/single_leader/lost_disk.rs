@@ -121,7 +121,7 @@ fn a_leader_reminds_a_follower_that_claims_less_than_it_has_acknowledged() {
     };
     assert!(reminds(IN_DOUBT, 1, NONCE) && reminds(IN_DOUBT, 2, NONCE - 1));
     assert!(!reminds(IN_DOUBT, 2, NONCE) && !reminds(IN_DOUBT, 1, NONCE + 1));
-    assert!(!reminds(SingleLeader::majority(3), 1, NONCE));
+    assert!(reminds(SingleLeader::majority(3), 1, NONCE));
 }
 
 /// The leader drops such answers, so the follower would otherwise never count again.
@@ -175,10 +175,15 @@ fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
         ),
         None
     );
-    assert_eq!(
-        doubt(SingleLeader { members: ReplicaSet::first(2), ..IN_DOUBT }, reminder(3, 0)),
-        None
-    );
+}
+
+#[test]
+fn a_reminded_member_of_two_only_raises_its_incarnation() {
+    let policy = SingleLeader { members: ReplicaSet::first(2), ..IN_DOUBT };
+    let disk = Remembered::Replica(remembered(&policy, &[1, 1]));
+    let mut bench = Bench::boot(policy, 1, Some(disk), 0).0;
+    assert_eq!(bench.receive(0, reminder(3, 0)).persist, bench.synced());
+    assert_eq!((bench.replica().doubt, bench.replica().durable.incarnation), (None, 1));
 }
 
 /// Why the contract binds an answer to the start that asked. Replica 2 votes for replica 1. Both
@@ -233,11 +238,14 @@ fn replicas_are_in_doubt_only_where_the_others_can_go_on_and_end_it() {
         SingleLeader { ack: AckRule::All, ..IN_DOUBT },
         SingleLeader { election: Election::Never, ..IN_DOUBT },
         SingleLeader { rejoin: Rejoin::InDoubt, ..SingleLeader::majority(2) },
+        SingleLeader { rejoin: Rejoin::AlwaysInDoubt, ..SingleLeader::majority(2) },
         SingleLeader { witnesses: ReplicaSet::of(&[2]), ..IN_DOUBT },
     ];
     for policy in unable {
         let disk = Remembered::Replica(remembered(&policy, &[]));
-        assert_eq!(policy.doubting(&disk, true, NONCE), None, "{policy:?}");
+        let bench = Bench::boot(policy, 1, policy.doubting(&disk, true, NONCE), 0).0;
+        let replica = bench.replica();
+        assert_eq!((replica.doubt, replica.durable.incarnation), (None, NONCE), "{policy:?}");
     }
 }
 

@@ -56,15 +56,13 @@ fn candidate() -> Bench {
 }
 
 #[test]
-fn only_an_append_of_an_older_epoch_may_get_an_answer_from_a_witness() {
+fn a_witness_ignores_every_message_of_an_older_epoch() {
     for election in [Election::Majority, Election::PreVote] {
         let policy = SingleLeader { witnesses: ReplicaSet::of(&[2]), election, ..MAJORITY };
         let mut witness = Bench::start(policy, 2);
         witness.receive(1, request_vote(2, mark(0, 0)));
         for message in messages(1) {
-            let is_answered =
-                election == Election::Majority && matches!(message, Message::Append { .. });
-            assert_eq!(ignores(&mut witness, 0, message), !is_answered);
+            assert!(ignores(&mut witness, 0, message));
         }
     }
 }

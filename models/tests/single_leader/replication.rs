@@ -3,7 +3,7 @@
 
 use super::bench::{Bench, Effects, Roles};
 use super::messages::{append, appended, mark, not_appended, to, written};
-use holdfast_single_leader::SingleLeader;
+use holdfast_single_leader::{Message, SingleLeader};
 
 const MAJORITY: SingleLeader = SingleLeader::majority(3);
 
@@ -11,7 +11,8 @@ const MAJORITY: SingleLeader = SingleLeader::majority(3);
 fn a_leader_resumes_no_earlier_than_the_followers_acknowledged_position() {
     let mut bench = Bench::leader(MAJORITY, 2);
     bench.receive(1, appended(1, 1));
-    assert_eq!(bench.receive(1, not_appended(1, Some(0))), Effects::none());
+    let Effects { send, .. } = bench.receive(1, not_appended(1, Some(0)));
+    assert!(matches!(send[..], [(_, Message::AppendedInDoubt { nonce: 0, .. })]), "{send:?}");
     let again = append(1, mark(1, 1), &[written(1, 2)], 1);
     assert_eq!(bench.receive(1, not_appended(1, Some(1))).send, [to(1, again)]);
 }

@@ -37,7 +37,7 @@ fn the_heartbeat_for_a_snapshot_continues_after_it() {
         Bench::leader(SingleLeader { compact_after: Some(1), ..SingleLeader::majority(3) }, 1);
     bench.receive(1, appended(1, 1));
     let (_, snapshot) = bench.receive(2, not_appended(1, None)).send.remove(0);
-    assert_eq!(snapshot.heartbeat(), Some(append(1, mark(1, 1), &[], 0)));
+    assert_eq!(snapshot.heartbeat(), Some(append(1, mark(1, 1), &[], 1)));
     assert_eq!(appended(1, 1).heartbeat(), None);
 }
 

@@ -19,14 +19,14 @@ fn follower(policy: SingleLeader) -> Bench {
 
 #[test]
 fn every_member_but_the_suspected_leader_must_agree() {
-    for election in [Election::Fenced, Election::BestReachable] {
+    for (election, epoch) in [(Election::Fenced, 2), (Election::BestReachable, 1)] {
         let mut bench = follower(SingleLeader { election, ..SingleLeader::majority(4) });
         bench.fire(Timer::Suspect);
-        bench.receive(2, vote(2, true));
+        bench.receive(2, vote(epoch, true));
         assert!(matches!(bench.replica().role, Role::Candidate(_)), "{election:?}");
-        bench.receive(0, vote(2, true));
+        bench.receive(0, vote(epoch, true));
         assert!(matches!(bench.replica().role, Role::Candidate(_)), "{election:?}");
-        bench.receive(3, vote(2, true));
+        bench.receive(3, vote(epoch, true));
         assert!(matches!(bench.replica().role, Role::Leader(_)), "{election:?}");
     }
 }
@@ -58,7 +58,7 @@ fn a_fenced_replica_promises_once_in_an_epoch() {
 fn a_refused_candidate_does_not_lead_after_its_timeout() {
     let mut bench = follower(BEST);
     bench.fire(Timer::Suspect);
-    bench.receive(2, vote(2, false));
+    bench.receive(2, vote(1, false));
     assert_eq!(bench.fire(Timer::Decide), Effects::none());
 }
 
@@ -75,7 +75,7 @@ fn a_new_leader_knows_the_requests_in_its_log() {
 fn a_candidate_that_was_refused_does_not_lead_after_a_restart() {
     let mut bench = follower(BEST);
     bench.fire(Timer::Suspect);
-    bench.receive(2, vote(2, false));
+    bench.receive(2, vote(1, false));
     bench.restart();
     assert_eq!(bench.replica().role, Role::Follower);
 }

@@ -11,7 +11,7 @@ use crate::generated::{Generated, RANDOM_RUNS, SEED, SEPARATOR};
 use crate::verdict::Kind;
 
 /// The number of runs that `check` takes for a protocol that nodes run.
-const DRAWN: u64 = 320;
+const DRAWN: u64 = 640;
 
 /// The minimum number of runs that extend handwritten scenarios: in total, and for each scenario.
 const EXTENDED: (usize, usize) = (16, 2);

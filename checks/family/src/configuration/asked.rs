@@ -37,6 +37,7 @@ pub(super) trait Asked: Any + fmt::Debug + Send + Sync {
     ) -> Arc<dyn Explorable>;
     fn enough_replicas(&self) -> Option<u8>;
     fn proved(&self) -> Vec<Proved>;
+    fn gives_up(&self) -> Vec<settings::GivenUp>;
     fn promised(
         &self,
         property: &str,
@@ -134,6 +135,10 @@ impl<P: Protocols> Asked for Of<P> {
 
     fn proved(&self) -> Vec<Proved> {
         of_question(&self.world, &self.question)
+    }
+
+    fn gives_up(&self) -> Vec<settings::GivenUp> {
+        P::deployment().map(|it| (it.gives_up)(&self.question.protocol)).unwrap_or_default()
     }
 
     fn promised(

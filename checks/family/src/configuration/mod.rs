@@ -9,6 +9,7 @@ use std::sync::Arc;
 use clap::{ArgMatches, Command};
 use holdfast_cluster::{Client, Environment};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::settings::GivenUp;
 
 pub use crate::ask::Worlds;
 use crate::ask::{Subjects, Workload};
@@ -142,6 +143,12 @@ impl Configuration {
     /// first.
     pub fn proved(&self) -> Vec<Proved> {
         self.0.proved()
+    }
+
+    /// The guarantees about which nodes with these settings warn.
+    #[must_use]
+    pub fn gives_up(&self) -> Vec<GivenUp> {
+        self.0.gives_up()
     }
 
     /// Whether the configuration guarantees `property` with this environment and these clients.

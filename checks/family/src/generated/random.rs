@@ -3,6 +3,7 @@
 pub use holdfast_space::backlog::{Backlog, BacklogFailure};
 pub use holdfast_space::random::{Failure as RunFailure, Run};
 
+use super::drawn::Mix;
 use super::generator::Judging;
 use super::{Generated, SEED};
 use crate::entry::Entry;
@@ -12,7 +13,7 @@ use crate::explore::Trace;
 /// How long runs are, and what they check.
 #[derive(Clone, Copy, Debug)]
 pub struct Options<'a> {
-    /// The maximum number of steps in a run.
+    /// The maximum number of steps in a long run. A short run takes a fifth as many.
     pub steps: usize,
     /// The properties to check, where they are guaranteed. If it is empty, all are checked.
     pub properties: &'a [&'a str],
@@ -57,7 +58,7 @@ impl Generated {
     #[doc(hidden)]
     #[must_use]
     pub fn run(&self, seed: u64, options: Options<'_>) -> Run {
-        self.0.drawn(seed, options.judging()).run(seed, options.steps)
+        self.0.drawn(seed, options.judging()).run(seed, Mix::of(seed).steps(options.steps))
     }
 
     /// Shrinks the run of `seed`, if it fails. Returns a scenario with only the necessary requests
@@ -69,7 +70,8 @@ impl Generated {
         seed: u64,
         options: Options<'_>,
     ) -> Option<(Entry, (Option<usize>, Trace))> {
-        let found = self.0.drawn(seed, options.judging()).counterexample(seed, options.steps)?;
+        let steps = Mix::of(seed).steps(options.steps);
+        let found = self.0.drawn(seed, options.judging()).counterexample(seed, steps)?;
         let entry = self.0.drawn_entry(seed, options.judging(), (found.environment, found.clients));
         Some((entry, (found.property, found.trace)))
     }

@@ -28,7 +28,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Parser;
-use holdfast_check::faults::about;
+use holdfast_check::faults::{Fault as Listed, about};
 use holdfast_check::mutation::recorded::{Detections, Seeded};
 use holdfast_check::schedule::cores;
 use holdfast_check::units::duration;
@@ -84,7 +84,8 @@ struct CommandLine {
     /// The number of worker processes [default: the number of cores].
     #[arg(long, value_name = "N")]
     threads: Option<usize>,
-    /// Lists the selected mutants instead of trying them.
+    /// Lists the selected mutants instead of trying them. Also names the handwritten mutants and
+    /// the entries of harmless.toml that no longer fit the code.
     #[arg(long)]
     list: bool,
     /// Tries no mutants, and instead checks that the test vectors exercise every rule of the
@@ -139,9 +140,8 @@ fn run(command_line: &CommandLine) -> Result<u8, String> {
         if command_line.list || faults.is_empty() {
             let code = report::list(&faults, &mut io::stdout().lock())
                 .map_err(|error| error.to_string())?;
-            let needless =
-                || Harmless::read(&root).map(|it| print_needless(&it, &scope, &unbuilt, |_| false));
-            return if command_line.list { Ok(code) } else { needless() };
+            let needless = print_needless(&Harmless::read(&root)?, &scope, &unbuilt, |_| false);
+            return Ok(code.max(needless).max(print_inapplicable(&root, &listed)?));
         }
     }
     let (sources, program) = copy::build(&root, &seeding, &scope)?;
@@ -239,6 +239,21 @@ fn try_faults(
     let told = if command_line.survivors { Listing::Survivors } else { Listing::All };
     let code = results.print(told, &mut io::stdout().lock()).map_err(|error| error.to_string())?;
     Ok(code.max(print_needless(&harmless, scope, sources, |fault| results.is_detected(fault))))
+}
+
+/// Prints the handwritten mutants whose text is not in their file exactly once. Returns the exit
+/// code.
+fn print_inapplicable(root: &Path, listed: &[Listed]) -> Result<u8, String> {
+    let mut code = 0;
+    for Listed { id, file, find, .. } in listed {
+        let count =
+            std::fs::read_to_string(root.join(file)).map_err(about(file))?.matches(find).count();
+        if count != 1 {
+            eprintln!("{id} is stale: what it replaces occurs {count} times in {}", file.display());
+            code = 2;
+        }
+    }
+    Ok(code)
 }
 
 /// Prints the entries of `harmless` that explain no undetected mutant of `sources`. Returns the

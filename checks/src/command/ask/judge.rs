@@ -58,7 +58,7 @@ pub(super) fn command() -> Command {
 pub enum Outcome {
     /// A violation, as in the scenario.
     Found,
-    /// Undecided or not tested.
+    /// Undecided, not tested, or answered with the limit that gives it up.
     Open,
     /// Holds, because `check ask` judges liveness after the faults have ended, while the scenario's
     /// faults last: messages are not resent, or a link stays cut.
@@ -161,6 +161,8 @@ pub fn judge(
     let is_excluded = |name: &str| {
         reads_first && Guarantee::called(name).is_some_and(|one| one != Guarantee::ExactlyOnce)
     };
+    // Where a setting gives a guarantee up, the answer says so, and names the counterexample.
+    let is_qualified = |name: &str| configuration.gives_up().iter().any(|it| it.property == name);
     let outcome = |(name, is_violated)| {
         let is_part = |world: &Workload| {
             // Requests that a world lacks may be those that mend the end: reads repair replicas.
@@ -172,6 +174,7 @@ pub fn judge(
         let outcome = match (is_violated, decision.violated_in(name)) {
             (true, Some(_)) => Outcome::Found,
             (true, None) if !decision.holds(name) || is_excluded(name) => Outcome::Open,
+            (true, None) if is_qualified(name) => Outcome::Open,
             (true, None) if !is_over(entry, name) => Outcome::NotRepeated,
             (true, None) => Outcome::FalseAllClear,
             (false, Some(world)) if is_part(world) => Outcome::FalseAlarm,

@@ -76,6 +76,10 @@ pub(super) fn restore(
             make((lost, protocol), Some(&beginning), latest_start(replica, last), to)
         }
         (Family::SingleLeader(_), None) => Err(Failure(FORGOTTEN.to_owned())),
+        // The controller might let the empty replica lead.
+        (Family::Certification(policy), None) if policy.log.controller().is_some() => {
+            Err(Failure(CANNOT_RECOVER.to_owned()))
+        }
         (Family::Certification(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
         (Family::HomeRegion(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
         (Family::Locking(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
@@ -93,13 +97,14 @@ fn create_recovering_folder<P: Hosted>(
     to: &Path,
 ) -> Result<(), Failure> {
     let Some(durable) = blank_in_doubt(policy, ReplicaId(lost.replica)) else {
-        let problem = "this replica cannot return with an empty disk, because it has to recover from other replicas. \
-             Certification needs at least three replicas for that, majority quorums, and a `rejoin` other than \"trusted\". \
-             See spec-docs/nodes/runbook.md#a-disk-is-lost";
-        return Err(Failure(problem.to_owned()));
+        return Err(Failure(CANNOT_RECOVER.to_owned()));
     };
     make((lost, protocol), Some(&durable), 0, to)
 }
+
+const CANNOT_RECOVER: &str = "this replica cannot return with an empty disk, because it has to recover from other replicas. \
+     Certification needs at least three replicas for that, majority quorums, and a `rejoin` other than \"trusted\". \
+     See spec-docs/nodes/runbook.md#a-disk-is-lost";
 
 const UNTIMED: &str = "this copy does not record when it was taken, so its TTLs may end early. \
      See spec-docs/nodes/runbook.md#ttls-in-a-backup";

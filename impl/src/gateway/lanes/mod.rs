@@ -27,6 +27,8 @@ pub(super) struct Lanes {
     /// The id under which this node claims turns. It is `None` if keys cannot expire, because a
     /// failed node would then hold its claim for ever.
     claimant: Option<ReplicaId>,
+    /// Whether snapshots may miss updates that other clients have completed.
+    pub(super) reads_may_lag: bool,
     lanes: BTreeMap<LaneId, Lane>,
     /// The lanes that have not begun. They wait for the rest of their connection's pipeline.
     new: Vec<LaneId>,
@@ -43,7 +45,18 @@ impl Lanes {
     pub(super) fn new(claimant: Option<ReplicaId>, report: Report) -> Self {
         let (lanes, new, ties, tied, wanted, ended) = Default::default();
         let (last, threads) = (LaneId(0), Threads::new(report));
-        Self { claimant, lanes, new, last, ties, tied, threads, wanted, ended }
+        Self {
+            claimant,
+            reads_may_lag: false,
+            lanes,
+            new,
+            last,
+            ties,
+            tied,
+            threads,
+            wanted,
+            ended,
+        }
     }
 
     /// Queues a job. Its connection has to know of all its jobs that have
@@ -71,7 +84,7 @@ impl Lanes {
     fn open(&mut self) -> LaneId {
         self.last.0 += 1;
         let name = self.claimant.map(|me| Value::from(&*format!("{}.{}", me.0, self.last.0)));
-        self.lanes.insert(self.last, Lane::new(name));
+        self.lanes.insert(self.last, Lane::new(name, self.reads_may_lag));
         self.new.push(self.last);
         self.last
     }

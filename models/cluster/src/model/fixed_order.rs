@@ -93,6 +93,11 @@ impl<P: Protocol> FixedOrderRun<P> {
         self.running().iter().filter(is_linked).collect()
     }
 
+    /// The running replicas whose messages arrive at `replica`.
+    pub(crate) fn heard_by(&self, replica: ReplicaId) -> ReplicaSet {
+        self.running().iter().filter(|other| self.reaches(*other, replica)).collect()
+    }
+
     fn reaches(&self, from: ReplicaId, to: ReplicaId) -> bool {
         !self.unreached[usize::from(from.0)].contains(to)
     }

@@ -60,12 +60,23 @@ pub trait Recovering: Protocol {
         1
     }
 
+    /// Whether replicas that suffice and reach each other serve even while they have links to
+    /// others that reach only some of them. Otherwise the calm period heals such a partial
+    /// partition.
+    fn tolerates_partial_partitions(view: &View<'_, Self>) -> bool {
+        let _ = view;
+        false
+    }
+
     /// Whether the running replicas hold the same, and none waits for anything.
     fn has_recovered(view: &View<'_, Self>) -> bool;
 }
 
 /// The name of [`Property::MAKES_PROGRESS`].
 pub const MAKES_PROGRESS: &str = "makes-progress";
+
+/// The name of [`Property::SURVIVORS_SERVE`].
+pub const SURVIVORS_SERVE: &str = "survivors-serve";
 
 /// The name of [`Property::REPLICAS_RECOVER`].
 pub const REPLICAS_RECOVER: &str = "replicas-recover";
@@ -77,7 +88,8 @@ impl<P: Protocol> Property<P> {
     /// Whether it is checked in a calm period.
     #[must_use]
     pub fn needs_calm_period(&self) -> bool {
-        [MAKES_PROGRESS, REPLICAS_RECOVER, FINAL_READS_ARE_ALLOWED].contains(&self.name)
+        [MAKES_PROGRESS, SURVIVORS_SERVE, REPLICAS_RECOVER, FINAL_READS_ARE_ALLOWED]
+            .contains(&self.name)
             || self.is_shared_invariant()
     }
 
@@ -96,6 +108,11 @@ impl<P: Recovering> Property<P> {
         pub const MAKES_PROGRESS =
             invariant("makes-progress", |view| !view.is_quiescent() || reach(view, Goal::Progress).is_ok());
 
+        /// One replica goes on serving writes and reads, however few replicas run and whichever
+        /// links stay cut.
+        pub const SURVIVORS_SERVE =
+            invariant("survivors-serve", |view| !view.is_quiescent() || reach(view, Goal::Service).is_ok());
+
         /// Once faults end and enough members run, the replicas catch up with each other.
         pub const REPLICAS_RECOVER =
             invariant("replicas-recover", |view| !view.is_quiescent() || reach(view, Goal::Recovery).is_ok());
@@ -108,6 +125,7 @@ impl<P: Recovering> Property<P> {
 pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Violation> {
     let what = match property {
         MAKES_PROGRESS => format!("No progress: {}", reach(view, Goal::Progress).err()?),
+        SURVIVORS_SERVE => format!("No progress: {}", reach(view, Goal::Service).err()?),
         REPLICAS_RECOVER => format!("No recovery: {}", reach(view, Goal::Recovery).err()?),
         _ => return None,
     };
@@ -125,11 +143,13 @@ fn reach_with<P: Recovering>(
     data: Option<(Data<P>, Data<Erased>)>,
 ) -> Result<(), String> {
     let (key, ticks_per_round) = (P::KEY, P::ticks_per_round(view));
+    let tolerates_partial_partitions = P::tolerates_partial_partitions(view);
     let Some(erased) = view.erased() else {
         let (suffice, suspects_rightly) = (P::suffice, P::suspects_rightly);
         let rules = Rules {
             key,
             ticks_per_round,
+            tolerates_partial_partitions,
             suffice,
             suspects_rightly,
             has_recovered: P::has_recovered,
@@ -140,6 +160,7 @@ fn reach_with<P: Recovering>(
     let rules = Rules::<Erased> {
         key,
         ticks_per_round,
+        tolerates_partial_partitions,
         suffice: |view, replicas| view.typed(|view| P::suffice(view, replicas)),
         suspects_rightly: |view, replica, timer, reached| {
             view.typed(|view| P::suspects_rightly(view, replica, timer.typed(), reached))
@@ -174,6 +195,12 @@ impl<P: Protocol> Cluster<P> {
         let calm = || Calm::without(view, rules, ReplicaSet::EMPTY);
         match goal {
             Goal::Progress => progress(view, calm()),
+            Goal::Service => {
+                let (mut calm, cut) = (calm(), view.own().cluster.environment.cut);
+                calm.run.cut(|from, to| cut.contain(from, to));
+                calm.trusted_by = FixedOrderRun::heard_by;
+                calm.serves_whoever_times_out_first(|calm| calm.serve(&[]))
+            }
             Goal::Recovery => recovery(&mut calm()),
             Goal::FinalReads(reference) => final_reads::check(view, calm(), reference),
             Goal::Probe(check) => invariants::check(view, rules, check),
@@ -191,15 +218,15 @@ fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<()
     // A change is rightly refused where it would leave too few.
     let is_whole = !is_weakened(view) && calm.side.len() + removed(view) == view.ids().count();
     let changes = if is_changed && is_whole { open_changes(view) } else { Vec::new() };
-    for first in calm.side.iter() {
-        let mut calm = Calm { next: first, ..calm.clone() };
+    calm.serves_whoever_times_out_first(|calm| {
         let served = calm.serve(&changes);
-        calm.concluded(served)?;
-        if !calm.has_timed_out {
-            break;
+        if served.is_ok() || !may_be_wiped(view) {
+            return served;
         }
-    }
-    Ok(())
+        // A replica may have found out only now that it must recover, and cannot help.
+        calm.side = calm.run.running();
+        if calm.find_side(view) { calm.serve(&changes) } else { Ok(()) }
+    })
 }
 
 fn recovery<P: Protocol>(calm: &mut Calm<'_, P>) -> Result<(), String> {
@@ -236,6 +263,12 @@ fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
     let lost_before = preparation(view.clients()).iter().filter(is_loss).count();
     view.ids().filter(|id| view.is_gone(*id)).count() > lost_before
         || view.ids().any(|id| view.doubts(id) > 0)
+        || may_be_wiped(view)
+}
+
+/// Whether a replica may have lost its disk without noticing.
+fn may_be_wiped<P: Protocol>(view: &View<'_, P>) -> bool {
+    view.own().cluster.environment.faults.amnesias > 0
 }
 
 /// The number of replicas that the preparation has removed from the members, and that are gone.
@@ -261,6 +294,13 @@ fn change(step: &Step) -> Option<Ask> {
     }
 }
 
+/// All subsets of `all` but the empty one. A set comes after its own subsets.
+fn subsets(all: ReplicaSet) -> impl Iterator<Item = ReplicaSet> {
+    (1..1_u64 << all.len()).map(move |mask| {
+        all.iter().enumerate().filter(|(bit, _)| mask >> bit & 1 == 1).map(|it| it.1).collect()
+    })
+}
+
 fn named(replicas: ReplicaSet) -> String {
     let ids: Vec<_> = replicas.iter().map(|id| id.0.to_string()).collect();
     format!("{} {}", if ids.len() == 1 { "replica" } else { "replicas" }, ids.join(", "))
@@ -275,6 +315,10 @@ pub(crate) struct Calm<'a, P: Protocol> {
     side: ReplicaSet,
     /// The replica whose turn it is to time out.
     next: ReplicaId,
+    /// The replica that gets a request first.
+    first_asked: ReplicaId,
+    /// The replicas that a replica has no reason to suspect.
+    trusted_by: fn(&FixedOrderRun<P>, ReplicaId) -> ReplicaSet,
     has_timed_out: bool,
     /// The number of turns so far.
     turns: usize,
@@ -297,14 +341,16 @@ impl<'a, P: Protocol> Calm<'a, P> {
             side: run.running(),
             run,
             next: ReplicaId(0),
+            first_asked: ReplicaId(0),
+            trusted_by: FixedOrderRun::side_of,
             has_timed_out: false,
             turns: 0,
             client,
         }
     }
 
-    /// Keeps the environment's links cut if one side suffices, and heals them otherwise. Returns
-    /// whether enough replicas run.
+    /// Keeps the environment's links cut if the protocol tolerates that, and heals them otherwise.
+    /// Returns whether enough replicas run.
     fn find_side(&mut self, view: &View<'_, P>) -> bool {
         let cut = view.own().cluster.environment.cut;
         self.run.cut(|from, to| cut.contain(from, to));
@@ -314,8 +360,32 @@ impl<'a, P: Protocol> Calm<'a, P> {
             self.side = side;
             return true;
         }
+        let is_connected =
+            |some: &ReplicaSet| some.iter().all(|id| some.is_subset(self.run.side_of(id)));
+        let suffices = |some| (self.rules.suffice)(&self.run.view(), some);
+        if self.rules.tolerates_partial_partitions
+            && !cut.is_empty()
+            && subsets(self.side).filter(is_connected).any(suffices)
+        {
+            return true;
+        }
         self.run.cut(|_, _| false);
         (self.rules.suffice)(&self.run.view(), self.side)
+    }
+
+    fn serves_whoever_times_out_first(
+        &self,
+        serve: impl Fn(&mut Self) -> Result<(), String>,
+    ) -> Result<(), String> {
+        for first in self.side.iter() {
+            let mut calm = Calm { next: first, ..self.clone() };
+            let served = serve(&mut calm);
+            calm.concluded(served)?;
+            if !calm.has_timed_out {
+                break;
+            }
+        }
+        Ok(())
     }
 
     /// Finds a replica that goes on serving, and then makes the changes. The first ones that serve
@@ -330,8 +400,12 @@ impl<'a, P: Protocol> Calm<'a, P> {
             if stays.is_ok() {
                 break;
             }
+            // A removed leader may accept writes for ever, without being able to confirm a read.
+            self.first_asked = ReplicaId(server.0 + 1);
         }
         stays?;
+        // A change may need any member.
+        self.run.cut(|_, _| false);
         changes.iter().try_for_each(|change| self.succeed_anywhere(change).map(drop))
     }
 
@@ -359,7 +433,9 @@ impl<'a, P: Protocol> Calm<'a, P> {
         for _ in 0..self.rounds() {
             begin_round();
             answers.clear();
-            for replica in self.side.iter() {
+            let (later, earlier): (Vec<_>, Vec<_>) =
+                self.side.iter().partition(|it| *it >= self.first_asked);
+            for replica in later.into_iter().chain(earlier) {
                 match self.attempt(operation, replica) {
                     Ok(()) => return Ok(replica),
                     Err(answer) => answers.push((replica, answer)),
@@ -425,7 +501,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
         self.turns += 1;
         for (_, timer) in timers.into_iter().filter(|(other, _)| *other == replica) {
             // An earlier one may have removed its cause.
-            if (self.rules.suspects_rightly)(&self.run.view(), replica, timer, self.side) {
+            if self.is_right(replica, timer) {
                 self.run.fire(replica, timer);
             }
         }
@@ -434,11 +510,15 @@ impl<'a, P: Protocol> Calm<'a, P> {
 
     fn right_timeouts(&self) -> Vec<(ReplicaId, P::Timer)> {
         let mut timers = self.run.armed(Purpose::Suspicion);
-        timers.retain(|(replica, timer)| {
-            self.side.contains(*replica)
-                && (self.rules.suspects_rightly)(&self.run.view(), *replica, *timer, self.side)
+        timers.retain(|&(replica, timer)| {
+            self.side.contains(replica) && self.is_right(replica, timer)
         });
         timers
+    }
+
+    fn is_right(&self, replica: ReplicaId, timer: P::Timer) -> bool {
+        let trusted = (self.trusted_by)(&self.run, replica);
+        (self.rules.suspects_rightly)(&self.run.view(), replica, timer, trusted)
     }
 
     fn rounds(&self) -> usize {

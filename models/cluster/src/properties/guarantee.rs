@@ -6,6 +6,7 @@ use crate::{
     Stage, Step, preparation,
 };
 use holdfast_contract::protocol::Protocol;
+use holdfast_contract::settings::limits::Faults;
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Terms, Timed};
 use holdfast_reference::is_special;
 
@@ -19,6 +20,7 @@ pub struct Promise<P: Protocol> {
     pub when: &'static str,
     is_made: fn(&P, &Conditions) -> bool,
     is_generated: bool,
+    is_in_random_runs: bool,
 }
 
 impl<P: Protocol> Promise<P> {
@@ -29,7 +31,7 @@ impl<P: Protocol> Promise<P> {
         when: &'static str,
         is_made: fn(&P, &Conditions) -> bool,
     ) -> Self {
-        Self { properties, when, is_made, is_generated: true }
+        Self { properties, when, is_made, is_generated: true, is_in_random_runs: true }
     }
 
     /// The promise of `properties` with all settings and under all faults.
@@ -42,7 +44,20 @@ impl<P: Protocol> Promise<P> {
     /// repeated without end, or each judgement tries many inputs.
     #[must_use]
     pub const fn in_the_table(self) -> Self {
+        Self { is_generated: false, is_in_random_runs: false, ..self }
+    }
+
+    /// The same promise, which costs too much to check in every state of a generated scenario.
+    /// Random runs check it.
+    #[must_use]
+    pub const fn in_random_runs(self) -> Self {
         Self { is_generated: false, ..self }
+    }
+
+    /// Whether random runs check it.
+    #[must_use]
+    pub const fn is_in_random_runs(&self) -> bool {
+        self.is_in_random_runs
     }
 
     /// Whether generated worlds judge it.
@@ -124,6 +139,40 @@ impl Conditions {
     #[must_use]
     pub const fn faults(&self) -> FaultBudget {
         self.environment.faults
+    }
+
+    /// The faults as the limits of a protocol see them, in a cluster that began with `members`.
+    #[must_use]
+    pub fn for_limits(&self, members: ReplicaSet) -> Faults {
+        let (environment, budget, mut faults) =
+            (self.environment, self.faults(), Faults::default());
+        faults.timeouts = budget.suspicions > 0;
+        faults.restarts = self.restarts();
+        faults.power_failures = budget.unclean_crashes > 0 || !self.disks_remember();
+        faults.restored_disks = usize::from(budget.forgets) + usize::from(budget.amnesias);
+        faults.undetected_losses = !self.notices_forgetting();
+        faults.lost_machines = self.lost();
+        let is_hit = |id: &ReplicaId| {
+            preparation(self.clients).iter().any(|stage| match *stage {
+                Stage::Crash(it, _) | Stage::Copy(it) => it == id.0,
+                _ => false,
+            })
+        };
+        faults.spared = environment.spared.iter().filter(|id| !is_hit(id)).collect();
+        faults.clock_skew = environment.clock_skew;
+        faults.clock_jumps = budget.clock_jumps > 0;
+        faults.cut_links = !environment.cut.is_empty();
+        let all = || ReplicaSet::first(ReplicaSet::CAPACITY).iter();
+        let asked = |change: fn(ReplicaId) -> Operation| {
+            all().filter(|id| self.operations.contains(&change(*id))).collect()
+        };
+        if self.changes_members() {
+            faults.added = asked(Operation::AddReplica);
+            faults.removed = asked(Operation::RemoveReplica);
+            faults.forced_removals = self.terms().any(|it| it.is_forced());
+        }
+        faults.fewest_members = self.fewest_members(members);
+        faults
     }
 
     /// Whether a replica may restart.

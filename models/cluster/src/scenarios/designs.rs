@@ -16,6 +16,13 @@ pub const A_TIMEOUT: Environment = LOSSY.with_suspicions(1);
 /// In addition, one replica crashes and restarts with its disk.
 pub const A_CRASH: Environment = A_TIMEOUT.with_crashes(1);
 
+/// Any replicas time out twice in all, so both followers can try to take over. A design uses this
+/// instead of [`A_TIMEOUT`] wherever the search finishes within seconds.
+pub const TWO_TIMEOUTS: Environment = LOSSY.with_suspicions(2);
+
+/// The same instead of [`A_CRASH`].
+pub const TWO_TIMEOUTS_AND_A_CRASH: Environment = TWO_TIMEOUTS.with_crashes(1);
+
 /// Only replica 0 times out, because two writers and a failover together take millions of states.
 pub const A_TIMEOUT_AT_0: Environment = A_TIMEOUT.suspected_by(&[0]);
 

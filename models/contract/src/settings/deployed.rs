@@ -2,6 +2,7 @@
 //! `check ask --cluster` and the generated scenarios all use this code, so the configuration that
 //! is checked is the one that is deployed.
 
+use super::limits::Faults;
 use super::{Configured, Misfit, Setting, Table, Unfit};
 
 /// A protocol that nodes run.
@@ -30,9 +31,21 @@ pub trait Deployed: Configured {
     #[must_use]
     fn scaled_down(self) -> Self;
 
-    /// The usual promises of nodes that this configuration does not make. Nodes link no
-    /// model checker, so they cannot ask the protocol's `promises.rs`: a test compares the two for
-    /// all pairs of settings.
+    /// Every guarantee that this configuration gives up under `faults`, once for each
+    /// [limit](super::limits) that applies.
+    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
+        let _ = faults;
+        Vec::new()
+    }
+
+    /// Everything that [`Self::withheld`] can return.
+    #[must_use]
+    fn limits() -> Vec<GivenUp> {
+        Vec::new()
+    }
+
+    /// The guarantees of the default settings that this configuration gives up, each with one
+    /// reason. Nodes warn about them.
     fn gives_up(&self) -> Vec<GivenUp> {
         Vec::new()
     }
@@ -75,6 +88,8 @@ pub struct GivenUp {
     pub setting: &'static str,
     /// A scenario that shows what can go wrong.
     pub scenario: &'static str,
+    /// The condition in words, to follow "if". It may be empty.
+    pub when: &'static str,
 }
 
 impl GivenUp {
@@ -85,7 +100,7 @@ impl GivenUp {
         causes: &[(bool, &'static str, &'static str)],
     ) -> Option<Self> {
         let &(_, setting, scenario) = causes.iter().find(|(holds, ..)| *holds)?;
-        Some(Self { property, setting, scenario })
+        Some(Self { property, setting, scenario, when: "" })
     }
 
     /// The same cause, for another property.
@@ -101,6 +116,10 @@ pub struct Deployment<C> {
     pub protocol: &'static str,
     /// Its rows in the table of designs.
     pub designs: Vec<Design<C>>,
+    /// [`Deployed::limits`].
+    pub limits: Vec<GivenUp>,
+    /// [`Deployed::gives_up`].
+    pub gives_up: fn(&C) -> Vec<GivenUp>,
     table: Table<C>,
     of_nodes: fn(u8) -> C,
     completed: fn(C, u8, &[&str]) -> Result<C, Unfit>,
@@ -120,6 +139,8 @@ impl<C: Deployed> Deployment<C> {
             of_nodes: C::of_nodes,
             completed: C::completed,
             scaled_down: C::scaled_down,
+            gives_up: C::gives_up,
+            limits: C::limits(),
         }
     }
 }

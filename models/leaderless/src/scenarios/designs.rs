@@ -5,14 +5,15 @@ use crate::config::designs::{
     PARTIAL_QUORUMS, SLOPPY_QUORUMS, STRICT_QUORUMS, TIMESTAMPED_QUORUMS,
 };
 use holdfast_cluster::designs::{
-    A_CRASH, A_LOSS_UNTIL_CALM, A_LOST_MACHINE, A_TIMEOUT, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW,
-    READ_BACK, TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
+    A_LOSS_UNTIL_CALM, A_LOST_MACHINE, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK,
+    TWO_TIMEOUTS, TWO_TIMEOUTS_AND_A_CRASH, TWO_WRITERS, TWO_WRITERS_AND_A_READ,
+    TWO_WRITERS_REVERSED,
 };
 
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs";
     "design-strict-quorums-write"
-        "Does a write survive a crash and a timeout with w + r > n and versions from a quorum?"
-        STRICT_QUORUMS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts with w + r > n and versions from a quorum?"
+        STRICT_QUORUMS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE_WHEN_CALM,
             READ_QUORUMS_MEET_WRITE_QUORUMS, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -43,7 +44,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
 
     "design-strict-quorums-read"
         "Does every read return the last acknowledged write with w + r > n and versions from a quorum?"
-        STRICT_QUORUMS.settings, A_TIMEOUT, READ_BACK;
+        STRICT_QUORUMS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         holds REGULAR;
 
@@ -54,8 +55,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
         holds REGULAR;
 
     "design-timestamped-quorums-write"
-        "Does a write survive a crash and a timeout with w + r > n and timestamps?"
-        TIMESTAMPED_QUORUMS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts with w + r > n and timestamps?"
+        TIMESTAMPED_QUORUMS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE_WHEN_CALM,
             READ_QUORUMS_MEET_WRITE_QUORUMS, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -87,7 +88,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
 
     "design-timestamped-quorums-read"
         "Does every read return the last acknowledged write with w + r > n and timestamps?"
-        TIMESTAMPED_QUORUMS.settings, A_TIMEOUT, READ_BACK;
+        TIMESTAMPED_QUORUMS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         holds REGULAR;
 
@@ -98,8 +99,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
         violated REGULAR 19;
 
     "design-partial-quorums-write"
-        "Does a write survive a crash and a timeout with w + r ≤ n?"
-        PARTIAL_QUORUMS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts with w + r ≤ n?"
+        PARTIAL_QUORUMS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -132,7 +133,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
 
     "design-partial-quorums-read"
         "Does every read return the last acknowledged write with w + r ≤ n?"
-        PARTIAL_QUORUMS.settings, A_TIMEOUT, READ_BACK;
+        PARTIAL_QUORUMS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         violated REGULAR 6;
 
@@ -143,8 +144,8 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
         violated REGULAR 10;
 
     "design-sloppy-quorums-write"
-        "Does a write survive a crash and a timeout if a hint counts toward w?"
-        SLOPPY_QUORUMS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts if a hint counts toward w?"
+        SLOPPY_QUORUMS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -176,7 +177,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
 
     "design-sloppy-quorums-read"
         "Does every read return the last acknowledged write if a hint counts toward w?"
-        SLOPPY_QUORUMS.settings, A_TIMEOUT, READ_BACK;
+        SLOPPY_QUORUMS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         violated REGULAR 13;
 

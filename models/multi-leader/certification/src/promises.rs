@@ -3,26 +3,47 @@
 
 use crate::check::predicates::{Moment, side};
 use crate::check::properties::*;
+use crate::config::deployed::LIMITS;
 use crate::single_replica::STEPS_ARE_RIGHT;
-use crate::{Certificate, Certification, Safeguards, SnapshotRule, Timer};
+use crate::{Certificate, Certification, Safeguards, Timer};
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::settings::limits::{
+    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY,
+};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_single_leader::promises::{UNLESS_LIMITED, lossy};
 use holdfast_single_leader::recovering::Side;
+use holdfast_single_leader::{self as single_leader, Election, ReadRule, SingleLeader};
 
 /// All guarantees of certification.
 pub const PROMISES: &[Promise<Certification>] = &[
     Promise::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
-        "where the log never loses a committed entry, replicas apply only committed entries, and no clock jumps while keys have TTLs",
+        "with all safeguards. Where a write can be lost or undone, or a TTL cannot be measured, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
+    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(DURABILITY, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(INTERSECTION, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(CONVERGENCE, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[MAKES_PROGRESS], UNLESS_LIMITED, |policy, under| {
+        policy.safeguards == Safeguards::ALL && policy.log.promises_progress(under)
+    }),
     Promise::new(
-        &[MAKES_PROGRESS, REPLICAS_RECOVER],
-        "where the log makes progress, and replicas apply only committed entries",
-        |policy, under| policy.certifies(under) && policy.log.promises_progress(under),
+        &[REPLICAS_RECOVER],
+        "where the replicas would converge if none were lost",
+        |policy, under| policy.safeguards == Safeguards::ALL && policy.log.promises_recovery(under),
     ),
     Promise::new(
         &[
@@ -64,11 +85,16 @@ pub const PROMISES: &[Promise<Certification>] = &[
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where transactions wait for a read barrier before taking their snapshot, and reads of the log are linearizable",
+        "where no limit applies, and no key has a TTL",
+        |policy, under| policy.keeps(LINEARIZABILITY, under) && !under.expires_keys(),
+    ),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Regular)],
+        "where no limit applies, and no key has a TTL",
         |policy, under| {
-            policy.certifies(under)
-                && policy.snapshot == SnapshotRule::Barrier
-                && policy.log.reads_linearizably(under)
+            policy.keeps(FRESH_READS, under)
+                && !policy.keeps(LINEARIZABILITY, under)
+                && !under.expires_keys()
         },
     ),
     Promise::always(&[PARTS_FIT_TOGETHER]),
@@ -93,33 +119,49 @@ pub const PROMISES: &[Promise<Certification>] = &[
         "where replicas apply committed entries only, and no key expires",
         |policy, under| policy.certifies(under) && !under.expires_keys(),
     )
-    .in_the_table(),
+    .in_random_runs(),
 ];
 
 impl Specified for Certification {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
     fn reference(&self, under: &Conditions) -> Option<Reference> {
-        let snapshots =
-            if self.snapshot == SnapshotRule::Barrier && self.log.reads_the_latest(under) {
-                Freshness::Latest
-            } else if under.all_clients_use(Session::WithToken) {
-                Freshness::Session
-            } else {
-                Freshness::Any
-            };
+        let snapshots = if self.keeps(FRESH_READS, under) {
+            Freshness::Latest
+        } else if under.all_clients_use(Session::WithToken) {
+            Freshness::Session
+        } else {
+            Freshness::Any
+        };
         let consistency = match self.certificate {
             Certificate::Writes => Consistency::SnapshotIsolation(snapshots),
             Certificate::ReadsAndWrites => Consistency::Serializable(snapshots),
         };
-        (self.certifies(under) && under.can_measure_ttls())
-            .then(|| Reference::new(consistency).with_one_log())
+        let reference = Reference::new(consistency).with_one_log().with_atomic_updates();
+        let is_ordered =
+            self.log.orders_updates(under) && !self.reads_dirty() && under.can_measure_ttls();
+        (self.safeguards == Safeguards::ALL
+            && self.log.safeguards == single_leader::Safeguards::ALL)
+            .then(|| if is_ordered { reference } else { lossy(under) })
     }
 }
 
 impl Certification {
     pub(crate) fn certifies(&self, under: &Conditions) -> bool {
-        self.safeguards == Safeguards::ALL && self.log.shows_commits(under)
+        self.safeguards == Safeguards::ALL && self.log.keeps_commits(under) && !self.reads_dirty()
+    }
+
+    /// Whether a transaction can read an entry that is not committed. With or without a barrier, it
+    /// reads its own replica's copy.
+    fn reads_dirty(&self) -> bool {
+        SingleLeader { read: ReadRule::FollowerLocal, ..self.log }.reads_dirty()
+    }
+
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        let faults = under.for_limits(self.log.members);
+        self.safeguards == Safeguards::ALL
+            && self.log_for_limits().keeps(guarantee, under)
+            && !LIMITS.iter().any(|it| it.withholds(guarantee, self, &faults))
     }
 }
 
@@ -142,6 +184,10 @@ impl Recovering for Certification {
 
     fn ticks_per_round(view: &Moment<'_>) -> u64 {
         Side::ticks_per_round(&view.protocol().log)
+    }
+
+    fn tolerates_partial_partitions(view: &Moment<'_>) -> bool {
+        view.protocol().log.election == Election::PreVote
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {

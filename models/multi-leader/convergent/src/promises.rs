@@ -120,7 +120,7 @@ pub const PROMISES: &[Promise<Convergent>] = &[
         "with two or more replicas, where no disk loses synced data undetected",
         |policy, under| policy.remembers(under) && policy.replicas > 1,
     )
-    .in_the_table(),
+    .in_random_runs(),
 ];
 
 fn has_contexts(under: &Conditions) -> bool {

@@ -73,7 +73,7 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         "with two or more regions, where no disk loses synced data undetected",
         |policy, under| policy.remembers(under) && policy.replicas > 1,
     )
-    .in_the_table(),
+    .in_random_runs(),
 ];
 
 impl Specified for HomeRegion {

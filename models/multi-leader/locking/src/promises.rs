@@ -93,7 +93,7 @@ pub const PROMISES: &[Promise<Locking>] = &[
         "where no disk loses synced data undetected, and one disk loses none",
         Locking::keeps_a_copy,
     )
-    .in_the_table(),
+    .in_random_runs(),
 ];
 
 impl Specified for Locking {

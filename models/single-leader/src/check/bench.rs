@@ -4,7 +4,9 @@ use holdfast_contract::bench::{Bench, Invariants};
 use holdfast_contract::protocol::Effects;
 use holdfast_contract::vocabulary::{LogPosition, ReplicaId, StateMachine};
 
-use crate::{Durable, Leader, Participant, Persistence, Remembered, Replica, Role, SingleLeader};
+use crate::{
+    Durable, Election, Leader, Participant, Persistence, Remembered, Replica, Role, SingleLeader,
+};
 
 impl Invariants for SingleLeader {
     fn check(bench: &Bench<Self>, _: &Effects<Self>) {
@@ -20,7 +22,7 @@ impl Invariants for SingleLeader {
             assert_eq!(bench.disk, known, "the durable state is persisted");
         }
         if let Participant::Replica(replica) = &bench.replica {
-            assert_well_formed(bench.me, replica);
+            assert_well_formed(&bench.protocol, bench.me, replica);
         }
     }
 }
@@ -40,7 +42,7 @@ fn remembered(participant: &Participant) -> Option<Remembered> {
 }
 
 /// Panics unless positions, stores and members follow from the log.
-fn assert_well_formed(me: ReplicaId, replica: &Replica) {
+fn assert_well_formed(policy: &SingleLeader, me: ReplicaId, replica: &Replica) {
     let Replica { durable, members, commit_position, exposed, compacts_to, role, .. } = replica;
     let (base, last) = (durable.log.base(), durable.log.last_position());
     let shown = exposed.applied.position;
@@ -58,7 +60,10 @@ fn assert_well_formed(me: ReplicaId, replica: &Replica) {
     match role {
         Role::Follower => {}
         Role::Candidate(candidate) => {
-            assert_eq!(durable.vote, Some(me), "a candidate votes for itself");
+            // `best-reachable` records a vote only once it has won, and a loss of data clears it.
+            let has_no_vote = policy.election == Election::BestReachable
+                || policy.owns_epochs() && durable.incarnation > 0 && durable.vote.is_none();
+            assert!(has_no_vote || durable.vote == Some(me), "a candidate votes for itself");
             assert!(candidate.granted.contains(me), "a candidate agrees with itself");
         }
         Role::Leader(leader) => assert_leader_well_formed(me, durable, leader),

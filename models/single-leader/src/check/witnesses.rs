@@ -7,7 +7,7 @@ use super::predicates::{
 };
 use super::probe::after_a_check;
 use crate::machine::recovery::half_saved::is_half_saved;
-use crate::{FIRST_EPOCH, FIRST_LEADER, Participant, Replica, Role, SingleLeader};
+use crate::{FIRST_EPOCH, FIRST_LEADER, Participant, Replica, Role, SingleLeader, Timer};
 use holdfast_cluster::{common_properties, properties};
 use holdfast_contract::vocabulary::{ClientId, LogPosition, Operation, ReplicaSet};
 
@@ -98,9 +98,10 @@ properties! { for SingleLeader;
     /// A candidate becomes a follower because its log is behind.
     pub const A_CANDIDATE_IS_REFUSED = witness("a-candidate-is-refused", |view| {
         replicas(view).any(|(id, replica)| {
-            matches!(replica.role, Role::Follower)
-                && replica.durable.epoch > FIRST_EPOCH
-                && replica.durable.vote == Some(id)
+            let has_voted = replica.durable.epoch > FIRST_EPOCH && replica.durable.vote == Some(id);
+            // A candidate that may lose enters no epoch, and its timer remains.
+            let has_asked = replica.durable.epoch == FIRST_EPOCH && view.timers(id).contains(&Timer::Decide);
+            matches!(replica.role, Role::Follower) && (has_voted || has_asked)
         })
     });
 

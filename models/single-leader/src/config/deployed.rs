@@ -1,13 +1,13 @@
 //! Defines the settings of single-leader nodes: their defaults, the combinations that nodes refuse,
 //! and the guarantees that weaker settings give up.
 
-use super::designs;
-use crate::{
-    AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
-    SingleLeader, Truncation, Visibility,
+use super::{designs, limits};
+use crate::{AckRule, Election, Joining, Persistence, ReadRule, Rejoin, SingleLeader};
+use holdfast_contract::settings::limits::{
+    DURABILITY, Faults, LASTING_READS, Limit, newly_given_up,
 };
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
-use holdfast_contract::vocabulary::{ReplicaSet, majority};
+use holdfast_contract::vocabulary::ReplicaSet;
 
 /// The default number of applied entries after which a node takes a snapshot. Nodes always compact,
 /// because a log on disk must not grow for ever.
@@ -107,93 +107,67 @@ impl Deployed for SingleLeader {
         }
     }
 
+    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
+        self.limited_by(faults)
+    }
+
+    fn limits() -> Vec<GivenUp> {
+        limits::all().flat_map(Limit::given_up).collect()
+    }
+
     fn gives_up(&self) -> Vec<GivenUp> {
-        Vec::from_iter(
-            self.loses_updates().or_else(|| self.shows_too_much()).or_else(|| self.reads_stale()),
-        )
+        newly_given_up((self, &self.with_defaults()), &self.usual_troubles(), Self::withheld)
     }
 }
 
 impl SingleLeader {
+    /// The default settings for the same nodes and members. A controller becomes a member.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_defaults(&self) -> Self {
+        let members = self.members.iter().chain(self.controller()).collect();
+        let nodes = self.replicas + u8::from(self.controller().is_some());
+        let usual = Self { members, ..Self::of_nodes(nodes) };
+        usual.completed(nodes, &[]).unwrap_or(usual)
+    }
+
+    /// What operators expect a cluster to survive, each together with failovers.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn usual_troubles(&self) -> Vec<Faults> {
+        let (mut usual, all) = (Faults::failovers(self.members), ReplicaSet::first(self.replicas));
+        // The manual says that the controller is not replicated.
+        usual.spared = self.controller().into_iter().collect();
+        let troubles: [&dyn Fn(&mut Faults); 5] = [
+            &|it| it.power_failures = true,
+            &|it| it.lost_machines = 1,
+            &|it| it.restored_disks = 1,
+            &|it| it.cut_links = true,
+            &|it| (it.added, it.removed) = (all, all),
+        ];
+        let with = |trouble: &dyn Fn(&mut Faults)| {
+            let mut faults = usual;
+            trouble(&mut faults);
+            faults
+        };
+        // With a controller, the members cannot change.
+        let troubles = &troubles[..troubles.len() - usize::from(self.controller().is_some())];
+        let outages =
+            self.members.iter().map(|id| usual.leaving(ReplicaSet::EMPTY.with(id), self.members));
+        [usual].into_iter().chain(outages).chain(troubles.iter().map(|it| with(*it))).collect()
+    }
+
     /// The setting, if any, because of which an acknowledged update can be lost in a failover, in a
     /// power failure, or with one replica or disk.
     #[must_use]
     pub fn loses_updates(&self) -> Option<GivenUp> {
-        let members = self.members.len();
-        let (is_alone, meets_majorities) = match self.ack {
-            AckRule::Asynchronous => (true, false),
-            AckRule::Followers(count) => {
-                (count == 0, usize::from(count) + 1 + majority(members) > members)
-            }
-            AckRule::All => (self.eviction != Eviction::Never, true),
-            AckRule::InSync { at_least } => (at_least < 2, false),
-            AckRule::Majority => (false, true),
-        };
-        let is_in_sync =
-            matches!(self.ack, AckRule::InSync { .. }) && self.eviction == Eviction::Registered;
-        let lacks_updates = match self.election {
-            Election::Never => false,
-            Election::Majority | Election::PreVote => !meets_majorities,
-            Election::Appointed { unclean } => unclean || !is_in_sync,
-            Election::Anyone | Election::BestReachable | Election::Fenced => true,
-        };
-        let is_unsynced = self.persistence != Persistence::BeforeAck && !self.sends_first();
-        let is_witnessed = self.ack == AckRule::Majority
-            && !self.witnesses.is_empty()
-            && majority(members) < self.witnesses.len() + 2;
-        let causes = [
-            (is_alone, "ack", "asynchronous-failover"),
-            (self.ack_timeout == AckTimeout::Degrade, "ack-timeout", "leader-stops-waiting"),
-            (
-                self.ack_means == AckMeans::Received,
-                "ack-means",
-                "follower-acknowledges-from-memory",
-            ),
-            (is_unsynced, "persistence", "majority-on-lazy-disks"),
-            (
-                self.truncation == Truncation::HighWatermark,
-                "truncation",
-                "truncation-to-the-high-watermark",
-            ),
-            (self.truncation == Truncation::Never, "truncation", "majority-without-truncation"),
-            (lacks_updates && self.elects_by_majority(), "ack", "majority-of-five-elects"),
-            (lacks_updates && self.controller().is_some(), "election", "anybody-may-be-appointed"),
-            (lacks_updates, "election", "unreachable-follower-had-it"),
-            (is_witnessed, "witnesses", "leader-dies-and-the-witness-knows-more"),
-            (
-                self.rejoin == Rejoin::Trusted && self.replicas >= 3,
-                "rejoin",
-                "disk-returns-to-an-older-copy",
-            ),
-        ];
-        GivenUp::first("no-acknowledged-update-is-lost", &causes)
+        let reason = self.gives_up().into_iter().find(|it| it.property == DURABILITY)?;
+        Some(reason.of("no-acknowledged-update-is-lost"))
     }
 
     /// The setting, if any, because of which a read can see an entry that the next leader lacks.
     #[must_use]
     pub fn shows_too_much(&self) -> Option<GivenUp> {
-        let causes = [
-            (self.visibility == Visibility::Appended, "visibility", "readers-see-what-is-appended"),
-            (self.ack_means == AckMeans::Applied, "ack-means", "followers-show-what-not-all-have"),
-            (
-                self.ack_timeout == AckTimeout::Expose,
-                "ack-timeout",
-                "indeterminate-update-is-shown",
-            ),
-        ];
-        GivenUp::first("no-read-is-undone", &causes)
-    }
-
-    fn reads_stale(&self) -> Option<GivenUp> {
-        let outlives =
-            matches!(self.read, ReadRule::Lease { duration, promise } if duration > promise);
-        let lags = self.visibility == Visibility::Committed && self.ack != AckRule::Majority;
-        let causes = [
-            (self.reads_anywhere(), "read", "red-packet"),
-            (self.read == ReadRule::LeaderLocal, "read", "leader-reads-without-asking"),
-            (outlives, "read", "lease-outlives-its-promise"),
-            (lags, "visibility", "readers-see-what-is-committed"),
-        ];
-        GivenUp::first("linearizable", &causes)
+        self.withheld(&Faults::default()).into_iter().find(|it| it.property == LASTING_READS)
     }
 }

@@ -6,6 +6,7 @@ pub(crate) mod validity;
 pub mod spelling;
 mod settings;
 mod deployed;
+pub(crate) mod limits;
 pub(crate) mod designs;
 pub(crate) mod safeguard;
 #[cfg(feature = "model-checking")]

@@ -20,14 +20,14 @@
 //! ```
 //!
 //! The first field of every message between replicas is the sender's epoch. A message of a later
-//! epoch makes its receiver a follower in that epoch. There are two main exceptions: with
-//! `election best-reachable` a vote request changes nothing at the voter, and a replica ignores
-//! candidates for a fixed time after it has confirmed a leader's lease.
+//! epoch makes its receiver a follower in that epoch. There are two main exceptions: a replica
+//! ignores a sender that was removed from the members, and it ignores candidates for a fixed time
+//! after it has confirmed a leader's lease.
 //!
 //! A message of an earlier epoch is dropped without an answer. Raft answers such a message, so that
-//! its sender steps down sooner (§5.1). Here the sender instead hears from the new leader, or its
-//! followers time out. The benefit is that a stale message has no effect, even if it arrives a week
-//! late.
+//! its sender steps down sooner (§5.1). Here the sender instead hears from the new leader, or from
+//! a replica whose election timeout fires. The benefit is that a stale message has no effect, even
+//! if it arrives a week late.
 
 use serde::{Deserialize, Serialize};
 

@@ -8,7 +8,7 @@ mod admission;
 pub(crate) mod replay;
 pub(crate) mod turn;
 pub(crate) mod replication;
-mod election;
+pub(crate) mod election;
 mod read;
 mod serving;
 mod ttl;

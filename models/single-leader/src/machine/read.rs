@@ -12,7 +12,8 @@ use holdfast_contract::vocabulary::{
 impl Turn<'_> {
     /// Handles a client's read at a follower or candidate. Part of rule 4.1.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
-        if self.policy.reads_anywhere() && !self.keeps_no_data() {
+        let has_a_copy = self.replica.members.contains(self.me) && !self.keeps_no_data();
+        if self.policy.reads_anywhere() && has_a_copy {
             self.read_locally(client, request);
         } else {
             self.redirect(client, request.id);
@@ -48,12 +49,13 @@ impl Turn<'_> {
 
 impl<L> Turn<'_, L> {
     /// Answers a read from this replica's applied state. With the setting `read token`, the replica
-    /// refuses instead if the client has already seen a later position.
+    /// refuses instead if the client has already seen a later position. A recovering replica always
+    /// refuses, because it may lack writes that it has shown before.
     fn read_locally(&mut self, client: ClientId, request: &Request) {
         let exposed = &self.replica.exposed;
-        if self.policy.read == ReadRule::FollowerWithToken
-            && request.token.0 > exposed.applied.position
-        {
+        let is_behind = self.policy.read == ReadRule::FollowerWithToken
+            && request.token.0 > exposed.applied.position;
+        if is_behind || self.replica.doubt.is_some() {
             return self.refuse(client, request.id, Refusal::Behind);
         }
         self.effects
@@ -102,8 +104,8 @@ impl Leading<'_> {
     ///    reads*.
     ///
     /// # Other settings
-    /// - `read follower`: every replica answers a read at once from its own `exposed`, which may be
-    ///   stale.
+    /// - `read follower`: every member answers a read at once from its own `exposed`, which may be
+    ///   stale. A recovering replica refuses with `Behind`.
     /// - `read token`: like `read follower`, but each request carries a session token, the latest
     ///   log position that the client has seen. A replica that has not yet applied the log up to
     ///   that position refuses with `Behind`.

@@ -4,8 +4,8 @@
 use super::recovery::lost_disk::REMINDER;
 use super::state::{Controller, Durable, Replica, Role};
 use super::turn::Turn;
-use crate::{Message, Monitor, Participant, Registry, Rejoin, Remembered, SingleLeader, Timer};
-use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings, SyncPolicy};
+use crate::{Message, Monitor, Participant, Registry, Remembered, SingleLeader, Timer};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings};
 #[cfg(feature = "model-checking")]
 use holdfast_contract::renaming::Renamer;
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Request, Timestamp};
@@ -61,16 +61,8 @@ impl Protocol for SingleLeader {
         let durable = durable.cloned().unwrap_or_else(|| Durable::first(self));
         let mut replica = Replica::from_durable(durable, now);
         replica.doubt = remembered.and_then(Remembered::doubt);
-        // The replica may have been recovering from data loss before the restart. It abandons that
-        // recovery if an operator has switched recovery off, or if the cluster is too small to
-        // finish it.
-        let is_trusted =
-            self.rejoin == Rejoin::Trusted || self.is_indispensable(me, replica.members);
-        let doubt_ends = replica.doubt.take_if(|_| is_trusted).is_some();
         let mut turn = Turn::new(self, me, now, &mut replica, effects);
-        if doubt_ends {
-            turn.keep(SyncPolicy::BeforeRelease);
-        }
+        turn.skip_impossible_recovery();
         match remembered {
             None => turn.start_first(),
             Some(_) => turn.start_again(),
@@ -136,7 +128,12 @@ impl Turn<'_> {
     fn step(&mut self, input: Input<SingleLeader>) {
         match input {
             Input::Request { from, request } => self.on_request(from, request),
-            Input::Message { from, message } => self.on_message(from, message),
+            Input::Message { from, message } => match message.leadership() {
+                Some((epoch, commit)) if self.is_impostor(from, epoch, commit) => {
+                    self.on_impostor(from, epoch);
+                }
+                Some(_) | None => self.on_message(from, message),
+            },
             Input::Timeout(timer) => self.on_timeout(timer),
         }
         self.follow_cluster_time();
@@ -167,9 +164,11 @@ impl Turn<'_> {
                 self.on_reminder(epoch, position, incarnation);
             }
             Message::AppendedInDoubt { epoch, position, incarnation, nonce } => {
-                self.on_answer(from, epoch, |turn| {
-                    turn.on_appended_in_doubt(from, position, incarnation, nonce);
-                });
+                if self.observe_epoch(epoch) {
+                    self.as_leader(|turn| {
+                        turn.on_appended_in_doubt(from, position, incarnation, nonce);
+                    });
+                }
             }
             Message::NotAppended { epoch, resume, incarnation } => {
                 self.on_answer(from, epoch, |turn| turn.on_not_appended(from, resume, incarnation));

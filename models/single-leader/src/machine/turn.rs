@@ -10,7 +10,7 @@ use std::mem;
 
 use super::replay::apply_to;
 use super::state::{Contact, Durable, Replica, Role};
-use crate::{Election, Leader, Message, Persistence, Remembered, SingleLeader, Timer, Truncation};
+use crate::{Leader, Message, Persistence, Remembered, SingleLeader, Timer, Truncation};
 use holdfast_contract::protocol::{Effects, Persist, Readings, SyncPolicy};
 use holdfast_contract::vocabulary::{
     ClientId, Epoch, LogEntry, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet, Reply,
@@ -49,17 +49,10 @@ impl<'a> Turn<'a> {
         self.watch_leader();
     }
 
-    /// Restarts the election timeout, unless the settings never let a replica start an election.
+    /// Restarts the election timeout, if this replica has one.
     fn watch_leader(&mut self) {
-        match self.policy.election {
-            Election::Never | Election::Appointed { .. } => {}
-            Election::Anyone
-            | Election::BestReachable
-            | Election::Fenced
-            | Election::Majority
-            | Election::PreVote => {
-                self.effects.arm.push(Timer::Suspect);
-            }
+        if self.has_election_timeout() {
+            self.effects.arm.push(Timer::Suspect);
         }
     }
 
@@ -69,8 +62,8 @@ impl<'a> Turn<'a> {
     /// A new epoch is persisted before the replica sends any message in it.
     ///
     /// # Core rule 1.3: Before the rule of any message
-    /// 1. If `m.epoch < epoch`, drop the message. Unlike in Raft, send no answer: a deposed leader
-    ///    learns the new epoch from its successor's messages.
+    /// 1. If `m.epoch < epoch`, drop the message. Unlike in Raft, send no answer: the sender learns
+    ///    the epoch from its leader, or from a replica whose election timeout fires.
     /// 2. If `m.epoch > epoch`, set `epoch := m.epoch`, and clear `vote` and `contact`. Become a
     ///    follower, arm `Suspect`, and persist. Clear `leader` only if it is this replica.
     pub(crate) fn observe_epoch(&mut self, epoch: Epoch) -> bool {
@@ -103,8 +96,7 @@ impl<'a> Turn<'a> {
             return false;
         }
         match self.replica.role {
-            // An epoch can have two leaders if the election setting does not limit each replica to
-            // one vote in an epoch.
+            // An epoch can have two leaders if a disk has lost an epoch or a vote.
             Role::Leader(_) => return false,
             Role::Candidate(_) => {
                 // Replace the candidate's vote for itself, so that the candidacy is also over after

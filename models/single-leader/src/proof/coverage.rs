@@ -19,6 +19,7 @@ use holdfast_single_leader_theorems::in_sync::IN_SYNC_SET;
 use holdfast_single_leader_theorems::joint::JOINT_CONSENSUS;
 use holdfast_single_leader_theorems::raft::RAFT;
 use holdfast_single_leader_theorems::recovery::RAFT_RECOVERY;
+use holdfast_single_leader_theorems::synchronous::SYNCHRONOUS;
 
 /// The properties that the theorems' statements about logs amount to.
 const ABOUT_LOGS: &[&str] = &[
@@ -65,6 +66,8 @@ impl SingleLeader {
             (changes == 0 && self.recovers_as_proved(environment)).then_some(&RAFT_RECOVERY)
         } else if self.appoints_as_proved() {
             (changes == 0).then_some(&IN_SYNC_SET)
+        } else if self.promotes_as_proved() {
+            (changes == 0).then_some(&SYNCHRONOUS)
         } else if self.changes_as_proved() {
             // Another change may begin after the first one.
             (changes <= 1).then_some(&JOINT_CONSENSUS)
@@ -78,7 +81,10 @@ impl SingleLeader {
 
     /// Whether a theorem is about its logs, with some faults and requests.
     pub(crate) fn has_proved_settings(&self) -> bool {
-        self.replicates_as_proved() || self.changes_as_proved() || self.appoints_as_proved()
+        self.replicates_as_proved()
+            || self.changes_as_proved()
+            || self.appoints_as_proved()
+            || self.promotes_as_proved()
     }
 
     /// Whether all its steps have to be those of a theorem.
@@ -86,7 +92,7 @@ impl SingleLeader {
         let reads = self.reads_as_proved() || !under.asks(|operation| !operation.is_update());
         let members = !under.changes_members();
         let is_covered = self.changes_as_proved()
-            || self.appoints_as_proved() && members
+            || (self.appoints_as_proved() || self.promotes_as_proved()) && members
             || self.replicates_as_proved() && reads && (members || self.runs_as_raft());
         let remembers =
             under.disks_remember() || members && self.recovers_as_proved(&under.environment);
@@ -145,6 +151,12 @@ impl SingleLeader {
             && self.election == Election::Appointed { unclean: false }
             && self.eviction == Eviction::Registered
             && Self { eviction, ..*self }.keeps_logs_as_proved()
+    }
+
+    /// Whether any replica promotes itself, and all acknowledge, as in the theorem about
+    /// synchronous replication.
+    pub(crate) fn promotes_as_proved(&self) -> bool {
+        self.ack == AckRule::All && self.election == Election::Anyone && self.keeps_logs_as_proved()
     }
 
     /// Whether members change as in the theorem about joint consensus.

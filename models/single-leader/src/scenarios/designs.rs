@@ -3,19 +3,17 @@
 use super::*;
 use crate::config::designs::{ASYNCHRONOUS, MAJORITY, SEMI_SYNCHRONOUS, SYNCHRONOUS};
 use holdfast_cluster::designs::{
-    A_CRASH, A_LOSS, A_LOST_MACHINE, A_TIMEOUT, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK,
-    TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
+    A_LOSS, A_LOST_MACHINE, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK, TWO_TIMEOUTS,
+    TWO_TIMEOUTS_AND_A_CRASH, TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
 };
-
-const REGULAR: Property<SingleLeader> = Property::guarantee(Guarantee::Regular);
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known designs";
     "design-asynchronous-write"
-        "Does a write survive a crash and a timeout if the leader waits for no follower?"
-        ASYNCHRONOUS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts if the leader waits for no follower?"
+        ASYNCHRONOUS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_CONVERGE_WHEN_CALM;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 4, QUORUMS_INTERSECT 3, LEADERS_ARE_COMPLETE 3,
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 4, QUORUMS_INTERSECT 3, LEADERS_ARE_COMPLETE 2,
             ELECTIONS_MEET_WRITE_QUORUMS 3, NO_ACKNOWLEDGED_UPDATE_IS_LOST 4;
 
     "design-asynchronous-skew"
@@ -45,7 +43,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
 
     "design-asynchronous-read"
         "Does every read return the last acknowledged write if the leader waits for no follower?"
-        ASYNCHRONOUS.settings, A_TIMEOUT, READ_BACK;
+        ASYNCHRONOUS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         violated REGULAR 6;
 
@@ -56,11 +54,11 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
         holds REGULAR;
 
     "design-semi-synchronous-write"
-        "Does a write survive a crash and a timeout if the leader waits for one of two followers?"
-        SEMI_SYNCHRONOUS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts if the leader waits for one of two followers?"
+        SEMI_SYNCHRONOUS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_CONVERGE_WHEN_CALM;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 6, QUORUMS_INTERSECT 5, LEADERS_ARE_COMPLETE 5,
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 6, QUORUMS_INTERSECT 5, LEADERS_ARE_COMPLETE 4,
             ELECTIONS_MEET_WRITE_QUORUMS 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
 
     "design-semi-synchronous-skew"
@@ -90,7 +88,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
 
     "design-semi-synchronous-read"
         "Does every read return the last acknowledged write if the leader waits for one of two followers?"
-        SEMI_SYNCHRONOUS.settings, A_TIMEOUT, READ_BACK;
+        SEMI_SYNCHRONOUS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         violated REGULAR 8;
 
@@ -101,8 +99,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
         holds REGULAR;
 
     "design-synchronous-write"
-        "Does a write survive a crash and a timeout if the leader waits for all followers?"
-        SYNCHRONOUS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts if the leader waits for all followers?"
+        SYNCHRONOUS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE_WHEN_CALM,
             LEADERS_ARE_COMPLETE, ELECTIONS_MEET_WRITE_QUORUMS, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -134,7 +132,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
 
     "design-synchronous-read"
         "Does every read return the last acknowledged write if the leader waits for all followers?"
-        SYNCHRONOUS.settings, A_TIMEOUT, READ_BACK;
+        SYNCHRONOUS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         holds REGULAR;
 
@@ -145,8 +143,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
         holds REGULAR;
 
     "design-majority-write"
-        "Does a write survive a crash and a timeout with Raft?"
-        MAJORITY.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts with Raft?"
+        MAJORITY.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE_WHEN_CALM,
             LEADERS_ARE_COMPLETE, ELECTIONS_MEET_WRITE_QUORUMS, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -177,7 +175,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Well-known desig
 
     "design-majority-read"
         "Does every read return the last acknowledged write with Raft?"
-        MAJORITY.settings, A_TIMEOUT, READ_BACK;
+        MAJORITY.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         holds REGULAR;
 

@@ -62,7 +62,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
         rejoining(Rejoin::Trusted), ONE_FORGETS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
+        violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 7, NO_ACKNOWLEDGED_UPDATE_IS_LOST 11,
+            NO_ACKNOWLEDGED_WRITE_IS_LOST 9;
 
     "disk-returns-in-doubt"
         "Does an acknowledged write survive if a replica that finds its log too short neither votes nor acknowledges until a new entry is committed without it?"
@@ -124,7 +125,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
         IN_DOUBT, ONE_FORGETS.unnoticed(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 11,
+            NO_ACKNOWLEDGED_WRITE_IS_LOST 9;
 
     "leader-notices-an-older-copy"
         "Does a follower that was restored from an older copy without detecting it get its entries back, if the leader reports what it had acknowledged?"
@@ -137,8 +139,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
         MAJORITY, LEADER_REMEMBERS, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         unreachable A_REPLICA_IS_IN_DOUBT;
-        holds REPLICAS_ARE_WELL_FORMED;
-        violated REPLICAS_RECOVER 13;
+        holds REPLICAS_ARE_WELL_FORMED, REPLICAS_RECOVER;
 
     "every-restart-is-in-doubt"
         "Does an acknowledged write survive an undetected restore from an older copy, if every restarted replica goes through recovery?"

@@ -2,6 +2,27 @@
 
 use super::*;
 use crate::Truncation;
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Crash, Directive, Stage};
+
+/// Replica 0 commits a write, which replica 1 truncates when it restarts. Two later leaders go on
+/// without that write.
+const A_COMMIT_IS_LOST: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Isolate(&[2]),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Isolate(&[0]),
+            Stage::Crash(1, Crash::Clean),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Succeed(Ask::Write("x", "2"), 1),
+            Stage::Crash(1, Crash::Clean),
+            Stage::TimeOut(2, "Suspect"),
+        ]),
+        0,
+    ),
+    write("x", "3", 2),
+])];
 
 const fn truncating(truncation: Truncation, protocol: SingleLeader) -> SingleLeader {
     SingleLeader { truncation, ..protocol }
@@ -37,7 +58,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
         failures(1, 1).with_repeats(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10,
+            NO_ACKNOWLEDGED_WRITE_IS_LOST 10;
+
+    "high-watermark-covers-a-lost-entry"
+        "Does a replica catch up if its high watermark covers an entry that later leaders have lost?"
+        truncating(Truncation::HighWatermark, MAJORITY), CALM.in_order(), A_COMMIT_IS_LOST;
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_DEPOSED_LEADER_FOLLOWS;
+        holds REPLICAS_RECOVER;
 
     "truncation-by-epoch-and-position" [A47]
         "Does an acknowledged write survive if followers truncate only entries that conflict with the leader's log?"

@@ -54,7 +54,27 @@ const CLOCK_IS_SET_IN_A_RESTART: &[Client] = &[client(&[
 /// Time passes for as long as the lock lasts. Either replica may restart or take over.
 const TIME_PASSES: Environment = failures(1, 1).with_ticks(2).in_order();
 
+/// A key expires while the leader's only follower is cut off.
+const EXPIRED_AT_A_LONE_LEADER: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::Custom(Custom(&LOCK)), 0),
+            Stage::Wait(3),
+        ]),
+        0,
+    ),
+    read("x", 0),
+])];
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadlines";
+    "expired-key-cannot-be-deleted"
+        "Does a read return an expired key if the leader refuses updates, because its follower lags?"
+        SingleLeader { lag_limit: Some(1), ..LED }, CALM.in_order(), EXPIRED_AT_A_LONE_LEADER;
+        reached EVERY_CLIENT_IS_DONE;
+        unreachable A_READ_FINDS_A_VALUE;
+        holds REPLICAS_ARE_WELL_FORMED;
+
     "expiry-is-logged"
         "Does an expired key stay gone if the clock of the next leader is behind?"
         SingleLeader::majority(2), CLOCKS_DIFFER, READ_AT_BOTH;

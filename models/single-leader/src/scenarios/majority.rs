@@ -100,7 +100,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         persisting(Persistence::Lazy), A_MACHINE_CRASHES, ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated DISKS_HOLD_WHAT_WAS_SAID 1, NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
+        violated DISKS_HOLD_WHAT_WAS_SAID 1, NO_ACKNOWLEDGED_UPDATE_IS_LOST 10,
+            NO_ACKNOWLEDGED_WRITE_IS_LOST 6;
 
     "leader-syncs-while-sending" [A41]
         "Does an acknowledged write survive if the leader sends entries before they are on its own disk?"

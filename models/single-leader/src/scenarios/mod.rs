@@ -19,6 +19,7 @@ mod in_sync;
 mod joint;
 mod learners;
 mod leases;
+mod limits;
 mod liveness;
 mod majority;
 mod majority_at_length;
@@ -26,6 +27,7 @@ mod membership;
 mod monitors;
 mod permanent;
 mod pre_vote;
+mod promotion;
 mod reads;
 mod registry;
 mod restarts;
@@ -83,6 +85,8 @@ pub static SECTIONS: &[Section<SingleLeader>] = &[
     liveness::SECTION,
     permanent::SECTION,
     sessions::SECTION,
+    promotion::SECTION,
+    limits::SECTION,
     designs::SECTION,
 ];
 
@@ -132,6 +136,7 @@ const MAJORITY: SingleLeader = SingleLeader::majority(3);
 const MEMBERS_3: ReplicaSet = ReplicaSet::first(3);
 
 const LINEARIZABLE: Property<SingleLeader> = Property::guarantee(Guarantee::Linearizable);
+const REGULAR: Property<SingleLeader> = Property::guarantee(Guarantee::Regular);
 const CONSISTENT_PREFIX: Property<SingleLeader> = Property::guarantee(Guarantee::ConsistentPrefix);
 const READ_YOUR_WRITES: Property<SingleLeader> = Property::guarantee(Guarantee::ReadYourWrites);
 const MONOTONIC_WRITES: Property<SingleLeader> = Property::guarantee(Guarantee::MonotonicWrites);

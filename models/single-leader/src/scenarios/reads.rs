@@ -81,7 +81,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
         lease(2), skewed(5), WRITE_AND_READ;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated LINEARIZABLE 20;
+        violated LINEARIZABLE 20,
+            REGULAR 20;
 
     "promise-outlives-its-lease" [A52]
         "Is a lease read linearizable if followers honour the lease for its duration plus twice the clock skew?"
@@ -155,8 +156,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Reads";
 };
 
 const SEQUENTIAL: Property<SingleLeader> = Property::guarantee(Guarantee::Sequential);
-const REGULAR: Property<SingleLeader> = Property::guarantee(Guarantee::Regular);
-
 const READS_HOLD: &[(Property<SingleLeader>, Verdict)] = claims! {
     reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS,
         A_LATER_LEADER_ACKNOWLEDGES;

@@ -23,7 +23,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
 
     "any-follower-takes-over" [A10]
         "Does an acknowledged write survive if one of two followers acknowledges and either may take over?"
-        of_three(ONE_FOLLOWER), suspicions(1).alike(&[1, 2]), ONE_WRITE;
+        of_three(ONE_FOLLOWER), suspicions(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 6;
@@ -32,7 +32,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
         "Does an acknowledged write survive if the follower with the longest log takes over, without fencing the \
                        others?"
         SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) },
-        suspicions(1).alike(&[1, 2]), ONE_WRITE;
+        suspicions(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_CANDIDATE_IS_REFUSED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, LEADERS_ARE_REMEMBERED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
@@ -40,7 +40,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
     "unreachable-follower-had-it" [A11 A13]
         "Does an acknowledged write survive if the new leader could not reach the follower that acknowledged it?"
         SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) },
-        suspicions(2).cutting(&[(1, 2), (2, 1)]).alike(&[1, 2]), ONE_WRITE;
+        suspicions(2).cutting(&[(1, 2), (2, 1)]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 7;
@@ -48,7 +48,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
     "all-followers-are-fenced-first" [A12]
         "Does an acknowledged write survive a failover if every follower is first fenced, so that it ignores the old leader?"
         SingleLeader { election: Election::Fenced, ..of_three(ONE_FOLLOWER) },
-        failures(1, 1).alike(&[1, 2]), ONE_WRITE;
+        failures(1, 1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES,
             A_CANDIDATE_IS_REFUSED;
         holds REPLICAS_ARE_WELL_FORMED, VOTERS_COMPARE_LOGS, LEADERS_ARE_REMEMBERED,
@@ -73,7 +73,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
         ]).alike(&[2, 3, 4]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 10,
+            NO_ACKNOWLEDGED_WRITE_IS_LOST 7;
 
     "two-followers-acknowledge" [A15]
         "Are two followers' acknowledgements enough if a majority of five elects the leader?"
@@ -91,7 +92,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
         CALM.with_unclean_crashes(1).with_suspicions(1), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8;
+        violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8,
+            NO_ACKNOWLEDGED_WRITE_IS_LOST 8;
 
     "majority-of-four-elects-at-length" [A14] thorough
         "Is one follower's acknowledgement enough if a majority of four elects the leader, and one replica crashes?"

@@ -9,7 +9,7 @@ const ALL_BUT_DEPOSED: SingleLeader = SingleLeader { eviction: Eviction::Deposed
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
     "every-follower-acknowledges" [A22]
         "Does an acknowledged write survive any failover if every follower has it?"
-        of_three(ALL), failures(1, 1).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        of_three(ALL), failures(1, 1).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
@@ -57,7 +57,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Synchronous";
 
     "every-follower-acknowledges-at-length" [A22] thorough
         "Do two writes survive two failovers and a crash if every follower acknowledges them?"
-        of_three(ALL), failures(1, 2).at_most_once().alike(&[1, 2]), TWO_WRITES;
+        of_three(ALL), failures(1, 2).at_most_once(), TWO_WRITES;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LATER_LEADER_ACKNOWLEDGES;
         holds REPLICAS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_ON_DISK,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;

@@ -14,7 +14,8 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Waiting for a fo
         SingleLeader { ack_timeout: AckTimeout::Degrade, ..ONE_FOLLOWER }, suspicions(2), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_GO_ON_ALONE_IN_NEED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 5;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 5,
+            NO_ACKNOWLEDGED_WRITE_IS_LOST 5;
 
     "leader-answers-indeterminate" [A16]
         "Is a write lost after a timeout if the leader answers \"indeterminate\" instead of success?"

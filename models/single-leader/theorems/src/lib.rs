@@ -1,4 +1,4 @@
-//! Proves in five theorems that a replicated log is safe for any number of replicas, epochs (Raft's
+//! Proves in six theorems that a replicated log is safe for any number of replicas, epochs (Raft's
 //! terms) and entries.
 //!
 //! The theorems share the state in `log/`, and most of its actions and statements. They differ in
@@ -11,6 +11,7 @@
 //! | `recovery/` | a majority, while disks may lose synced data | such a majority |
 //! | [`joint`] | majorities of both the old and the new members | such majorities |
 //! | [`in_sync`] | a registry | all in-sync replicas |
+//! | `synchronous.rs` | itself, in an epoch that it owns | all replicas |
 //!
 //! In the theorems, the entries of all logs form a tree, and a log is a path from the root of that
 //! tree. This works because only one leader appends entries in an epoch, so an entry's epoch and
@@ -34,6 +35,8 @@ pub mod recovery;
 #[doc(hidden)]
 pub mod replicated_log;
 mod released;
+#[doc(hidden)]
+pub mod synchronous;
 #[doc(hidden)]
 pub mod vocabulary;
 

@@ -122,6 +122,12 @@ pub(crate) const HEADINGS: &[(&str, &str)] = &[
     ("Appointed leaders", "a winner takes office"),
     (COMMITS, "every replica in sync acknowledged"),
     (COMPLETENESS, "a replica that may lead"),
+    // The statements of `synchronous`.
+    (GUARANTEES, "every replica has synced an acknowledged"),
+    (COMMITS, "all replicas acknowledged"),
+    (COMPLETENESS, "some replica left the epoch"),
+    (ELECTIONS, "the winner of an epoch is its owner"),
+    (LOGS, "logs are synced"),
     // The statements of `raft-recovery`.
     ("Recovery from lost disks", "a replica has synced what it acknowledged, or"),
     (ELECTIONS, "a log that lacks"),

@@ -129,7 +129,11 @@ impl System for Driven<'_> {
         if let (None, Action::Deliver(ignored)) = (&next, &action) {
             self.arrived.insert(ignored.clone());
         }
-        if let Some(next) = next {
+        if let Some(mut next) = next {
+            // A search gives up the replica that has taken a wrong step. A run goes on with it.
+            for place in &mut next.places {
+                place.is_gone &= place.process.is_none();
+            }
             self.state = next;
             self.steps.push(action);
             self.is_stopped = (self.observe)(&self.state, &self.steps).is_break();

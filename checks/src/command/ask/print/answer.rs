@@ -6,6 +6,7 @@ use std::io::Write;
 use std::time::Duration;
 
 use holdfast_cluster::{Address, Verdict};
+use holdfast_contract::settings::GivenUp;
 use holdfast_products::Promise;
 
 use super::{DURABILITY, Report, is_on_paper};
@@ -77,14 +78,7 @@ pub(super) fn write(
                 let said = report.says(&statement, true);
                 let is_first = !std::mem::replace(&mut has_yes, true);
                 let said = if is_first { report.words.of_design(said) } else { said };
-                put(out, Tone::Good, &format!("{said}."))?;
-                if report.words.product.is_none()
-                    && [DURABILITY, Promise::Kept.property(report.family.name)].contains(name)
-                {
-                    remarks::lasting_machines(report.configuration)
-                        .into_iter()
-                        .try_for_each(|it| put(out, Tone::Open, it))?;
-                }
+                yes(report, name, &said, out)?;
             }
             (Told::Broken, Some(answer)) => {
                 put(out, Tone::Bad, &format!("{}.", broken(report, answer)))?;
@@ -119,6 +113,23 @@ pub(super) fn write(
     exit_code(report, status, out)?;
     grounds(report, cured.as_ref(), out)?;
     if has_gaps { ask_again(report, out) } else { Ok(()) }
+}
+
+/// Prints that the guarantee `name` holds, and the faults outside the question that can violate it.
+fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Result<(), Failure> {
+    if let Some(GivenUp { setting, scenario, when, .. }) = report.given_up(name) {
+        let when = if when.is_empty() { "other faults occur" } else { when };
+        let said = format!(
+            "{said} in the explored cases, but the setting {setting} gives that up if {when}. `{} explain {scenario}` shows how.",
+            program()
+        );
+        return put(out, Tone::Open, &said);
+    }
+    put(out, Tone::Good, &format!("{said}."))?;
+    let is_of_writes = [DURABILITY, Promise::Kept.property(report.family.name)].contains(&name);
+    let remark = remarks::lasting_machines(report.configuration);
+    let remark = remark.filter(|_| is_of_writes && report.words.product.is_none());
+    remark.into_iter().try_for_each(|it| put(out, Tone::Open, it))
 }
 
 /// Prints what the search cannot show: a known bug of the release, or that no scenario checks what

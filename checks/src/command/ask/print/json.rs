@@ -45,6 +45,10 @@ pub(super) fn write(
     });
     let is_proved = |name: &&&str| report.decision.theorem(name).is_some();
     let on_paper = report.asked.iter().filter(is_proved).filter(|name| is_on_paper(name));
+    let given_up = report.asked.iter().filter_map(|name| {
+        let it = report.given_up(name)?;
+        Some(json!({ "property": name, "setting": it.setting, "if": it.when, "scenario": it.scenario }))
+    });
     let answer = json!({
         "status": word(status),
         "asked": report.asked,
@@ -54,6 +58,7 @@ pub(super) fn write(
         "deciding_settings": Vec::from_iter(report.deciding().iter().map(Deciding::json)),
         "not_understood": report.unknown.settings,
         "known_bug": report.asked.iter().find_map(|name| report.known_bug(name)),
+        "given_up": given_up.collect::<Vec<_>>(),
         "proved_on_paper": on_paper.collect::<Vec<_>>(),
         "left_out_of_proofs": report.left_out(),
         "to_prevent_it": cure,

@@ -10,13 +10,14 @@ use std::io::{IsTerminal, Write, stdout};
 use std::time::{Duration, Instant};
 
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::settings::GivenUp;
 use holdfast_products::Promise;
 
 use super::basis::Basis;
 use super::deciding::Deciding;
 use super::gaps::Gaps;
 use super::options::{Format, Options};
-use super::promise::{DURABILITY, in_family, says};
+use super::promise::{DURABILITY, in_family, is_about_lost_writes, says};
 use super::words::Words;
 use crate::ask::{Answer, Subject, Subjects};
 use crate::catalog::{Configuration, Family};
@@ -198,6 +199,19 @@ impl Report<'_> {
     /// Whether `name` is not said to hold of the product, even if it holds in the explored worlds.
     fn is_withheld(&self, name: &str) -> bool {
         self.unknown.matters() || self.misses_lost_writes(name) || self.known_bug(name).is_some()
+    }
+
+    /// Why nodes with these settings warn about `name`. The faults of the question may be too few
+    /// to show it. Answers about products state their own conditions.
+    fn given_up(&self, name: &str) -> Option<GivenUp> {
+        let is_of_writes = |it| it == DURABILITY || is_about_lost_writes(it);
+        let is_it =
+            |it: &GivenUp| it.property == name || is_of_writes(it.property) && is_of_writes(name);
+        self.configuration
+            .gives_up()
+            .into_iter()
+            .find(is_it)
+            .filter(|_| self.words.product.is_none())
     }
 
     /// A known bug of the release that can violate `name`, unless the user has accepted the

@@ -3,6 +3,7 @@
 //! `check` run verifies those verdicts.
 
 use holdfast_cluster::{Environment, Tier, Verdict};
+use holdfast_contract::settings::GivenUp;
 use holdfast_family::family::Protocols;
 
 use crate::catalog::{Entry, Family};
@@ -38,6 +39,20 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
         tables.push(format!("Guaranteed {}:\n\n{table}", promise.when));
     }
     tables.join("\n")
+}
+
+/// A table with a row for each condition under which guarantees are given up.
+pub(super) fn limits(all: &[GivenUp]) -> String {
+    let rows = all.chunk_by(|one, other| one.when == other.when).map(|limit| {
+        let shown = limit.chunk_by(|one, other| one.scenario == other.scenario).map(|same| {
+            let names = Vec::from_iter(same.iter().map(|it| format!("`{}`", it.property)));
+            format!("{} (`{}`)", names.join(", "), same[0].scenario)
+        });
+        let setting = Some(limit[0].setting).filter(|it| !it.is_empty());
+        let setting = setting.map_or_else(String::new, |it| format!("`{it}`"));
+        [setting, cell(limit[0].when), shown.collect::<Vec<_>>().join("; ")]
+    });
+    markdown_table(&["setting", "if", "given up (counterexample)"], 0..0, rows)
 }
 
 fn proved<P: Protocols>(nodes: &P, family: &Family, property: &str) -> Option<String> {

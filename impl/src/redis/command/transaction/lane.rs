@@ -78,6 +78,8 @@ pub(crate) struct Lane {
     seen: Token,
     /// The position of the last snapshot.
     read_at: LogPosition,
+    /// Whether snapshots may miss updates that other clients have completed.
+    reads_may_lag: bool,
     /// The time of day in the last snapshot, and whether the next one keeps it because it only adds
     /// keys.
     time: Option<Reading>,
@@ -100,8 +102,9 @@ enum Phase {
 
 impl Lane {
     /// An empty lane. If it has a `name`, it claims turns and uses the leader's clock.
-    pub(crate) fn new(name: Option<Value>) -> Self {
-        Self { clock: Clock::new(name.is_some()), turns: Turns::new(name), ..Self::default() }
+    pub(crate) fn new(name: Option<Value>, reads_may_lag: bool) -> Self {
+        let (clock, turns) = (Clock::new(name.is_some()), Turns::new(name));
+        Self { clock, turns, reads_may_lag, ..Self::default() }
     }
 
     pub(crate) fn push(&mut self, job: Job) {
@@ -416,10 +419,12 @@ impl Lane {
         let first = &self.batch.first()?.transaction;
         let (mut writes, mut unchanged) = snapshot.into_update(self.read_at);
         writes.extend(self.turns.release());
-        // A follower's snapshot may lack the client's own writes. Then only the leader can confirm
-        // that an update changes nothing.
-        let is_stale = !unchanged.is_empty() && self.seen.0 > self.read_at && first.is_repeatable();
-        if writes.is_empty() && is_stale {
+        // A follower's snapshot may lack a key that a command deletes. Then only the log can
+        // confirm that the update changes nothing.
+        let may_be_stale =
+            !unchanged.is_empty() && (self.reads_may_lag || self.seen.0 > self.read_at);
+        let is_update = self.batch.iter().any(|job| job.transaction.may_write());
+        if writes.is_empty() && may_be_stale && is_update {
             writes.push((Reserved::Barrier.key(), None));
         }
         self.has_writes = !writes.is_empty();

@@ -176,7 +176,11 @@ impl Transaction {
 
     /// Whether a conflict can make the transaction start again.
     pub(crate) fn is_repeatable(&self) -> bool {
-        self.watched.is_empty() && self.commands.iter().any(Queued::may_write)
+        self.watched.is_empty() && self.may_write()
+    }
+
+    fn may_write(&self) -> bool {
+        self.commands.iter().any(Queued::may_write)
     }
 
     /// The registers to read: keys, their deadlines, the cluster time, and the salt of collections.

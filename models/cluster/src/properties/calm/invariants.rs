@@ -6,17 +6,19 @@
 //! [the reference](holdfast_reference::missing_update) says whether an update is missing.
 
 use holdfast_contract::protocol::Protocol;
+use holdfast_contract::settings::limits;
 use holdfast_contract::vocabulary::{Key, Outcome};
 use holdfast_reference::updated_keys;
 
 pub use super::probe::Replicated;
 use super::probe::{KEYS, Probe, Reads, passes};
+use super::subsets;
 use crate::properties::view::{Check, CopyOf, Rules};
 use crate::{Property, View};
 
 /// The name of [`Property::NO_ACKNOWLEDGED_WRITE_IS_LOST`], and what it says.
 pub const DURABILITY: (&str, &str) = (
-    "no-acknowledged-write-is-lost",
+    limits::DURABILITY,
     "Once faults end, reads show each acknowledged update, or one that may replace it. If no \
      replica answers, a surviving disk holds it.",
 );
@@ -25,9 +27,19 @@ fn no_acknowledged_write_is_lost<P: Protocol>(probe: &Probe<'_, P>) -> Result<()
     for settled in probe.settle(probe.survivors()) {
         for key in &probe.keys {
             match probe.read(&settled, key) {
-                Reads::Complete => {}
+                Reads::Complete { .. } => {}
+                // A replica cannot catch up while too few others run.
+                Reads::Miss(_)
+                    if settled.is_stalled(key) && probe.hidden(&settled, key).is_none() => {}
                 Reads::Miss(update) => return settled.fails(format!("Lost: {update}")),
-                Reads::Unanswered => probe.require_on_a_disk(&settled, key)?,
+                Reads::Unanswered => {
+                    if let Some(update) = probe.hidden(&settled, key) {
+                        return settled.fails(format!(
+                            "Lost: \"{update}\" was acknowledged, but no replica answers, and no \
+                             surviving disk holds it"
+                        ));
+                    }
+                }
             }
         }
     }
@@ -36,26 +48,32 @@ fn no_acknowledged_write_is_lost<P: Protocol>(probe: &Probe<'_, P>) -> Result<()
 
 /// The name of [`Property::QUORUMS_INTERSECT`], and what it says.
 pub const INTERSECTION: (&str, &str) = (
-    "quorums-intersect",
+    limits::INTERSECTION,
     "Every set of replicas that can serve while cut off from the others shows each acknowledged \
      update. A set serves if it accepts a write or answers a quorum read.",
 );
 
 fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
-    let sides: Vec<_> = probe.sides().flat_map(|side| probe.settle(side)).collect();
+    let sides: Vec<_> = subsets(probe.survivors()).flat_map(|side| probe.settle(side)).collect();
     for key in &probe.keys {
         let reads: Vec<_> = sides.iter().map(|side| probe.read(side, key)).collect();
         // An update that no set shows is lost, whatever the quorums are. For example, a skewed
-        // clock may have ordered it before an older write.
-        if !reads.contains(&Reads::Complete) {
-            continue;
-        }
+        // clock may have ordered it before an older write. A set that shows a later, unanswered
+        // write instead says nothing either way.
+        let is_shown = reads.contains(&Reads::Complete { is_certain: true });
+        let is_kept = || sides.last().is_some_and(|all| probe.hidden(all, key).is_none());
         for (side, reads) in sides.iter().zip(reads) {
-            if let Reads::Miss(update) = reads
-                && (probe.data.has_read_quorums || side.accepts_a_write(key))
-            {
-                return side.fails(format!("Disjoint quorums: {update}"));
-            }
+            let missing = match reads {
+                Reads::Miss(update) if is_shown => {
+                    (probe.data.has_read_quorums || side.accepts_a_write(key)).then_some(update)
+                }
+                Reads::Unanswered => probe
+                    .hidden(side, key)
+                    .filter(|_| is_kept() && side.accepts_a_write(key))
+                    .map(|update| side.writes_without(update)),
+                Reads::Miss(_) | Reads::Complete { .. } => None,
+            };
+            missing.map_or(Ok(()), |update| side.fails(format!("Disjoint quorums: {update}")))?;
         }
     }
     Ok(())
@@ -63,7 +81,7 @@ fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
 
 /// The name of [`Property::REPLICAS_CONVERGE_WHEN_CALM`], and what it says.
 pub const CONVERGENCE: (&str, &str) = (
-    "replicas-converge",
+    limits::CONVERGENCE,
     "Once faults end, all copies of a key become equal in a few fault-free schedules, which begin \
      by losing the messages in flight.",
 );

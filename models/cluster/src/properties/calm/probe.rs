@@ -7,7 +7,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
     Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId, Terms,
 };
-use holdfast_reference::{missing_sibling, missing_update};
+use holdfast_reference::{missing_sibling, missing_update, shows_only_acknowledged};
 
 use super::Recovering;
 use super::{ATTEMPTS, Calm, begin_round, named, reach_with};
@@ -83,8 +83,11 @@ pub(crate) struct Probe<'a, P: Protocol> {
 /// What the replicas of one side answer to a read.
 #[derive(PartialEq)]
 pub(crate) enum Reads {
-    /// Every answer shows all acknowledged updates.
-    Complete,
+    /// Every answer shows all acknowledged updates, or updates that may replace them.
+    Complete {
+        /// Whether that is also true if no unanswered update has taken effect.
+        is_certain: bool,
+    },
     /// An answer lacks an update, as this text describes.
     Miss(String),
     Unanswered,
@@ -102,14 +105,6 @@ impl<'a, P: Protocol> Probe<'a, P> {
         self.view.ids().filter(|id| !self.view.is_gone(*id) && !down.contains(*id)).collect()
     }
 
-    /// All sets of survivors but the empty one. A set comes after its subsets.
-    pub(crate) fn sides(&self) -> impl Iterator<Item = ReplicaSet> {
-        let all = self.survivors();
-        (1..1_u64 << all.len()).map(move |mask| {
-            all.iter().enumerate().filter(|(bit, _)| mask >> bit & 1 == 1).map(|it| it.1).collect()
-        })
-    }
-
     /// Lets the replicas of `side` run without the others. If that takes a timeout, there is one
     /// result for each replica that may time out first.
     pub(crate) fn settle(&self, side: ReplicaSet) -> impl Iterator<Item = Calm<'a, P>> {
@@ -121,12 +116,13 @@ impl<'a, P: Protocol> Probe<'a, P> {
         })
     }
 
-    /// Reads `key` at each replica that holds a copy. A read may repair, so each read starts from
-    /// the same state.
+    /// Reads `key` at each replica that holds a copy, or that can ask a quorum for it. A read may
+    /// repair, so each read starts from the same state.
     pub(crate) fn read(&self, calm: &Calm<'a, P>, key: &Key) -> Reads {
         let mut reads = Reads::Unanswered;
         for replica in calm.side.iter() {
-            let Some(copy) = (self.data.copy)(&calm.view(), replica, key) else { continue };
+            let copy = (self.data.copy)(&calm.view(), replica, key);
+            let Some(copy) = copy.or(self.data.has_read_quorums.then(Vec::new)) else { continue };
             let answer = calm.answer(Operation::Read { key: key.clone() }, replica);
             let Some(answer) = answer.filter(is_success) else { continue };
             // A read cannot show a deletion that is kept as the sibling of a value.
@@ -143,29 +139,31 @@ impl<'a, P: Protocol> Probe<'a, P> {
                     update.operation
                 ));
             }
-            reads = Reads::Complete;
+            let is_certain = reads != Reads::Complete { is_certain: false }
+                && shows_only_acknowledged(self.view.history(), key, &versions);
+            reads = Reads::Complete { is_certain };
         }
         reads
     }
 
-    pub(crate) fn require_on_a_disk(&self, calm: &Calm<'a, P>, key: &Key) -> Result<(), String> {
-        let machines = calm.run.state.places.iter().filter(|it| !it.is_gone);
-        let disks = machines.filter_map(|it| it.disk.written.as_deref());
+    /// An acknowledged update of `key` that no disk of this side holds.
+    pub(crate) fn hidden(&self, calm: &Calm<'a, P>, key: &Key) -> Option<&Operation> {
+        // A replica that is down all the time keeps its disk.
+        let machines = self.view.ids().zip(&calm.run.state.places);
+        let absent = self.survivors().difference(calm.side);
+        let machines = machines.filter(|(id, it)| !it.is_gone && !absent.contains(*id));
+        let disks = machines.filter_map(|(_, it)| it.disk.written.as_deref());
         let versions: Vec<_> = disks.flat_map(|it| (self.data.on_disk)(it, key)).collect();
-        let Some(update) = self.missing(key, &versions) else {
-            return Ok(());
-        };
-        calm.fails(format!(
-            "Lost: \"{}\" was acknowledged, but no replica answers, and no surviving disk holds it",
-            update.operation
-        ))
+        self.missing(key, &versions).map(|it| &it.operation)
     }
 
     fn missing(&self, key: &Key, versions: &[Outcome]) -> Option<&Record> {
         let history = self.view.history();
         let sibling =
             || missing_sibling(history, key, versions).filter(|_| self.data.keeps_siblings);
-        missing_update(history, key, versions).or_else(sibling)
+        // Where a deletion removes only the values that it has seen, it may find none.
+        let is_loss = |it: &&Record| !(self.data.keeps_siblings && it.changed_nothing());
+        missing_update(history, key, versions).filter(is_loss).or_else(sibling)
     }
 
     pub(super) fn require_writable(&self, count: usize) -> Result<(), String> {
@@ -187,6 +185,19 @@ impl<P: Protocol> Calm<'_, P> {
 
     pub(crate) fn fails(&self, why: String) -> Result<(), String> {
         self.concluded(Err(why))
+    }
+
+    /// Whether too few replicas run to serve, and they accept no write of `key`.
+    pub(crate) fn is_stalled(&self, key: &Key) -> bool {
+        !(self.rules.suffice)(&self.view(), self.side) && !self.accepts_a_write(key)
+    }
+
+    pub(crate) fn writes_without(&self, update: &Operation) -> String {
+        format!(
+            "\"{update}\" was acknowledged, but a write then succeeds with only {}, where no disk \
+             holds it",
+            named(self.side)
+        )
     }
 
     pub(crate) fn accepts_a_write(&self, key: &Key) -> bool {

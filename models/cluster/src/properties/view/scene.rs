@@ -40,6 +40,8 @@ type CalmPeriod<P> = fn(&View<'_, P>, Goal, &Rules<P>) -> Result<(), String>;
 #[derive(Clone, Copy)]
 pub(crate) enum Goal {
     Progress,
+    /// Progress, however few replicas run.
+    Service,
     Recovery,
     /// Reads of all keys, whose answers the reference allows.
     FinalReads(Reference),
@@ -71,6 +73,7 @@ pub(crate) type CopyOf<P> = fn(&View<'_, P>, ReplicaId, &Key) -> Option<Vec<Outc
 pub(crate) struct Rules<P: Protocol> {
     pub(crate) key: &'static str,
     pub(crate) ticks_per_round: u64,
+    pub(crate) tolerates_partial_partitions: bool,
     pub(crate) suffice: fn(&View<'_, P>, ReplicaSet) -> bool,
     pub(crate) suspects_rightly: fn(&View<'_, P>, ReplicaId, P::Timer, ReplicaSet) -> bool,
     pub(crate) has_recovered: fn(&View<'_, P>) -> bool,

@@ -4,8 +4,11 @@
 
 use super::designs;
 use crate::{Certification, SnapshotRule};
+use holdfast_contract::settings::limits::{
+    FRESH_READS, Faults, LINEARIZABILITY, Limit, newly_given_up,
+};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
-use holdfast_single_leader::{AckMeans, Election, SingleLeader, Visibility};
+use holdfast_single_leader::{AckMeans, Election, ReadRule, SingleLeader, Visibility};
 
 impl Deployed for Certification {
     const PROTOCOL: &'static str = "multi-leader/certification";
@@ -39,8 +42,47 @@ impl Deployed for Certification {
         Self { log: self.log.scaled_down(), ..self }
     }
 
+    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
+        let own = LIMITS.iter().filter(|it| (it.applies)(self, faults));
+        own.flat_map(Limit::given_up).chain(self.log_for_limits().withheld(faults)).collect()
+    }
+
+    fn limits() -> Vec<GivenUp> {
+        LIMITS.iter().flat_map(Limit::given_up).chain(SingleLeader::limits()).collect()
+    }
+
     fn gives_up(&self) -> Vec<GivenUp> {
-        let cause = self.log.loses_updates().or_else(|| self.log.shows_too_much());
-        Vec::from_iter(cause.map(|cause| cause.of("acknowledged-transactions-are-remembered")))
+        let usual = Self { log: self.log.with_defaults(), ..*self };
+        newly_given_up((self, &usual), &self.log.usual_troubles(), Self::withheld)
+    }
+}
+
+/// The limits of certification itself. It also has those of its log.
+pub(crate) const LIMITS: &[Limit<Certification>] = &[
+    Limit::new(
+        "snapshot",
+        "a replica answers a read before it has applied an acknowledged write",
+        |it, _| it.snapshot == SnapshotRule::Local,
+        &[
+            (FRESH_READS, "design-certification-read"),
+            (LINEARIZABILITY, "local-read-at-another-replica"),
+        ],
+    ),
+    Limit::new(
+        "ack-means",
+        "a read at a follower shows an entry that the leader has not committed yet",
+        |it, _| it.log.ack_means == AckMeans::Applied,
+        &[(LINEARIZABILITY, "follower-is-ahead-of-the-barrier")],
+    ),
+];
+
+impl Certification {
+    /// The log as its limits apply here. Without a barrier, every replica reads its own copy,
+    /// whatever the log's setting is.
+    pub(crate) fn log_for_limits(&self) -> SingleLeader {
+        match self.snapshot {
+            SnapshotRule::Local => SingleLeader { read: ReadRule::FollowerLocal, ..self.log },
+            SnapshotRule::Barrier => self.log,
+        }
     }
 }

@@ -4,6 +4,6 @@
 pub(crate) mod policy;
 pub mod spelling;
 mod settings;
-mod deployed;
+pub(crate) mod deployed;
 pub(crate) mod designs;
 pub(crate) mod safeguard;

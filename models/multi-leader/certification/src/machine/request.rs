@@ -20,7 +20,8 @@ impl Turn<'_> {
     /// 1. Drop the request if it, or a later request of the same client, is already in `asked` or
     ///    `pending`. Otherwise remove the client's earlier requests from both tables, because the
     ///    client no longer waits for them.
-    /// 2. Add the request to `asked`, with its token as `seen`.
+    /// 2. Add the request to `asked`, with its token as `seen`. But a replica that is no member
+    ///    refuses every request with `NotLeader`.
     ///
     /// # Other settings
     /// - `snapshot barrier`: when a request arrives (rule 2.1), the replica also sends the leader a
@@ -44,13 +45,17 @@ impl Turn<'_> {
     }
 
     /// The reason to refuse `operation`, if this protocol does not support it or this replica has
-    /// no store to execute it on.
+    /// no store that the leader keeps up to date.
     fn refusal(&self, operation: &Operation) -> Option<Refusal> {
-        if self.replica.copy().is_none() {
-            let Participant::Controller(controller) = &self.replica.log else {
-                return Some(Refusal::NotLeader { leader: None });
-            };
-            return Some(Refusal::NotLeader { leader: controller.registry.leader });
+        match &self.replica.log {
+            Participant::Replica(copy) if copy.members.contains(self.me) => {}
+            Participant::Replica(other) | Participant::Witness(other) => {
+                return Some(Refusal::NotLeader { leader: other.leader });
+            }
+            Participant::Controller(controller) => {
+                return Some(Refusal::NotLeader { leader: controller.registry.leader });
+            }
+            Participant::Monitor(_) => return Some(Refusal::NotLeader { leader: None }),
         }
         match operation {
             Operation::Read { .. }

@@ -2,6 +2,8 @@
 
 use super::*;
 use holdfast_cluster::CrashPoints;
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Crash, Directive, Stage};
 use holdfast_single_leader::{Persistence, Rejoin};
 
 /// Two replicas that acknowledge entries that both have on disk.
@@ -52,6 +54,19 @@ const A_CRASH_INTERRUPTS_SAVING: Environment = Environment {
 };
 
 const TWO_AT_THE_LEADER: &[Client] = &[client(&[add("n", 1, 0), add("n", 2, 0)])];
+
+/// Replica 1 is restored from a backup that lacks an acknowledged write, and then gets a read.
+const READ_AFTER_A_RESTORE: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(1),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Crash(1, Crash::Forgetful),
+        ]),
+        0,
+    ),
+    read("x", 1),
+])];
 
 pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
     "leader-crashes-and-comes-back"
@@ -133,4 +148,10 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
         ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 2;
+
+    "recovering-replica-is-asked-to-read"
+        "Does a replica answer a read from its backup before it has recovered?"
+        rejoining(Rejoin::InDoubt), QUIET, READ_AFTER_A_RESTORE;
+        reached A_REPLICA_IS_IN_DOUBT, EVERY_CLIENT_IS_DONE;
+        holds LINEARIZABLE;
 };

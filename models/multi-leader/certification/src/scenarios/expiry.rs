@@ -48,6 +48,29 @@ const ONE_CLOCK_IS_PAST_THE_DEADLINE: &[Client] = &[client(&[
     read("x", 0),
 ])];
 
+/// A key has a deadline that only the leader's clock has passed. A client removes the deadline at
+/// replica 1, and reads the key at the leader.
+const PERSIST_AT_A_SLOW_CLOCK: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Succeed(
+                Ask::Custom(Custom(&Expiring::new(
+                    "x",
+                    Some("1"),
+                    Until::At(Timestamp(3)),
+                    Only::Always,
+                    false,
+                ))),
+                0,
+            ),
+            Stage::SetClock(0, 5),
+        ]),
+        0,
+    ),
+    call(&Expiring::new("x", None, Until::Never, Only::IfLimited, false), 1),
+    read("x", 0),
+])];
+
 pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadlines";
     "late-deletion-is-certified"
         "Is an extended TTL lost if a replica with a fast clock deletes the expired key only on condition that it has not changed?"
@@ -66,6 +89,13 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadl
         barrier(), QUIET, ONE_CLOCK_IS_PAST_THE_DEADLINE;
         reached A_READ_FINDS_A_VALUE;
         unreachable A_KEY_EXPIRES;
+        holds DECISIONS_AGREE;
+
+    "slow-clock-removes-a-deadline"
+        "Does a key stay expired if a replica whose clock is behind is asked to remove its absolute deadline?"
+        barrier(), QUIET, PERSIST_AT_A_SLOW_CLOCK;
+        reached EVERY_CLIENT_IS_DONE;
+        unreachable A_READ_FINDS_A_VALUE;
         holds DECISIONS_AGREE;
 
     "late-deletion-is-unconditional"

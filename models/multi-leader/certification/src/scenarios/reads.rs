@@ -57,6 +57,12 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Reads";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TRANSACTION_IS_ABORTED;
         holds LINEARIZABLE;
 
+    "deletion-at-a-lagging-replica"
+        "Does a deletion take effect at a replica that has not yet applied the write of the key?"
+        write_sets(2), QUIET, &[client(&[write("x", "1", 0), take("x", 1)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TRANSACTION_IS_ABORTED;
+        holds LINEARIZABLE, NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
     "local-read-at-another-replica" [B07]
         "Does a client see its own committed transaction at another replica?"
         write_sets(2), QUIET, MOVING_WRITER;
@@ -75,6 +81,13 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Reads";
         barrier(), QUIET, WRITE_AND_READ_TWICE;
         reached A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
+
+    "follower-is-ahead-of-the-barrier"
+        "Can a reader see a write and then miss it despite read barriers, if followers apply entries before they are committed?"
+        Certification { snapshot: SnapshotRule::Barrier, ..applied_everywhere() }, QUIET,
+        RETURNING_READER;
+        reached A_READ_FINDS_A_VALUE;
+        violated LINEARIZABLE 11;
 
     "writer-waits-for-everybody" [B08]
         "Does a client see its own write at another replica if writes wait until all replicas have applied them?"

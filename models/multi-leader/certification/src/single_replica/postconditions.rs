@@ -157,7 +157,9 @@ impl Postconditions<'_> {
         });
         let is_transaction = matches!(asked.operation, Operation::Transact { .. })
             || Timed::of(&asked.operation).is_some();
-        if asked.operation.key().is_none() && !is_transaction {
+        if !self.copies[0].members.contains(self.step.me) {
+            return demand(reply.is_some(), "redirect a client, because it is no member");
+        } else if asked.operation.key().is_none() && !is_transaction {
             return demand(is_refused, "refuse a request that is not a transaction");
         } else if store.answered(author.client).is_some_and(|last| last.request >= author.request) {
             return demand(
@@ -179,6 +181,9 @@ impl Postconditions<'_> {
             (&it.operation, it.seen) == (&asked.operation, asked.seen) && it.end >= asked.end
         });
         demand(waits != is_ready, "begin a transaction exactly once its snapshot is complete")?;
+        let is_behind = reply.is_some_and(|it| it.outcome == Outcome::Refused(Refusal::Behind));
+        let is_recovering = self.copies[1].doubt.is_some();
+        demand(!is_recovering || waits || is_behind, "serve no client while it is recovering")?;
         match (self.is.pending.get(&author), reply) {
             (None, None) if waits => Ok(()),
             (Some(executed), None) => self.submits(author, &asked.operation, executed),
@@ -196,6 +201,9 @@ impl Postconditions<'_> {
         let named = operation
             .keys()
             .filter(|_| self.step.protocol.certificate == Certificate::ReadsAndWrites);
+        let updated = operation.key().filter(|_| operation.is_update()).cloned();
+        let updated = updated.or(Timed::of(operation).map(|it| it.key));
+        let named = named.chain(&updated);
         // A TTL is written together with its key.
         let [needed, compared] =
             [Vec::from_iter(written.chain(named)), Vec::from_iter(&executed.compared)].map(

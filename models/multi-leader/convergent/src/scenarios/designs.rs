@@ -3,16 +3,16 @@
 use super::*;
 use crate::config::designs::{LAST_WRITER_WINS, MERGING};
 use holdfast_cluster::designs::{
-    A_CRASH, A_LOSS, A_LOST_MACHINE, A_TIMEOUT, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK,
-    TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
+    A_LOSS, A_LOST_MACHINE, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK, TWO_TIMEOUTS,
+    TWO_TIMEOUTS_AND_A_CRASH, TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
 };
 
 const REGULAR: Property<Convergent> = Property::guarantee(Guarantee::Regular);
 
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Well-known designs";
     "design-last-writer-wins-write"
-        "Does a write survive a crash and a timeout if the latest timestamp wins?"
-        LAST_WRITER_WINS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts if the latest timestamp wins?"
+        LAST_WRITER_WINS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, LATER_WRITES_WIN,
             NO_WRITE_GIVES_WAY_UNSEEN;
@@ -46,7 +46,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Well-known designs
 
     "design-last-writer-wins-read"
         "Does every read return the last acknowledged write if the latest timestamp wins?"
-        LAST_WRITER_WINS.settings, A_TIMEOUT, READ_BACK;
+        LAST_WRITER_WINS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         violated REGULAR 6;
 
@@ -57,8 +57,8 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Well-known designs
         violated REGULAR 10;
 
     "design-merging-write"
-        "Does a write survive a crash and a timeout if concurrent writes are kept as siblings?"
-        MERGING.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts if concurrent writes are kept as siblings?"
+        MERGING.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, LATER_WRITES_WIN,
             NO_WRITE_GIVES_WAY_UNSEEN;
@@ -91,7 +91,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Well-known designs
 
     "design-merging-read"
         "Does every read return the last acknowledged write if concurrent writes are kept as siblings?"
-        MERGING.settings, A_TIMEOUT, READ_BACK;
+        MERGING.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         violated REGULAR 6;
 

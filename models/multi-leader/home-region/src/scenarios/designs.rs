@@ -3,16 +3,16 @@
 use super::*;
 use crate::config::designs::HOME_REGIONS;
 use holdfast_cluster::designs::{
-    A_CRASH, A_LOSS, A_LOST_MACHINE, A_TIMEOUT, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK,
-    TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
+    A_LOSS, A_LOST_MACHINE, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK, TWO_TIMEOUTS,
+    TWO_TIMEOUTS_AND_A_CRASH, TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
 };
 
 const REGULAR: Property<HomeRegion> = Property::guarantee(Guarantee::Regular);
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Well-known designs";
     "design-home-regions-write"
-        "Does a write survive a crash and a timeout if each key has a fixed home?"
-        HOME_REGIONS.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts if each key has a fixed home?"
+        HOME_REGIONS.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE_WHEN_CALM,
             HOMES_HAVE_THE_LATEST, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED;
@@ -44,7 +44,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Well-known designs
 
     "design-home-regions-read"
         "Does every read return the last acknowledged write if each key has a fixed home?"
-        HOME_REGIONS.settings, A_TIMEOUT, READ_BACK;
+        HOME_REGIONS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         violated REGULAR 8;
 

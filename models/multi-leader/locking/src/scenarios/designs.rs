@@ -3,16 +3,16 @@
 use super::*;
 use crate::config::designs::LOCKING;
 use holdfast_cluster::designs::{
-    A_CRASH, A_LOSS, A_LOST_MACHINE, A_TIMEOUT, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK,
-    TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
+    A_LOSS, A_LOST_MACHINE, A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, READ_BACK, TWO_TIMEOUTS,
+    TWO_TIMEOUTS_AND_A_CRASH, TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
 };
 
 const REGULAR: Property<Locking> = Property::guarantee(Guarantee::Regular);
 
 pub(super) const SECTION: Section<Locking> = scenarios! { "Well-known designs";
     "design-locking-write"
-        "Does a write survive a crash and a timeout if a write locks all replicas?"
-        LOCKING.settings, A_CRASH, A_WRITE;
+        "Does a write survive a crash and two timeouts if a write locks all replicas?"
+        LOCKING.settings, TWO_TIMEOUTS_AND_A_CRASH, A_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT, REPLICAS_CONVERGE_WHEN_CALM,
             ONE_PROMISE_A_KEY, READERS_HAVE_WHAT_WAS_ACKNOWLEDGED,
@@ -45,7 +45,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Well-known designs";
 
     "design-locking-read"
         "Does every read return the last acknowledged write if a write locks all replicas?"
-        LOCKING.settings, A_TIMEOUT, READ_BACK;
+        LOCKING.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
         holds REGULAR;
 

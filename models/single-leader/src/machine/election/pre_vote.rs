@@ -49,7 +49,6 @@ impl Turn<'_> {
     /// 1. Answer `PreVoted` if this replica is not a leader, `contact ≠ Heard`, and the sender's
     ///    log is up to date. Otherwise send nothing.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
-        self.send_current_epoch(from, epoch);
         if !self.policy.elects_by_majority()
             || self.has_promised()
             || self.withholds_during_recovery(Safeguard::NoVoteInDoubt)
@@ -90,8 +89,8 @@ impl Turn<'_> {
 }
 
 impl Leading<'_> {
-    /// Records that `follower` has answered. The leader needs to know who is reachable for
-    /// check-quorum, and before it changes the members.
+    /// Records that `follower` has answered. The leader needs to know who can help it to commit,
+    /// for check-quorum and before it changes the members.
     pub(crate) fn count_answer(&mut self, follower: ReplicaId) {
         if self.policy.counts_answers() {
             self.leader.heard = self.leader.heard.with(follower);

@@ -1,8 +1,8 @@
-//! Implements leader election. It handles the election timeout, requests and grants votes, and
-//! makes the winner the leader.
+//! Implements leader election. It requests and grants votes, and makes the winner the leader.
 
 use std::collections::BTreeMap;
 
+use super::promotion::owner;
 use crate::machine::replay::apply_to;
 use crate::machine::turn::Turn;
 use crate::{
@@ -13,76 +13,14 @@ use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Command, Epoch, LogMark, LogPosition, ReplicaId, ReplicaSet};
 
 impl Turn<'_> {
-    /// Handles the election timeout: a follower has not heard from its leader, or a candidate has
-    /// not received enough votes.
-    ///
-    /// # Core rule 2.1: On timer `Suspect`, at a follower or candidate
-    /// 1. Become a follower, and set `contact := Missed`. That value holds the set of pre-votes,
-    ///    which at first has only this replica's own.
-    /// 2. Send `PreVote` to the other members, and arm `Suspect`. `PreVote` carries the current
-    ///    epoch without incrementing it, so a replica that cannot win does not depose a working
-    ///    leader.
-    /// 3. If this replica is the only member, *start an election* at once.
-    ///
-    /// # Other settings
-    /// - `election never`, `election appointed`: `Suspect` is never armed, so no replica starts an
-    ///   election.
-    /// - `election majority`: there is no pre-vote and no check-quorum. The election timeout (rule
-    ///   2.1) starts an election at once (rule 2.4). A follower's `contact` stays empty, and
-    ///   `CheckQuorum` is never armed. Instead, each heartbeat (rule 3.9) clears `heard`.
-    /// - `election anyone`: on an election timeout (rule 2.1), the replica increments `epoch`,
-    ///   votes for itself, and persists. Without asking any other replica, it then becomes leader
-    ///   as if it had won an election (rule 2.6).
-    /// - `election fenced`: the election timeout (rule 2.1) starts an election at once. The
-    ///   candidate needs the vote of every member except the old leader. A voter that refuses
-    ///   answers `Vote` with `granted = false`, and the candidate then becomes a follower.
-    /// - `election best-reachable`: a candidate wins unless a member refuses it. Elections work as
-    ///   with `election fenced`, except that a voter only compares the logs, and changes none of
-    ///   its state. The candidate also arms the timer `Decide`, which limits how long it waits for
-    ///   answers (rule 7.2).
-    pub(crate) fn on_suspect(&mut self) {
-        if matches!(self.replica.role, Role::Leader(_)) {
-            // ignored: a leader has no election timeout.
-            return;
-        }
-        if self.is_outsider() {
-            // A non-member must not start an election. But it may have been added without knowing
-            // it, so it must be able to grant pre-votes. Clear the record that it has heard from a
-            // leader, because that record would make it refuse them.
-            self.replica.contact = Contact::None;
-            return;
-        }
-        if self.keeps_no_data() {
-            return self.lose_leader_contact();
-        }
-        if self.has_promised() || self.withholds_during_recovery(Safeguard::NoVoteInDoubt) {
-            // A replica that may not vote at present must not vote for itself either.
-            self.announce_epoch();
-            return self.effects.arm.push(Timer::Suspect);
-        }
-        match self.policy.election {
-            Election::Never | Election::Appointed { .. } => {}
-            Election::Anyone => {
-                self.become_candidate(ReplicaSet::EMPTY.with(self.me));
-                self.become_leader(self.replica.members);
-            }
-            Election::BestReachable | Election::Fenced => {
-                let members = self.replica.members;
-                let electorate =
-                    self.replica.leader.map_or(members, |suspected| members.without(suspected));
-                self.ask_for_votes(electorate);
-            }
-            Election::Majority => self.ask_for_votes(self.voters()),
-            Election::PreVote => self.ask_for_pre_votes(),
-        }
-    }
-
     /// Whether this replica is an *outsider*: it is not a member, and no uncommitted entry removes
     /// it. A replica whose removal is uncommitted is not an outsider yet, because it may have to
-    /// become leader to commit that removal (Ongaro, *Consensus*, 2014, §4.2.2).
+    /// become leader to commit that removal (Ongaro, *Consensus*, 2014, §4.2.2). That is needed
+    /// only if its vote could keep the others from electing a leader.
     pub(crate) fn is_outsider(&self) -> bool {
         let known = self.voters().union(self.replica.exposed.members);
-        let may_stand = self.policy.has(Safeguard::LeavingMembersStand);
+        let may_stand =
+            self.policy.has(Safeguard::LeavingMembersStand) && !self.policy.owns_epochs();
         if may_stand {
             !known.contains(self.me) && !self.replica.awaiting_removal().contains(self.me)
         } else {
@@ -99,7 +37,13 @@ impl Turn<'_> {
     /// 3. If this replica is the only member, its own vote is a majority. It becomes leader at
     ///    once, in the same way as a candidate that receives the deciding `Vote`.
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
-        self.become_candidate(electorate);
+        // The other members have to be drawn away from a leader that this replica has removed.
+        let is_usurped = !self.replica.members.contains(owner(self.replica.durable.epoch));
+        if self.policy.election != Election::BestReachable || is_usurped {
+            self.enter_own_epoch();
+        }
+        let granted = ReplicaSet::EMPTY.with(self.me);
+        self.replica.role = Role::Candidate(Candidate { electorate, granted });
         let epoch = self.replica.durable.epoch;
         let last = self.replica.durable.log.last_mark();
         for voter in electorate.union(self.leaving()).without(self.me).iter() {
@@ -123,13 +67,11 @@ impl Turn<'_> {
         }
     }
 
-    /// Increments the epoch, votes for this replica, and becomes a candidate.
-    fn become_candidate(&mut self, electorate: ReplicaSet) {
-        self.replica.durable.epoch = self.replica.durable.epoch.next();
+    /// Moves to a new epoch, and votes for this replica.
+    pub(crate) fn enter_own_epoch(&mut self) {
+        self.replica.durable.epoch = self.next_epoch();
         self.replica.durable.vote = Some(self.me);
         self.replica.contact = Contact::None;
-        let granted = ReplicaSet::EMPTY.with(self.me);
-        self.replica.role = Role::Candidate(Candidate { electorate, granted });
         self.persist(SyncPolicy::BeforeRelease);
     }
 
@@ -144,6 +86,11 @@ impl Turn<'_> {
     /// 3. Unlike in Raft, granting a vote does not restart `Suspect`. That timer was already
     ///    restarted when this replica adopted the candidate's epoch.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
+        let current = self.replica.durable.epoch;
+        if epoch < current && self.policy.election == Election::BestReachable {
+            // Silence would let the candidate win.
+            return self.send(from, Message::Vote { epoch: current, granted: false });
+        }
         if !self.admit_vote_request(from, epoch, last) {
             return;
         }
@@ -160,7 +107,6 @@ impl Turn<'_> {
             // the leader again and again.
             return false;
         }
-        self.send_current_epoch(from, epoch);
         // The leader's lease may forbid voting. A replica that is recovering from data loss may
         // have voted already.
         epoch >= self.replica.durable.epoch
@@ -172,6 +118,10 @@ impl Turn<'_> {
     /// (Ongaro, *Consensus*, 2014, §4.2.3). A recently added candidate may also be missing from
     /// this replica's list of members, but its log is more up to date. Such a candidate must not be
     /// ignored, since it may be the only replica that can win.
+    ///
+    /// # Rule 2.9: A vote request from a non-member, before its epoch is adopted (1.3)
+    /// 1. Drop a `RequestVote` if the sender is neither in `members` nor a learner, and its log is
+    ///    not up to date. A removed replica could otherwise depose the leader again and again.
     fn has_left(&self, candidate: ReplicaId, last: LogMark) -> bool {
         // A witness (a member that stores no entries) does not know who the members are. With
         // `election best-reachable`, a candidate wins unless it is refused, so ignoring it would
@@ -179,42 +129,19 @@ impl Turn<'_> {
         self.policy.has(Safeguard::HeardLeaderKept)
             && !self.keeps_no_data()
             && self.policy.election != Election::BestReachable
-            && !self.others().contains(candidate)
+            && !self.others().union(self.learners()).contains(candidate)
             && last < self.replica.durable.log.last_mark()
-    }
-
-    /// Sends the current epoch to a candidate whose epoch is behind, if the candidate would not
-    /// learn it otherwise.
-    ///
-    /// Normally the candidate learns the epoch from this replica's own vote requests. But it gets
-    /// none if this replica's log lacks the entry that made one of the two a member.
-    ///
-    /// # Rule 2.9: Vote requests that involve a non-member, before the epochs are compared (1.3)
-    /// 1. Drop a `RequestVote` if the sender is not in `members` and its log is not up to date. A
-    ///    removed replica could otherwise depose the leader again and again.
-    /// 2. A `PreVote` or `RequestVote` from an earlier epoch gets an answer in two cases: this
-    ///    replica is an outsider, or the sender is not in `members`. Answer `Vote` with
-    ///    `granted = false`, because the sender might otherwise never learn the current epoch. Skip
-    ///    this step if every configured replica is an initial member.
-    pub(crate) fn send_current_epoch(&mut self, candidate: ReplicaId, stale: Epoch) {
-        let epoch = self.replica.durable.epoch;
-        if stale < epoch
-            && self.policy.sends_current_epoch()
-            && (self.is_outsider() || !self.others().contains(candidate))
-        {
-            self.send(candidate, Message::Vote { epoch, granted: false });
-        }
     }
 
     /// Votes for `candidate` if the election rules allow that, and returns whether it did. By
     /// moving to the candidate's epoch, this replica also stops following any earlier leader. The
     /// vote is persisted before it is sent.
     fn grant_vote(&mut self, candidate: ReplicaId, epoch: Epoch, last: LogMark) -> bool {
+        self.observe_epoch(epoch);
         if self.policy.election == Election::BestReachable {
             // With this setting, a vote only compares logs, and commits the voter to nothing.
             return self.is_up_to_date(last);
         }
-        self.observe_epoch(epoch);
         let vote = self.replica.durable.vote;
         let is_free = vote.is_none_or(|voted| voted == candidate)
             || !self.policy.has(Safeguard::OneVoteAnEpoch);
@@ -251,7 +178,7 @@ impl Turn<'_> {
     ///    (`epoch_start := last_position + 1`). Committing that entry also commits all entries of
     ///    earlier epochs.
     pub(crate) fn on_vote(&mut self, from: ReplicaId, epoch: Epoch, granted: bool) {
-        if !self.observe_epoch(epoch) {
+        if !granted && !self.needs_epoch_of(from) || !self.observe_epoch(epoch) {
             return;
         }
         let Role::Candidate(candidate) = &mut self.replica.role else { return };
@@ -281,8 +208,15 @@ impl Turn<'_> {
             | Election::Appointed { .. } => electorate.is_subset(granted),
         };
         if has_won {
-            self.become_leader(self.replica.members);
+            self.win();
         }
+    }
+
+    fn win(&mut self) {
+        if self.policy.election == Election::BestReachable {
+            self.enter_own_epoch();
+        }
+        self.become_leader(self.replica.members);
     }
 
     /// Ends the candidate's wait for answers, with `election best-reachable`.
@@ -293,7 +227,7 @@ impl Turn<'_> {
     ///    majority of the votes (rule 2.6).
     pub(crate) fn on_decide(&mut self) {
         if matches!(self.replica.role, Role::Candidate(_)) {
-            self.become_leader(self.replica.members);
+            self.win();
         }
     }
 

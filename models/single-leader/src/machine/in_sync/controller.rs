@@ -60,7 +60,8 @@ impl Registry {
     /// become leader. Returns whether it was appointed.
     pub(crate) fn appoint(&mut self, policy: &SingleLeader, replica: ReplicaId) -> bool {
         let may_lead = self.in_sync.union(self.eligible).contains(replica);
-        let unclean = policy.election == Election::Appointed { unclean: true };
+        let unclean = policy.election == Election::Appointed { unclean: true }
+            && policy.members.contains(replica);
         if self.leader == Some(replica) || !(may_lead || unclean) {
             return false;
         }
@@ -209,7 +210,9 @@ impl Controller {
     /// 1. Drop the message unless `m.incarnation` is greater than the sender's incarnation in the
     ///    registry. Record the new incarnation.
     /// 2. If `m.unclean` is true, the sender may have lost entries, so it must not become leader.
-    ///    Remove it from `in_sync` and from `eligible`.
+    ///    Remove it from `in_sync` and from `eligible`. But if the settings let no restart lose
+    ///    entries, its disk was restored. It then stays if no other replica is in either set, so
+    ///    that a cluster can be restored from backups.
     /// 3. If the restarted replica is the current leader, increment the controller's epoch. That
     ///    replica stays leader if it is still in the in-sync set. Otherwise the new epoch has no
     ///    leader.
@@ -226,7 +229,9 @@ impl Controller {
             return;
         }
         self.registry.incarnations.insert(from, incarnation);
-        if unclean && policy.has(Safeguard::UncleanLeavesInSync) {
+        let successors = self.registry.in_sync.union(self.registry.eligible).without(from);
+        let is_last_backup = successors.is_empty() && !policy.may_forget();
+        if unclean && !is_last_backup && policy.has(Safeguard::UncleanLeavesInSync) {
             self.registry.in_sync = self.registry.in_sync.without(from);
             self.registry.eligible = self.registry.eligible.without(from);
         }
@@ -251,7 +256,7 @@ impl Controller {
     ///
     /// # Other settings
     /// - `election appointed-unclean`: like `appointed`, but the controller may also appoint a
-    ///   replica that may lack committed entries (rule 7.8), so those entries can be lost. That
+    ///   member that may lack committed entries (rule 7.8), so those entries can be lost. That
     ///   replica becomes the only one in the in-sync set, and `eligible` is cleared.
     fn on_appoint(
         &mut self,

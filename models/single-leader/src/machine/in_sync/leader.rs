@@ -7,11 +7,14 @@
 //! every appointment. So the version alone is enough to reject a deposed leader's proposals. That
 //! might not hold with a version for each key.
 
+use std::cmp::Ordering;
+
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
 use crate::{
     Eviction, Leader, Message, Registry, RegistryView, Role, Safeguard, SingleLeader, Timer,
 };
+use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl<L> Turn<'_, L> {
@@ -42,6 +45,8 @@ impl Leading<'_> {
     ///    the way that the setting `eviction` specifies.
     ///
     /// # Other settings
+    /// - `eviction never`: the leader evicts no follower. If a controller has taken one out of the
+    ///   in-sync set, the leader proposes to add it again as with `eviction registered`.
     /// - `eviction deposed`: a new leader leaves the previous leader out of the in-sync set. Silent
     ///   followers are never evicted (the timer `Evict` is not armed).
     /// - `eviction local`: to evict or add a follower (rule 7.4), the leader changes its in-sync
@@ -94,9 +99,10 @@ impl Leading<'_> {
         }
         let joined = self.leader.in_sync.with(follower);
         match self.policy.eviction {
-            Eviction::Never => {}
             Eviction::Deposed | Eviction::Local => self.leader.in_sync = joined,
-            Eviction::Registered => {
+            // Without eviction, only a controller takes a replica out of the set.
+            Eviction::Never if self.policy.controller().is_none() => {}
+            Eviction::Never | Eviction::Registered => {
                 self.effects.send.extend(self.leader.propose(self.policy, joined))
             }
         }
@@ -108,10 +114,12 @@ impl Turn<'_> {
     /// and in-sync set.
     ///
     /// # Rule 7.5: On message `Announce`, at a replica
-    /// 1. If the registry's incarnation for this replica differs from `incarnation`, the controller
-    ///    has missed a restart. Send the controller `Register`, and stop. Otherwise treat the
-    ///    registry's epoch like the epoch of any message (rule 1.3): drop the message if that epoch
-    ///    is earlier, and adopt the epoch if it is later.
+    /// 1. If the registry's incarnation for this replica is less than `incarnation`, the controller
+    ///    has missed a restart. Send the controller `Register`, and stop. If it is greater, the
+    ///    disk has lost data: *start a recovery* with the next number as its nonce, send
+    ///    `Register`, and stop. Otherwise end any recovery, and treat the registry's epoch like the
+    ///    epoch of any message (rule 1.3): drop the message if that epoch is earlier, and adopt the
+    ///    epoch if it is later.
     /// 2. If this replica is a leader, and the announced version is later than the one that it
     ///    knows, adopt the announced version, in-sync set and incarnations of the followers. Clear
     ///    any unanswered proposal to change the in-sync set. Then *commit*.
@@ -126,10 +134,15 @@ impl Turn<'_> {
     ///   members in sync. The controller refuses clients' requests with `NotLeader`. A replica that
     ///   restarts (rule 1.2) sends `Register` to the controller. The members cannot be changed.
     pub(crate) fn on_announce(&mut self, registry: &Registry) {
-        if registry.incarnation(self.me) != self.replica.durable.incarnation {
-            // The controller does not know of this replica's last restart. The `Register` message
-            // may have been lost, so send it again.
-            return self.register();
+        let registered = registry.incarnation(self.me);
+        match registered.cmp(&self.replica.durable.incarnation) {
+            // The `Register` message of the last restart may have been lost.
+            Ordering::Less => return self.register(),
+            Ordering::Greater => return self.detect_loss(registered),
+            Ordering::Equal => {}
+        }
+        if self.policy.controller().is_some() && self.replica.doubt.take().is_some() {
+            self.keep(SyncPolicy::BeforeRelease);
         }
         if !self.observe_epoch(registry.epoch) {
             // ignored: the announcement is from an earlier epoch.
@@ -158,7 +171,7 @@ impl Turn<'_> {
     /// Reports this replica's restart to the controller.
     pub(crate) fn register(&mut self) {
         let incarnation = self.replica.durable.incarnation;
-        let unclean = self.policy.may_forget();
+        let unclean = self.policy.may_forget() || self.replica.doubt.is_some();
         if let Some(controller) = self.policy.controller() {
             self.send(controller, Message::Register { incarnation, unclean });
         }

@@ -19,13 +19,6 @@ impl SingleLeader {
         matches!(self.joining, Joining::AsLearner)
     }
 
-    /// Whether replicas answer some vote requests of earlier epochs, to pass on the current epoch
-    /// (rule 2.9). That is needed only if replicas can be added, because a voter may then be
-    /// unaware that it or the candidate has become a member.
-    pub(crate) fn sends_current_epoch(&self) -> bool {
-        self.elects_by_majority() && self.members.len() < usize::from(self.replicas)
-    }
-
     /// Whether a leader records which followers answer it. Check-quorum needs that, and so does the
     /// check before a membership change.
     pub(crate) const fn counts_answers(&self) -> bool {
@@ -88,6 +81,7 @@ impl Leading<'_> {
         } else {
             self.is_changing() && self.policy.has(Safeguard::OneChangeAtATime)
                 || self.awaits_own_commit()
+                || self.is_ahead_of_majority()
         };
         if waits {
             return Some(Refusal::ChangeUnderWay);
@@ -138,12 +132,32 @@ impl Leading<'_> {
             && self.policy.has(Safeguard::ChangesAfterOwnCommit)
     }
 
+    /// Whether this leader has committed a membership change or its first entry, although no
+    /// majority has stored that entry. Its members may then be two changes away from those of the
+    /// others, and both could elect a leader.
+    ///
+    /// # Other settings
+    /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`: if leaders are elected by a majority,
+    ///   a membership change is refused with `ChangeUnderWay` (step 3 of rule 5.3) until a majority
+    ///   has stored the log up to its base, its last membership change and `epoch_start`.
+    fn is_ahead_of_majority(&self) -> bool {
+        let (durable, stored) = (&self.replica.durable, self.held_by_majority());
+        self.policy.elects_by_majority()
+            && self.policy.ack != AckRule::Majority
+            && (stored < durable.log.base().position.max(self.leader.epoch_start)
+                || self.changes_after(stored))
+    }
+
     /// Whether the log has a membership change that is not yet committed.
     pub(crate) fn is_changing(&self) -> bool {
+        self.changes_after(self.replica.commit_position)
+    }
+
+    fn changes_after(&self, position: LogPosition) -> bool {
         let Durable { log, .. } = &self.replica.durable;
-        let first = self.replica.commit_position.max(log.base().position).0 + 1;
-        let uncommitted = (first..=log.last_position().0).map(LogPosition);
-        uncommitted.filter_map(|at| log.get(at)).any(|entry| entry.command.changes_members())
+        let first = position.max(log.base().position).0 + 1;
+        let later = (first..=log.last_position().0).map(LogPosition);
+        later.filter_map(|at| log.get(at)).any(|entry| entry.command.changes_members())
     }
 
     /// Whether `change` names an existing replica, and leaves enough members to commit updates. If
@@ -212,8 +226,8 @@ impl Leading<'_> {
     /// 1. A replica is an *outsider* if it is neither in `members` nor a member in `exposed`, and
     ///    its log has no uncommitted entry that removes it. A replica whose removal is uncommitted
     ///    is not yet an outsider, because it may have to become leader to commit that removal.
-    /// 2. When `Suspect` fires at an outsider, only clear `contact`. Start no election, and do not
-    ///    arm the timer again.
+    /// 2. When `Suspect` fires at an outsider, clear `contact`, and start no election. Only *spread
+    ///    the epoch*.
     /// 3. If a *commit* makes the leader an outsider, it replicates to the members once more, so
     ///    that they learn of the commit. Then it clears `leader`, becomes a follower, and arms
     ///    `Suspect`.

@@ -6,7 +6,7 @@
 //! saves no log id. It therefore votes for any candidate, and so it must not acknowledge entries.
 
 use crate::machine::turn::{Leading, Turn};
-use crate::{AckRule, Contact, Election, FIRST_LEADER, Message, Safeguard, SingleLeader};
+use crate::{AckRule, FIRST_LEADER, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
     Epoch, Log, LogMark, LogPosition, ReplicaId, ReplicaSet, Sequence,
 };
@@ -100,28 +100,5 @@ impl Turn<'_> {
             self.replace_log(blank, Log::new(last, Sequence::default()));
         }
         self.confirm_appended(leader, epoch, last.position);
-    }
-
-    /// Handles an `Append` from the leader of an earlier epoch. A member that stores no data (a
-    /// witness or arbiter) answers with its own epoch, so that this leader steps down. Other
-    /// replicas spread their epoch by starting an election, which a witness never does. Without
-    /// check-quorum, a leader that needs the witness's acknowledgement would otherwise wait for
-    /// ever.
-    ///
-    /// # Other settings
-    /// - `witnesses`, `arbiters`: with `election majority`, these members answer an `Append` of an
-    ///   earlier epoch with `Vote` and `granted = false`. The old leader learns the later epoch
-    ///   from that answer, and steps down.
-    pub(crate) fn depose(&mut self, leader: ReplicaId) {
-        if self.keeps_no_data() && self.policy.election == Election::Majority {
-            self.send(leader, Message::Vote { epoch: self.replica.durable.epoch, granted: false });
-        }
-    }
-
-    /// Handles the election timeout at a member that stores no data. Such a member starts no
-    /// election. It only records that it has lost contact with the leader, so that it grants
-    /// pre-votes to other replicas.
-    pub(crate) fn lose_leader_contact(&mut self) {
-        self.replica.contact = Contact::None;
     }
 }

@@ -21,6 +21,10 @@
 //! Recovery ends only with a committed entry of the current epoch. The replica's log then makes it
 //! refuse every candidate of that epoch, so it cannot vote twice in the epoch, and no extra field
 //! is needed for that.
+//!
+//! With a controller, a recovery ends once the controller has taken the replica out of the in-sync
+//! set. Under all other settings, the others may be unable to commit without the replica, so it
+//! takes part at once. It still raises its incarnation, so that the leader sends it the log again.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
@@ -60,23 +64,35 @@ impl SingleLeader {
         self.members.len() < 3 && members.len() < 3 && members.contains(me)
     }
 
+    /// Whether replica `me`, whose log names `members`, recovers if its disk has lost data.
+    /// Otherwise it takes part at once.
+    #[must_use]
+    pub fn recovers(&self, me: ReplicaId, members: ReplicaSet) -> bool {
+        self.controller().is_some()
+            || self.rejoin != Rejoin::Trusted
+                && self.can_doubt()
+                && !self.is_indispensable(me, members)
+    }
+
     /// The durable state with which a replica starts a recovery, or `None` if it does not need one.
     /// `is_short` says that the disk is known to lack synced data. See
     /// [`holdfast_contract::protocol::Protocol::doubting`].
     ///
     /// # Rule 6.1: *Start a recovery*, when the replica starts
-    /// 1. If the disk lacks data that was synced, and the configuration has at least three
-    ///    replicas, choose a nonce that is greater than all earlier ones, and store it in `doubt`.
-    ///    Set `incarnation := max(incarnation + 1, nonce)`, and persist both fields.
-    /// 2. A restart does not end a recovery. A member skips recovery altogether if the cluster has
+    /// 1. If the disk lacks data that was synced, choose a nonce that is greater than all earlier
+    ///    ones, and store it in `doubt`. Set `incarnation := max(incarnation + 1, nonce)`, and
+    ///    persist both fields.
+    /// 2. A restart does not end a recovery. But a member clears `doubt` at once if the cluster has
     ///    fewer than three members and also began with fewer than three, because the others could
     ///    not commit without it.
     ///
     /// # Other settings
-    /// - `rejoin trusted`: replicas always trust their disks. No replica starts a recovery, and the
-    ///   leader does not send reminders (rule 6.4). With the other values of `rejoin`, a replica
-    ///   starts a recovery (rule 6.1) only if commits and elections need a majority, and all
-    ///   members store data.
+    /// - `rejoin trusted`: a replica that starts a recovery (rule 6.1) clears `doubt` at once, and
+    ///   keeps only the new `incarnation`. If epochs have owners, it also clears `vote`, so that it
+    ///   does not resume its epoch. The other values of `rejoin` need commits and elections by a
+    ///   majority, and members that all store data.
+    /// - `election appointed`: whatever `rejoin` is, a replica keeps `doubt` (rule 6.1) until an
+    ///   `Announce` has its incarnation. Meanwhile, its `Register` has `unclean = true`.
     /// - `rejoin always-in-doubt`: at every restart, a replica assumes that its disk has lost data,
     ///   even if the disk looks intact. It starts a recovery (rule 6.1).
     pub(crate) fn doubts(
@@ -86,25 +102,33 @@ impl SingleLeader {
         nonce: u64,
     ) -> Option<Remembered> {
         let doubts = match self.rejoin {
-            Rejoin::Trusted => false,
-            Rejoin::InDoubt => is_short,
-            Rejoin::AlwaysInDoubt => true,
+            Rejoin::Trusted | Rejoin::InDoubt => is_short,
+            Rejoin::AlwaysInDoubt => is_short || self.can_doubt(),
         };
-        let mut durable = remembered.durable().filter(|_| doubts && self.can_doubt())?.clone();
+        let mut durable = remembered.durable().filter(|_| doubts)?.clone();
         // Acknowledgements carry the counter `incarnation`. Raise it above any value that a leader
         // has seen, so that the leader discards the acknowledgements from before the data loss.
         durable.incarnation = durable.incarnation.saturating_add(1).max(nonce);
         Some(Remembered::InDoubt { durable, nonce })
     }
-}
 
-impl Replica {
-    /// Whether this replica has lost data, given that it acknowledged `position` earlier in this
+    /// Whether `replica` may have lost data, given that it acknowledged `position` earlier in its
     /// epoch. `incarnation` is the value that its counter of possible data losses had then.
-    pub(crate) fn has_forgotten(&self, position: LogPosition, incarnation: u64) -> bool {
-        let acknowledged =
-            if self.doubt.is_some() { LogPosition::ZERO } else { self.durable.log.last_position() };
-        (self.durable.incarnation, acknowledged) < (incarnation, position)
+    pub(crate) fn has_forgotten(
+        &self,
+        replica: &Replica,
+        position: LogPosition,
+        incarnation: u64,
+    ) -> bool {
+        let (durable, last) = (&replica.durable, replica.durable.log.last_mark());
+        // A replica that is trusted after a loss can take other entries from a deposed leader.
+        // Where any replica can, the incarnation would grow without end.
+        let is_trusted = self.rejoin == Rejoin::Trusted
+            && self.controller().is_none()
+            && self.has(Safeguard::StaleEpochsRejected);
+        let counts = replica.doubt.is_none() && (!is_trusted || last.epoch == durable.epoch);
+        let acknowledged = if counts { last.position } else { LogPosition::ZERO };
+        (durable.incarnation, acknowledged) < (incarnation, position)
     }
 }
 
@@ -119,24 +143,50 @@ impl Turn<'_> {
     ///    first, the replica has lost data: *start a recovery* with the nonce `m.incarnation + 1`.
     /// 3. A recovering replica has acknowledged nothing in its incarnation, so it uses 0 as its
     ///    `last_position` in that test. It thus detects if its lost disk had the same incarnation.
+    ///
+    /// # Other settings
+    /// - `rejoin trusted`: a replica whose last entry is from an earlier epoch also uses 0 (step 3
+    ///   of rule 6.5), since a deposed leader may have refilled its log.
     pub(crate) fn on_reminder(&mut self, epoch: Epoch, position: LogPosition, incarnation: u64) {
-        if epoch != self.replica.durable.epoch || !self.replica.has_forgotten(position, incarnation)
+        if epoch != self.replica.durable.epoch
+            || !self.policy.has_forgotten(self.replica, position, incarnation)
         {
             // ignored: the leader's message is from another epoch, or this replica still has
             // everything that it acknowledged.
             return;
         }
+        self.detect_loss(incarnation);
+    }
+
+    /// Starts a recovery, because a peer knows of data that this replica has lost. `incarnation` is
+    /// the latest one that the peer has seen.
+    pub(crate) fn detect_loss(&mut self, incarnation: u64) {
         // Each recovery needs an unused number (nonce). This one is unused, because every recovery
         // raises the counter `incarnation` to at least its own nonce.
         let nonce = incarnation.saturating_add(1);
         let remembered = Remembered::Replica(self.replica.durable.clone());
         if let Some(Remembered::InDoubt { durable, nonce }) =
             self.policy.doubts(&remembered, true, nonce)
-            && !self.policy.is_indispensable(self.me, self.replica.members)
         {
             (self.replica.durable, self.replica.doubt) = (durable, Some(nonce));
             self.keep(SyncPolicy::BeforeRelease);
+            self.skip_impossible_recovery();
+            self.register();
         }
+    }
+
+    /// Ends a recovery at once if an operator has switched recovery off, or if the other replicas
+    /// could not finish it. Part of rule 6.1.
+    pub(crate) fn skip_impossible_recovery(&mut self) {
+        if self.replica.doubt.is_none() || self.policy.recovers(self.me, self.replica.members) {
+            return;
+        }
+        self.replica.doubt = None;
+        if self.policy.owns_epochs() {
+            // A leader that resumed its epoch would write new entries under the ids of lost ones.
+            self.replica.durable.vote = None;
+        }
+        self.keep(SyncPolicy::BeforeRelease);
     }
 
     /// Whether this replica must withhold a vote, acknowledgement or read confirmation because it
@@ -144,19 +194,6 @@ impl Turn<'_> {
     /// checker can switch off.
     pub(crate) fn withholds_during_recovery(&self, safeguard: Safeguard) -> bool {
         self.replica.doubt.is_some() && self.policy.has(safeguard)
-    }
-
-    /// Sends a recovering replica's epoch to the other members, so that a leader of an earlier
-    /// epoch steps down. The replica may have raised its epoch before it detected the loss of data.
-    /// It would then ignore that leader for ever, since it starts no election that could replace
-    /// the leader. Part of rule 6.7.
-    pub(crate) fn announce_epoch(&mut self) {
-        if self.replica.doubt.is_some() {
-            let epoch = self.replica.durable.epoch;
-            self.others()
-                .iter()
-                .for_each(|to| self.send(to, Message::Vote { epoch, granted: false }));
-        }
     }
 
     /// Ends the recovery from data loss, once the entry that the leader appended for this recovery
@@ -173,11 +210,9 @@ impl Turn<'_> {
     ///    have had.
     ///
     /// # Rule 6.7: While recovering, do not vote or confirm
-    /// 1. When `Suspect` fires, start no election. Instead, send `Vote` with `granted = false` to
-    ///    the other members, so that a leader of an earlier epoch steps down. Arm `Suspect` again.
+    /// 1. When `Suspect` fires, start no election. *Spread the epoch*, and arm `Suspect` again.
     /// 2. On `Confirm`, *follow* the sender, but do not answer.
-    /// 3. On `PreVote` or `RequestVote`, first apply rule 2.9. Then drop the message without
-    ///    adopting its epoch.
+    /// 3. Drop a `PreVote` or `RequestVote` without adopting its epoch.
     pub(crate) fn end_recovery(&mut self) {
         let Some(nonce) = self.replica.doubt else { return };
         let committed = self.replica.commit_position;
@@ -203,8 +238,10 @@ impl Progress {
     ///    `m.incarnation < incarnation`, or if the two are equal and a `NotAppended` has
     ///    `m.resume < matched`. In that case, send it `AppendedInDoubt` with that `incarnation`,
     ///    with `matched` as the position, and with the nonce 0.
-    /// 2. A cluster of fewer than three replicas sends no reminders, because its replicas trust
-    ///    their disks.
+    ///
+    /// # Other settings
+    /// - `rejoin trusted`: a leader sends a reminder (rule 6.4) only in answer to a `NotAppended`
+    ///   that has a `resume`.
     pub(crate) fn reminder(
         &self,
         epoch: Epoch,
@@ -229,7 +266,9 @@ impl Leading<'_> {
     ///
     /// # Rule 6.3: On message `AppendedInDoubt` with a nonce other than 0, at a leader
     /// 1. Handle the message like a follower's `Appended` (rule 3.6), but do not commit. Record its
-    ///    position in `held` instead of `matched`, so that it does not count towards a majority.
+    ///    position in `held` instead of `matched`, so that it does not count towards a majority. Do
+    ///    not add the sender to `heard`: a leader that reaches only recovering followers has to
+    ///    step down.
     /// 2. *Append* the sender's recovery entry for `m.nonce`, unless the log already has it
     ///    according to the client table of `tip`. Appending also runs *commit* and *replicate*.
     pub(crate) fn on_appended_in_doubt(

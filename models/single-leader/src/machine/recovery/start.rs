@@ -3,6 +3,7 @@
 //! A replica receives a clock reading when it starts, because a follower that has granted a lease
 //! must still honour it after a restart. Leases are the only reason for this.
 
+use crate::machine::election::promotion::owner;
 use crate::machine::state::{Contact, Durable, FIRST_EPOCH, Replica, Role};
 use crate::machine::turn::Turn;
 use crate::{AckMeans, AckTimeout, Election, FIRST_LEADER, Replayed, SingleLeader, Truncation};
@@ -46,14 +47,14 @@ impl Turn<'_> {
     ///   can discard acknowledgements from before the restart.
     /// - `election never`, `election anyone`, `election best-reachable`: after a restart (rule
     ///   1.2), a replica that was the leader of its epoch becomes leader of that epoch again (rule
-    ///   2.7). It treats the end of its log as the start of its epoch:
-    ///   `epoch_start := last_position`.
+    ///   2.7), unless its disk is known to have lost data. It treats the end of its log as the
+    ///   start of its epoch: `epoch_start := last_position`.
     /// - `truncation high-watermark`: every save also records the commit index
     ///   (`checkpoint := commit_position`). A restart (rule 1.2) removes all log entries after that
     ///   index.
     pub(crate) fn start_again(&mut self) {
         if self.policy.may_forget() || self.policy.controller().is_some() {
-            self.replica.durable.incarnation += 1;
+            self.replica.durable.incarnation = self.replica.durable.incarnation.saturating_add(1);
             self.keep(SyncPolicy::BeforeRelease);
         }
         if self.policy.truncation == Truncation::HighWatermark {
@@ -88,13 +89,15 @@ impl Turn<'_> {
     }
 
     /// Whether this replica was the leader of its epoch before the crash. A vote for itself is not
-    /// enough, because it may have lost the election, so its log must also end with an entry of
+    /// enough, because it is saved before the replica leads, so its log must end with an entry of
     /// that epoch. The cluster's first leader is the exception, since it appends no entry when it
-    /// starts.
+    /// starts. Earlier releases let any replica lead any epoch, so the owner is checked, too.
     fn has_led(&self) -> bool {
         let Durable { epoch, vote, log, .. } = &self.replica.durable;
         let is_first = (*epoch, self.me) == (FIRST_EPOCH, FIRST_LEADER);
-        *vote == Some(self.me) && (is_first || log.last_mark().epoch == *epoch)
+        *vote == Some(self.me)
+            && owner(*epoch) == self.me
+            && (is_first || log.last_mark().epoch == *epoch)
     }
 }
 

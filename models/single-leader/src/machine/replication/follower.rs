@@ -80,9 +80,6 @@ impl Turn<'_> {
         if epoch >= self.replica.durable.epoch {
             return self.follow(from, epoch);
         }
-        // The sender is a deposed leader. It usually gets no answer, and learns the epoch from the
-        // new leader.
-        self.depose(from);
         !self.policy.has(Safeguard::StaleEpochsRejected)
             && matches!(self.replica.role, Role::Follower)
     }
@@ -236,7 +233,8 @@ impl Turn<'_> {
     /// # Other settings
     /// - `truncation high-watermark`: a follower that rejects an `Append` (rule 3.5) removes all
     ///   entries after its commit index, and asks the leader to resend from there (`resume`). It
-    ///   removes nothing if its log is merely too short, and ends before `m.previous`.
+    ///   also removes the entries from `m.previous` on, since this setting can lose a committed
+    ///   entry. It removes nothing if its log is merely too short, and ends before `m.previous`.
     pub(crate) fn on_mismatch(&mut self, leader: ReplicaId, previous: LogMark) {
         let last = self.replica.durable.log.last_position();
         let is_gap = previous.position > last;
@@ -247,7 +245,7 @@ impl Turn<'_> {
                 return self.ask_for_snapshot(leader);
             }
             Truncation::HighWatermark if !is_gap => {
-                self.truncate_after(self.replica.commit_position);
+                self.truncate_after(self.replica.commit_position.min(previous.position.previous()));
                 self.persist(SyncPolicy::BeforeRelease);
                 self.replica.durable.log.last_position()
             }

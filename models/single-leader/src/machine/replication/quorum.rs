@@ -52,12 +52,17 @@ impl Leading<'_> {
     /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`: if leaders are elected by a majority,
     ///   a leader whose own removal is in its log commits an entry (rule 3.7) only once a majority
     ///   of the remaining members has also stored it. Otherwise those members might be unable to
-    ///   elect its successor.
+    ///   elect its successor. Under other elections, one of them is enough.
     pub(crate) fn acknowledged_position(&self) -> LogPosition {
         let held = if self.leader.degraded { self.held_here() } else { self.held_by_rule() };
-        let is_leaving =
-            !self.replica.members.contains(self.me) && self.policy.elects_by_majority();
-        if is_leaving { held.min(self.held_by_majority()) } else { held }
+        let members = self.replica.members;
+        if members.contains(self.me) {
+            held
+        } else if self.policy.elects_by_majority() {
+            held.min(self.held_by_majority())
+        } else {
+            held.min(reached_by(1, members, |id| self.held(id)))
+        }
     }
 
     /// The last position that has the acknowledgements that the `ack` setting requires.
@@ -87,7 +92,7 @@ impl Leading<'_> {
     }
 
     /// The last position that a majority of the members has stored.
-    fn held_by_majority(&self) -> LogPosition {
+    pub(crate) fn held_by_majority(&self) -> LogPosition {
         let uncounted = self.policy.has(Safeguard::LearnersUncounted);
         let learners = if uncounted { ReplicaSet::EMPTY } else { self.leader.learners };
         self.policy.reached_by_majority(self.replica, learners, |id| self.held(id))

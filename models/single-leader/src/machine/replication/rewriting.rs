@@ -8,7 +8,7 @@
 //! `every-pace-compacts-alike` checks that this changes only the timing.
 
 use crate::{Message, SingleLeader};
-use holdfast_contract::vocabulary::{LogMark, LogPosition};
+use holdfast_contract::vocabulary::LogMark;
 
 /// How many entries the leader keeps while a follower receives a snapshot. At 10,000 writes a
 /// second, this allows more than a minute for the transfer.
@@ -26,8 +26,8 @@ impl Message {
     pub fn heartbeat(&self) -> Option<Self> {
         let (epoch, previous, commit) = if let Self::Append { epoch, previous, commit, .. } = self {
             (*epoch, *previous, *commit)
-        } else if let Self::Snapshot { epoch, snapshot, .. } = self {
-            (*epoch, snapshot.applied, LogPosition::ZERO)
+        } else if let Self::Snapshot { epoch, snapshot, commit, .. } = self {
+            (*epoch, snapshot.applied, *commit)
         } else {
             return None;
         };

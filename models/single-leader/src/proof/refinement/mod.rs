@@ -34,6 +34,7 @@ use holdfast_single_leader_theorems::log::OWN;
 use holdfast_single_leader_theorems::raft::RAFT;
 use holdfast_single_leader_theorems::recovery::{self, RAFT_RECOVERY};
 use holdfast_single_leader_theorems::replicated_log::REPLICATED_LOG;
+use holdfast_single_leader_theorems::synchronous::SYNCHRONOUS;
 use things::{Appended, Chain, Things};
 
 /// The theorem whose quorums are those of a configuration.
@@ -44,6 +45,7 @@ enum Theorem {
     JointConsensus,
     InSyncSet,
     RaftRecovery,
+    Synchronous,
 }
 
 impl Theorem {
@@ -53,6 +55,8 @@ impl Theorem {
         let policy = step.protocol;
         if policy.controller().is_some() {
             &[Self::InSyncSet]
+        } else if policy.promotes_as_proved() {
+            &[Self::Synchronous]
         } else if policy.changes_jointly() {
             &[Self::JointConsensus]
         } else if policy.ack != AckRule::Majority {
@@ -68,8 +72,9 @@ impl Theorem {
     }
 
     fn refinement(self) -> Result<&'static Refinement, String> {
-        static MADE: [OnceLock<Result<Refinement, String>>; 5] = [const { OnceLock::new() }; 5];
-        let theorems = [&RAFT, &REPLICATED_LOG, &JOINT_CONSENSUS, &IN_SYNC_SET, &RAFT_RECOVERY];
+        static MADE: [OnceLock<Result<Refinement, String>>; 6] = [const { OnceLock::new() }; 6];
+        let theorems =
+            [&RAFT, &REPLICATED_LOG, &JOINT_CONSENSUS, &IN_SYNC_SET, &RAFT_RECOVERY, &SYNCHRONOUS];
         let more = if self == Self::RaftRecovery { recovery::OWN } else { &[] };
         let made = || Refinement::of(theorems[self as usize], &[OWN, more].concat());
         let made = MADE[self as usize].get_or_init(made);
@@ -204,15 +209,20 @@ struct Step<'a, 'b> {
 
 impl Step<'_, '_> {
     fn take(&mut self) -> Result<(), String> {
-        let leads = if self.things.theorem == Theorem::InSyncSet {
-            self.appointment()
-        } else {
-            self.election()
+        let leads = match self.things.theorem {
+            Theorem::InSyncSet => self.appointment(),
+            Theorem::Synchronous => self.promotion(),
+            Theorem::Raft
+            | Theorem::ReplicatedLog
+            | Theorem::JointConsensus
+            | Theorem::RaftRecovery => self.election(),
         };
         let index = if leads { self.append() } else { self.receive() };
         self.disk();
         if leads {
-            self.commit(index);
+            // A leader that resumes its epoch begins with the commit index of its snapshot.
+            let resumes = self.things.theorem == Theorem::Synchronous && index.is_none();
+            self.commit(index.or(resumes.then(|| self.was.durable.log.base())));
             self.propose();
         }
         if self.things.theorem.has_reads() {
@@ -222,7 +232,8 @@ impl Step<'_, '_> {
             }
         }
         self.reply()?;
-        if self.step.is_obliged {
+        // The required actions are those of an election by votes, and of what follows it.
+        if self.step.is_obliged && self.things.theorem != Theorem::Synchronous {
             self.omissions();
         }
         if self.is.replica.is_none() && self.is.durable == self.is.synced {
@@ -256,6 +267,25 @@ impl Step<'_, '_> {
             things.take("lead", &[epoch, last]);
         }
         true
+    }
+
+    /// Returns whether the replica leads during this step, where it needs no votes to do so.
+    fn promotion(&mut self) -> bool {
+        let (was, is, me) = (self.was.durable, self.is.durable, self.step.me);
+        let (leads, begins) = (self.keeps_leading(), is.epoch > was.epoch && is.vote == Some(me));
+        let things = &mut *self.things;
+        let (epoch, last) = (things.epoch(is.epoch), things.entry(was.log.last_mark()));
+        // Epochs are dealt out in turn to all possible replicas.
+        if (is.epoch.0 - 1) % u64::from(ReplicaSet::CAPACITY) == u64::from(me.0) {
+            things.account.show(Side::Before, "owns", &[things.me, epoch]);
+        }
+        let resumes = !leads && !begins && self.is.leader().is_some();
+        if begins || resumes {
+            things.take(if begins { "promote" } else { "resume" }, &[epoch, last]);
+        } else if is.epoch > was.epoch {
+            things.take("join", &[epoch]);
+        }
+        leads || begins || resumes
     }
 
     /// Whether it led before, and stays in that epoch.

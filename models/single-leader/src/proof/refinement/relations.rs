@@ -67,7 +67,7 @@ impl Things<'_> {
         self.show_up_to(side, "logged", &[epoch], durable.log.last_mark());
         let tip = self.entry(durable.log.last_mark());
         self.account.show(side, "tip", &[me, tip]);
-        if committed.position >= leader.epoch_start {
+        if committed.position >= leader.epoch_start && self.theorem != Theorem::Synchronous {
             let index = self.entry(committed);
             self.account.show(side, "index", &[me, index]);
         }
@@ -81,7 +81,7 @@ impl Things<'_> {
                 self.show_reads(side, leader, epoch)
             }
             Theorem::InSyncSet => self.show_view(side, leader, durable.epoch),
-            Theorem::JointConsensus => {}
+            Theorem::JointConsensus | Theorem::Synchronous => {}
         }
     }
 

@@ -100,7 +100,7 @@ impl Step<'_, '_> {
             Theorem::Raft => "count",
             Theorem::ReplicatedLog | Theorem::JointConsensus => "win",
             Theorem::RaftRecovery => "lead",
-            Theorem::InSyncSet => return,
+            Theorem::InSyncSet | Theorem::Synchronous => return,
         };
         self.omit(action, &[epoch, quorum, last]);
     }

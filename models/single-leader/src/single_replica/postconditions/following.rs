@@ -13,14 +13,25 @@ impl Postconditions<'_> {
         let (was, is) = (self.was, self.is);
         if let Message::AppendedInDoubt { epoch, position, incarnation, nonce: 0 } = *message {
             let own = (was.durable.incarnation, was.durable.log.last_position());
-            let is_reused = was.doubt.is_some() && own.0 == incarnation && position.0 > 0;
+            let may_be_refilled = self.policy.rejoin == Rejoin::Trusted
+                && self.policy.controller().is_none()
+                && was.durable.log.last_mark().epoch < epoch;
+            let is_reused =
+                (was.doubt.is_some() || may_be_refilled) && own.0 == incarnation && position.0 > 0;
             let has_forgotten =
                 epoch == was.durable.epoch && (own < (incarnation, position) || is_reused);
-            let may_doubt = self.policy.rejoin != Rejoin::Trusted && self.policy.can_doubt();
-            let nonce = if has_forgotten && may_doubt { Some(incarnation + 1) } else { was.doubt };
-            return demand(
-                is.doubt == nonce,
+            let is_needed = self.policy.members.len().max(was.members.len()) < 3
+                && was.members.contains(self.step.me);
+            let recovers = self.policy.rejoin != Rejoin::Trusted && !is_needed
+                || self.policy.controller().is_some();
+            let nonce = recovers.then_some(incarnation + 1);
+            demand(
+                is.doubt == if has_forgotten { nonce } else { was.doubt },
                 "begin recovery exactly if the leader's reminder shows that its disk has lost data",
+            )?;
+            return demand(
+                !has_forgotten || is.durable.incarnation > incarnation,
+                "raise its incarnation when it learns that its disk has lost data",
             );
         }
         let is_from_leader = matches!(

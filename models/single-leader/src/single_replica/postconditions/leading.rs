@@ -138,6 +138,7 @@ impl Postconditions<'_> {
                     recorded == Some(RequestId(nonce)) && now.held >= position,
                     "record in its log that a recovering follower has returned",
                 )?;
+                return demand(is.heard == was.heard, "not count a recovering follower's answer");
             }
             Message::NotAppended { resume, incarnation, .. } => {
                 self.goes_back(from, known, (resume, incarnation))?
@@ -169,7 +170,8 @@ impl Postconditions<'_> {
                 incarnation: known.incarnation,
                 nonce: 0,
             };
-            let is_done = self.policy.rejoin == Rejoin::Trusted || sent.any(|it| *it == reminder);
+            let is_done = resume.is_none() && self.policy.rejoin == Rejoin::Trusted
+                || sent.any(|it| *it == reminder);
             return demand(is_done, "remind a follower that claims less than it has acknowledged");
         }
         let reminds =

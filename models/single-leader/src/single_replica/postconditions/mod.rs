@@ -9,7 +9,7 @@ mod leading;
 
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{Epoch, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Epoch, Outcome, ReplicaId, ReplicaSet};
 
 use crate::check::predicates::{leads, voter};
 use crate::{Election, Message, Replica, SingleLeader, Timer};
@@ -31,14 +31,24 @@ pub(super) fn are_done(step: &Handled<'_, SingleLeader>) -> Verdict {
     };
     let postconditions = Postconditions { step, policy: step.protocol, was, is };
     if let Some((from, message)) = step.message().filter(|(from, _)| *from != step.me) {
+        if postconditions.is_from_a_stranger(from, message) {
+            return Ok(());
+        }
         if is_stale(message, was) {
-            return postconditions.ignores(from, message);
+            return postconditions.ignores();
         }
         postconditions.observes(from, message)?;
         postconditions.follows(from, message)?;
     }
     if let Some(Input::Request { from, request }) = step.input {
-        demand(leads(was) || step.reply_to(*from, request.id).is_some(), "answer a client")?;
+        let reply = step.reply_to(*from, request.id);
+        demand(leads(was) || reply.is_some(), "answer a client")?;
+        let has_copy = was.doubt.is_none() && was.members.contains(step.me);
+        let refuses = reply.is_some_and(|it| matches!(it.outcome, Outcome::Refused(_)));
+        demand(
+            leads(was) || has_copy || refuses,
+            "serve no client from a copy that is not kept up to date",
+        )?;
     }
     postconditions.keeps_what_it_needs()?;
     postconditions.elects()?;
@@ -104,7 +114,7 @@ impl Postconditions<'_> {
         demand(!compacts || !policy.is_joint(was, base.position), "keep a joint change in its log")
     }
 
-    fn ignores(&self, from: ReplicaId, message: &Message) -> Verdict {
+    fn ignores(&self) -> Verdict {
         demand(self.was == self.is, "keep its state on a message of an earlier epoch")?;
         demand(
             !self.step.armed.contains(&Timer::Suspect),
@@ -113,17 +123,18 @@ impl Postconditions<'_> {
         demand(
             !self.step.sent.iter().any(|(_, sent)| agrees(sent)),
             "agree to no message of an earlier epoch",
-        )?;
-        let is_stranger = !self.policy.voters(self.was).union(self.was.members).contains(from);
-        let may_win = match message {
-            Message::RequestVote { last, .. } => *last >= self.was.durable.log.last_mark(),
-            other => matches!(other, Message::PreVote { .. }),
-        };
-        let is_due = self.policy.sends_current_epoch() && is_stranger && may_win;
-        demand(
-            !is_due || !self.step.sent.is_empty(),
-            "send its epoch to a candidate that it does not know",
         )
+    }
+
+    /// Whether `message` comes from a leader that no majority has elected, and that is no member by
+    /// the replica's log. Whether to follow it is left to the guarantees.
+    fn is_from_a_stranger(&self, from: ReplicaId, message: &Message) -> bool {
+        let is_chosen = self.policy.elects_by_majority() || self.policy.controller().is_some();
+        let is_from_leader = matches!(
+            message,
+            Message::Append { .. } | Message::Snapshot { .. } | Message::Confirm { .. }
+        );
+        is_from_leader && !is_chosen && !self.was.members.contains(from)
     }
 
     fn observes(&self, from: ReplicaId, message: &Message) -> Verdict {
@@ -134,6 +145,9 @@ impl Postconditions<'_> {
                     && self.was.members.contains(from)
             }
             Message::TakeOver { .. } => self.policy.elects_by_majority(),
+            Message::Vote { granted: false, .. } => {
+                self.was.members.contains(from) && self.was.members.contains(self.step.me)
+            }
             other => !matches!(other, Message::AppendedInDoubt { nonce: 0, .. }),
         };
         let epoch = epoch_of(message).filter(|_| binds);

@@ -1,0 +1,575 @@
+//! Lists the settings and faults under which single-leader replication gives up a guarantee.
+//!
+//! `check` demands every guarantee wherever no entry of this file applies. So if it finds a
+//! violation, fix the protocol. Add an entry only for a limit that real systems of that design
+//! share, and show it in a scenario.
+
+use crate::{
+    Accepting, AckMeans, AckRule, AckTimeout, Election, Eviction, FIRST_LEADER, Joining,
+    Persistence, ReadRule, Rejoin, SingleLeader, Truncation, Visibility,
+};
+use holdfast_contract::settings::GivenUp;
+use holdfast_contract::settings::limits::{
+    CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LASTING_READS, LINEARIZABILITY,
+    Limit, Outage, PROGRESS,
+};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, is_majority, majority};
+
+/// The limits under which a later leader can lack an acknowledged write.
+const LOSSES: &[Limit<SingleLeader>] = &[
+    Limit::new(
+        "ack",
+        "another replica takes over from a leader that has not waited for any follower",
+        |it, faults| it.fails_over(faults) && it.ack == AckRule::Asynchronous,
+        &[(DURABILITY, "design-asynchronous-write")],
+    ),
+    Limit::new(
+        "ack-timeout",
+        "another replica takes over from a leader that has stopped waiting for its followers",
+        |it, faults| it.fails_over(faults) && it.ack_timeout == AckTimeout::Degrade,
+        &[(DURABILITY, "leader-stops-waiting")],
+    ),
+    Limit::new(
+        "ack",
+        "replicas that have not acknowledged a write are enough to elect a leader",
+        |it, faults| it.elects_by_majority() && it.misses_commits(faults),
+        &[(DURABILITY, "majority-of-five-elects")],
+    ),
+    Limit::new(
+        "election",
+        "a replica that has not acknowledged a write can become leader",
+        |it, faults| !it.elects_by_majority() && it.misses_commits(faults),
+        &[(DURABILITY, "design-semi-synchronous-write")],
+    ),
+    Limit::new(
+        "ack-means",
+        "a power failure erases entries that a follower has acknowledged without syncing them",
+        |it, faults| it.ack_means == AckMeans::Received && faults.power_failures,
+        &[(DURABILITY, "follower-acknowledges-from-memory")],
+    ),
+    Limit::new(
+        "persistence",
+        "a restart erases entries, epochs or votes that were not synced",
+        SingleLeader::restarts_forget,
+        &[(DURABILITY, "majority-on-lazy-disks")],
+    ),
+    Limit::new(
+        "truncation",
+        "a restart removes entries that are committed, although the replica does not know that",
+        |it, faults| it.truncation == Truncation::HighWatermark && it.may_truncate(faults),
+        &[(DURABILITY, "truncation-to-the-high-watermark")],
+    ),
+    Limit::new(
+        "truncation",
+        "a follower keeps entries that conflict with its leader's",
+        |it, faults| it.truncation == Truncation::Never && it.may_truncate(faults),
+        &[(DURABILITY, "conflicting-entries-stay"), (CONVERGENCE, "conflicting-entries-stay")],
+    ),
+    Limit::new(
+        "rejoin",
+        "a replica whose disk was restored from a backup takes part without recovering first",
+        |it, faults| faults.restored_disks > 0 && !it.recovers_from(faults),
+        &[(DURABILITY, "disk-returns-to-an-older-copy")],
+    ),
+    Limit::new(
+        "",
+        "a disk is restored from a backup that was taken while the cluster had only two members",
+        |it, faults| faults.restored_disks > 0 && it.members.len() < 3 && it.replicas >= 3,
+        &[(DURABILITY, "backup-from-before-the-third-member")],
+    ),
+    Limit::new(
+        "",
+        "a disk loses synced data, and its replica does not detect that",
+        |_, faults| faults.undetected_losses,
+        &[(DURABILITY, "older-copy-looks-whole")],
+    ),
+    Limit::new(
+        "",
+        "the controller's disk loses synced data",
+        SingleLeader::controller_forgets,
+        &[(DURABILITY, "controller-returns-to-a-backup")],
+    ),
+];
+
+/// What follows from each of [`LOSSES`].
+const CONSEQUENCES: &[Limit<SingleLeader>] = &[
+    Limit::new(
+        "",
+        "a new leader can lack an acknowledged write",
+        SingleLeader::loses_commits,
+        &[
+            (FRESH_READS, "read-after-a-lost-write"),
+            (LINEARIZABILITY, "read-after-a-lost-write"),
+            (LASTING_READS, "read-before-a-lost-write"),
+        ],
+    ),
+    Limit::new(
+        "",
+        "replicas that are cut off can serve without an acknowledged write",
+        |it, faults| it.loses_commits(&with_failovers(faults)),
+        &[(INTERSECTION, "design-asynchronous-write")],
+    ),
+];
+
+/// The condition that `check` decides in each state, for the property `replicas-recover`.
+pub(crate) const TOO_FEW_ARE_LEFT: &str =
+    "too few replicas are left to commit the writes that only some of them have applied";
+
+/// The limits under which replicas stay different, or the last copy of a write is destroyed.
+const DAMAGE: &[Limit<SingleLeader>] = &[
+    Limit::new(
+        "ack",
+        "as many disks are destroyed or restored as have stored a write",
+        |it, faults| {
+            let members = faults.fewest_members;
+            faults.lost_machines + faults.restored_disks >= it.copies_among(members).max(1)
+        },
+        &[(DURABILITY, "design-asynchronous-lost-machine")],
+    ),
+    Limit::new(
+        "persistence",
+        "a restart lets two entries get the same epoch and position",
+        SingleLeader::restarts_forget,
+        &[(CONVERGENCE, "leader-resumes-without-its-entries")],
+    ),
+    Limit::new(
+        "truncation",
+        "a leader truncates its log in a restart, and then resumes its epoch",
+        |it, faults| {
+            it.truncation == Truncation::HighWatermark && it.owns_epochs() && faults.restarts
+        },
+        &[(CONVERGENCE, "leader-resumes-after-truncating")],
+    ),
+    Limit::new(
+        "rejoin",
+        "a replica whose disk has lost data leads or votes in an epoch for the second time",
+        SingleLeader::reuses_epochs,
+        &[(CONVERGENCE, "restored-replica-votes-twice")],
+    ),
+    Limit::new(
+        "",
+        TOO_FEW_ARE_LEFT,
+        |it, faults| it.stalling_setting(faults).is_some(),
+        &[(CONVERGENCE, "survivors-cannot-commit")],
+    ),
+];
+
+/// The limits of reads where no write is lost.
+const STALE_READS: &[Limit<SingleLeader>] = &[
+    Limit::new(
+        "read",
+        "a follower answers a read before it has applied an acknowledged write",
+        |it, faults| {
+            let applies =
+                it.ack_means == AckMeans::Applied || it.visibility == Visibility::Appended;
+            it.reads_anywhere() && !(applies && it.waits_for_all() && faults.removed.is_empty())
+        },
+        &[(FRESH_READS, "design-asynchronous-read"), (LINEARIZABILITY, "red-packet")],
+    ),
+    Limit::new(
+        "read",
+        "a deposed leader answers a read without asking the other replicas",
+        |it, faults| it.read == ReadRule::LeaderLocal && it.hides_failovers(faults),
+        &[
+            (FRESH_READS, "leader-reads-without-asking"),
+            (LINEARIZABILITY, "leader-reads-without-asking"),
+        ],
+    ),
+    Limit::new(
+        "read",
+        "a lease outlasts the promise of a follower, by its setting or because of a clock",
+        |it, faults| {
+            let ReadRule::Lease { duration, promise } = it.read else { return false };
+            (duration + 2 * faults.clock_skew > promise || faults.clock_jumps)
+                && it.hides_failovers(faults)
+        },
+        &[
+            (FRESH_READS, "lease-outlives-its-promise"),
+            (LINEARIZABILITY, "lease-outlives-its-promise"),
+        ],
+    ),
+    Limit::new(
+        "election",
+        "a new leader commits without the majority that has confirmed the old one for reads",
+        |it, faults| {
+            let members = it.most_members(faults);
+            let is_missed = match it.read {
+                ReadRule::ReadIndex => it.copies_among(members) + majority(members) <= members,
+                ReadRule::Lease { .. } => true,
+                ReadRule::LeaderLocal | ReadRule::FollowerLocal | ReadRule::FollowerWithToken => {
+                    false
+                }
+            };
+            is_missed && !it.elects_by_majority() && it.hides_failovers(faults)
+        },
+        &[
+            (FRESH_READS, "controller-ignores-the-lease"),
+            (LINEARIZABILITY, "controller-ignores-the-lease"),
+        ],
+    ),
+    Limit::new(
+        "visibility",
+        "a write is acknowledged before the majority has it that makes it visible",
+        SingleLeader::shows_late,
+        &[
+            (FRESH_READS, "acknowledged-write-stays-invisible"),
+            (LINEARIZABILITY, "acknowledged-write-stays-invisible"),
+            (INTERSECTION, "acknowledged-write-stays-invisible"),
+        ],
+    ),
+    Limit::new(
+        "visibility",
+        "no majority is left to make an acknowledged write visible",
+        |it, faults| it.shows_late(faults) && 2 * faults.lost_machines >= faults.fewest_members,
+        &[(DURABILITY, "acknowledged-write-stays-invisible")],
+    ),
+];
+
+/// The limits under which a read shows an entry that is not committed.
+const DIRTY_READS: &[Limit<SingleLeader>] = &[
+    Limit::new(
+        "visibility",
+        "a read shows an entry that has only been appended",
+        |it, _| it.visibility == Visibility::Appended,
+        &[
+            (LASTING_READS, "readers-see-what-is-appended"),
+            (LINEARIZABILITY, "appended-entry-disappears"),
+        ],
+    ),
+    Limit::new(
+        "ack-means",
+        "a read at a follower shows an entry that other followers lack",
+        |it, _| it.ack_means == AckMeans::Applied && it.reads_anywhere(),
+        &[
+            (LASTING_READS, "applied-entry-disappears"),
+            (LINEARIZABILITY, "applied-entry-disappears"),
+        ],
+    ),
+    Limit::new(
+        "ack-timeout",
+        "a read shows an entry whose acknowledgements have timed out",
+        |it, _| it.ack_timeout == AckTimeout::Expose,
+        &[
+            (LASTING_READS, "indeterminate-update-is-shown"),
+            (LINEARIZABILITY, "exposed-entry-disappears"),
+        ],
+    ),
+];
+
+/// The limits under which the replicas that still run are too few to serve.
+const SHORTAGES: &[Limit<SingleLeader>] = &[
+    Limit::new(
+        "ack",
+        "a replica is down that has to acknowledge writes",
+        |it, faults| faults.outage.is_some_and(|outage| !it.acknowledges(&outage)),
+        &[(PROGRESS, "synchronous-follower-stays-down")],
+    ),
+    Limit::new(
+        "election",
+        "a replica is down without which no leader can be chosen",
+        |it, faults| faults.outage.is_some_and(|outage| !it.elects(&outage)),
+        &[(PROGRESS, "fixed-leader-stays-down")],
+    ),
+    Limit::new(
+        "read",
+        "no majority is left to confirm the leader for reads",
+        |it, faults| {
+            let asks = matches!(it.read, ReadRule::ReadIndex | ReadRule::Lease { .. })
+                || it.accepting == Accepting::WhileLeased;
+            asks && faults.outage.is_some_and(|it| !is_majority(voters(&it), it.members))
+        },
+        &[(PROGRESS, "lone-leader-cannot-confirm-reads")],
+    ),
+    Limit::new(
+        "lag-limit",
+        "a follower is down, and so reaches the limit",
+        |it, faults| {
+            let lags =
+                |outage: Outage| outage.members.intersection(outage.down).difference(it.arbiters);
+            it.lag_limit.is_some() && faults.outage.is_some_and(|it| !lags(it).is_empty())
+        },
+        &[(PROGRESS, "lagging-follower-stays-down")],
+    ),
+    Limit::new(
+        "witnesses",
+        "a witness has acknowledged an entry whose data is only on replicas that are down",
+        |it, faults| {
+            let is_short = |outage: Outage| !outage.has_successor && !outage.down.is_empty();
+            !it.witnesses.is_empty() && faults.outage.is_some_and(is_short)
+        },
+        &[(PROGRESS, "witness-outlives-the-only-copy")],
+    ),
+];
+
+/// The other limits under which a cluster can stop serving for good.
+const STALLS: &[Limit<SingleLeader>] = &[
+    Limit::new(
+        "election",
+        "some links stay cut, so that a leader which receives nothing still sends heartbeats",
+        |it, faults| faults.cut_links && it.election != Election::PreVote && it.fails_over(faults),
+        &[(PROGRESS, "deaf-leader-stays-in-office")],
+    ),
+    Limit::new(
+        "persistence",
+        "a restart erases a change of members",
+        |it, faults| it.restarts_forget(faults) && faults.change_members(),
+        &[(PROGRESS, "restarts-erase-the-members")],
+    ),
+    Limit::new(
+        "truncation",
+        "a restart truncates a committed change of members",
+        |it, faults| {
+            it.truncation == Truncation::HighWatermark && faults.restarts && faults.change_members()
+        },
+        &[(PROGRESS, "restart-truncates-the-members")],
+    ),
+    Limit::new(
+        "persistence",
+        "every replica in the in-sync set restarts, and may have lost entries",
+        |it, faults| it.controller().is_some() && it.may_forget() && faults.restarts,
+        &[(PROGRESS, "in-sync-set-runs-empty"), (CONVERGENCE, "in-sync-set-runs-empty")],
+    ),
+    Limit::new(
+        "joining",
+        "a machine is lost, and a change of members is accepted that leaves too few running members",
+        |it, faults| {
+            let is_checked = it.joining == Joining::AsLearner && !faults.forced_removals;
+            !is_checked && faults.change_members() && faults.lost_machines > 0
+        },
+        &[(PROGRESS, "change-leaves-too-few-members")],
+    ),
+];
+
+/// All limits.
+pub(crate) fn all() -> impl Iterator<Item = &'static Limit<SingleLeader>> {
+    [LOSSES, DAMAGE, STALE_READS, DIRTY_READS, CONSEQUENCES, SHORTAGES, STALLS]
+        .into_iter()
+        .flatten()
+}
+
+/// Any part of a cluster may be cut off, and then time out.
+fn with_failovers(faults: &Faults) -> Faults {
+    let mut faults = *faults;
+    faults.timeouts = true;
+    faults
+}
+
+/// The members that run, and are not recovering.
+fn voters(outage: &Outage) -> ReplicaSet {
+    outage.members.difference(outage.down).difference(outage.recovering)
+}
+
+impl SingleLeader {
+    /// Whether no limit withholds `guarantee` under `faults`.
+    #[must_use]
+    pub fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
+        !all().any(|it| it.withholds(guarantee, self, faults))
+    }
+
+    /// What the limits withhold under `faults`. A consequence of lost writes or of a stall is put
+    /// down to the setting that causes them.
+    pub(crate) fn limited_by(&self, faults: &Faults) -> Vec<GivenUp> {
+        let loss = LOSSES.iter().find(|it| (it.applies)(self, &with_failovers(faults)));
+        let mut all =
+            Vec::from_iter(all().filter(|it| (it.applies)(self, faults)).flat_map(Limit::given_up));
+        for reason in &mut all {
+            if CONSEQUENCES.iter().any(|it| it.when == reason.when) {
+                reason.setting = loss.map_or("ack", |it| it.setting);
+            } else if reason.when == TOO_FEW_ARE_LEFT {
+                reason.setting = self.stalling_setting(faults).unwrap_or_default();
+            }
+        }
+        all
+    }
+
+    /// Whether a later leader can lack an acknowledged write.
+    #[must_use]
+    pub fn loses_commits(&self, faults: &Faults) -> bool {
+        LOSSES.iter().any(|it| (it.applies)(self, faults))
+    }
+
+    /// Whether a read can show an entry that is not committed.
+    #[must_use]
+    pub fn reads_dirty(&self) -> bool {
+        DIRTY_READS.iter().any(|it| (it.applies)(self, &Faults::default()))
+    }
+
+    /// Whether the members that run after `outage` are enough to serve.
+    #[must_use]
+    pub fn serves_despite(&self, outage: Outage) -> bool {
+        self.shortage(outage).is_none()
+    }
+
+    fn shortage(&self, outage: Outage) -> Option<&'static Limit<Self>> {
+        let mut faults = Faults::default();
+        faults.outage = Some(outage);
+        SHORTAGES.iter().find(|it| (it.applies)(self, &faults))
+    }
+
+    /// Whether another replica may become leader.
+    fn fails_over(&self, faults: &Faults) -> bool {
+        let has_cause = faults.timeouts || faults.restarts || faults.cut_links;
+        self.election != Election::Never
+            && self.replicas > 1
+            && (has_cause || faults.lost_machines > 0 || !faults.removed.is_empty())
+    }
+
+    /// Whether a follower may have entries that its leader lacks.
+    fn may_truncate(&self, faults: &Faults) -> bool {
+        self.fails_over(faults) || faults.restarts
+    }
+
+    fn most_members(&self, faults: &Faults) -> usize {
+        self.members.union(faults.added).intersection(ReplicaSet::first(self.replicas)).len()
+    }
+
+    /// Whether every member has to acknowledge every write.
+    pub(crate) fn waits_for_all(&self) -> bool {
+        // No count that a setting names is this large.
+        let members = usize::from(u8::MAX) + 2;
+        self.copies_among(members) == members
+    }
+
+    /// The fewest replicas that have the data of an acknowledged write, among so many `members`.
+    fn copies_among(&self, members: usize) -> usize {
+        let at_least = match self.ack {
+            _ if self.ack_timeout == AckTimeout::Degrade => return 1,
+            AckRule::Asynchronous => return 1,
+            AckRule::Followers(count) => return usize::from(count) + 1,
+            AckRule::Majority => return majority(members).saturating_sub(self.witnesses.len()),
+            AckRule::All => 1,
+            AckRule::InSync { at_least } => usize::from(at_least),
+        };
+        match (self.eviction, self.controller()) {
+            // A controller takes each deposed leader out of the in-sync set.
+            (Eviction::Local, _) | (_, Some(_)) => at_least,
+            (Eviction::Deposed, None) => at_least.max(members - 1),
+            (Eviction::Never | Eviction::Registered, None) => members,
+        }
+    }
+
+    /// Whether a leader can be chosen without any replica that has acknowledged a write.
+    fn misses_commits(&self, faults: &Faults) -> bool {
+        let voters = |members: usize| match self.election {
+            Election::Majority | Election::PreVote => majority(members),
+            Election::Fenced => members.saturating_sub(1).max(1),
+            Election::Never | Election::Anyone | Election::BestReachable => 1,
+            Election::Appointed { .. } => 1,
+        };
+        let (members, is_registered) = (self.most_members(faults), self.registers_successors());
+        let is_missed = self.copies_among(members) + voters(members) <= members
+            // A candidate may count without a member that has stored the write.
+            || !faults.removed.is_empty() && self.copies_among(members) + voters(members - 1) <= members;
+        let is_raft = self.ack == AckRule::Majority && self.elects_by_majority();
+        self.fails_over(faults) && is_missed && !is_raft && !is_registered
+    }
+
+    /// Whether a controller knows which replicas have every acknowledged write, and appoints only
+    /// those.
+    fn registers_successors(&self) -> bool {
+        self.election == Election::Appointed { unclean: false }
+            && matches!(self.ack, AckRule::All | AckRule::InSync { .. })
+            && matches!(self.eviction, Eviction::Never | Eviction::Registered)
+    }
+
+    fn restarts_forget(&self, faults: &Faults) -> bool {
+        match self.persistence {
+            Persistence::BeforeAck => false,
+            Persistence::WhileSending | Persistence::InParallel => {
+                !self.can_send_first() && faults.power_failures
+            }
+            Persistence::Lazy => faults.power_failures,
+            Persistence::EpochOnly | Persistence::LogOnly | Persistence::Nothing => faults.restarts,
+        }
+    }
+
+    /// Whether a replica recovers before it takes part, if it detects that its disk has lost data.
+    fn recovers_from(&self, faults: &Faults) -> bool {
+        match self.controller() {
+            // The last replica that may lead is trusted.
+            Some(_) => {
+                self.registers_successors()
+                    && faults.restored_disks < self.copies_among(self.members.len())
+            }
+            None => self.rejoin != Rejoin::Trusted && self.can_doubt(),
+        }
+    }
+
+    fn controller_forgets(&self, faults: &Faults) -> bool {
+        faults.restored_disks > 0 && self.controller().is_some_and(|it| !faults.spared.contains(it))
+    }
+
+    /// Whether the loss of synced data can give one epoch two leaders, or one leader twice.
+    fn reuses_epochs(&self, faults: &Faults) -> bool {
+        let is_trusted = !self.recovers_from(faults) || self.members.len() < 3;
+        let votes_twice = self.elects_by_majority() && is_trusted && self.replicas >= 3;
+        faults.restored_disks > 0 && (votes_twice || self.may_forget() && self.owns_epochs())
+            || faults.undetected_losses
+            || self.controller_forgets(faults)
+    }
+
+    /// The setting because of which the replicas that are lost or recovering can leave too few to
+    /// serve.
+    fn stalling_setting(&self, faults: &Faults) -> Option<&'static str> {
+        let recovering = match self.rejoin {
+            Rejoin::Trusted => 0,
+            Rejoin::AlwaysInDoubt if faults.restarts => return Some("rejoin"),
+            Rejoin::InDoubt | Rejoin::AlwaysInDoubt => faults.restored_disks,
+        };
+        let count = (faults.lost_machines + recovering).min(self.replicas.into());
+        if count == 0 {
+            return None;
+        }
+        let participants = self.replicas + u8::from(self.controller().is_some());
+        let shortage = (0..participants).find_map(|first| {
+            let down = (first..).take(count).map(|id| ReplicaId(id % participants)).collect();
+            self.shortage(faults.leaving(down, self.members).outage?)
+        });
+        shortage.map(|it| it.setting).or(faults.change_members().then_some("members"))
+    }
+
+    /// Whether a write can be committed without the old leader noticing that it is deposed.
+    fn hides_failovers(&self, faults: &Faults) -> bool {
+        self.fails_over(faults) && !(self.waits_for_all() && faults.removed.is_empty())
+    }
+
+    fn shows_late(&self, faults: &Faults) -> bool {
+        let members = self.most_members(faults);
+        let is_majority = self.ack == AckRule::Majority && self.ack_timeout != AckTimeout::Degrade;
+        self.visibility == Visibility::Committed
+            && !is_majority
+            && self.copies_among(members) < majority(members)
+    }
+
+    fn acknowledges(&self, outage: &Outage) -> bool {
+        let (members, present) = (outage.members, voters(outage));
+        let evicts = self.eviction == Eviction::Local
+            || self.eviction == Eviction::Registered && self.controller().is_some();
+        match self.ack {
+            AckRule::InSync { at_least } if present.len() < at_least.into() => false,
+            _ if self.ack_timeout == AckTimeout::Degrade => true,
+            AckRule::Asynchronous => true,
+            AckRule::Followers(count) => present.len() > count.into(),
+            AckRule::All | AckRule::InSync { .. } => evicts || present == members,
+            AckRule::Majority => is_majority(present.difference(self.arbiters), members),
+        }
+    }
+
+    fn elects(&self, outage: &Outage) -> bool {
+        let (members, present) = (outage.members, voters(outage));
+        match self.election {
+            Election::Never => present.contains(FIRST_LEADER),
+            Election::Anyone | Election::BestReachable => !present.is_empty(),
+            Election::Fenced => present == members,
+            Election::Majority | Election::PreVote => {
+                is_majority(present, members) && !present.is_subset(self.without_data())
+            }
+            Election::Appointed { unclean } => {
+                let is_up = self.controller().is_some_and(|it| !outage.down.contains(it));
+                let has_copies =
+                    members.difference(present).len() < self.copies_among(members.len());
+                is_up && !present.is_empty() && (unclean || outage.has_successor || has_copies)
+            }
+        }
+    }
+}

@@ -1,0 +1,218 @@
+//! The counterexamples that `config/limits.rs` names, unless another section has them.
+
+use super::availability::down;
+use super::in_sync::{controlled, in_sync, lazy};
+use super::membership::remove;
+use super::*;
+use crate::config::designs::SYNCHRONOUS;
+use crate::{AckMeans, AckTimeout, Persistence, Rejoin, Truncation, Visibility};
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Crash, Directive, Stage};
+
+const IN_ORDER: Environment = CALM.in_order();
+
+/// A write and a read at the first leader, and then a read at replica 1.
+const READ_TWICE: &[Client] =
+    &[client(&[write("x", "1", 0)]), client(&[read("x", 0), read("x", 1)])];
+
+/// Replica 1 is restored from a backup that lacks both replica 2 and an acknowledged write.
+const GROWN_AFTER_THE_BACKUP: &[Client] = &[client(&[
+    call(&Directive::Prepare(&[Stage::Copy(1), Stage::Succeed(Ask::AddReplica(2), 0)]), 0),
+    write("x", "1", 0),
+])];
+
+/// The controller's backup lists replica 1 as in sync, but the leader evicts it.
+const EVICTED_AFTER_THE_BACKUP: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(2),
+            Stage::Isolate(&[1]),
+            Stage::TimeOut(0, "Evict"),
+            Stage::Crash(2, Crash::Forgetful),
+        ]),
+        0,
+    ),
+    write("x", "1", 0),
+])];
+
+/// Replica 2 votes for replica 1, loses that vote with its disk, and votes for replica 0.
+const TWO_LEADERS_OF_ONE_EPOCH: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(2),
+            Stage::Isolate(&[0]),
+            Stage::Crash(0, Crash::Clean),
+            Stage::TimeOut(1, "Suspect"),
+            Stage::Succeed(Ask::Write("x", "1"), 1),
+            Stage::Isolate(&[1]),
+            Stage::Crash(2, Crash::Forgetful),
+            Stage::TimeOut(0, "Suspect"),
+        ]),
+        0,
+    ),
+    write("x", "2", 0),
+])];
+
+/// Replica 0 has two entries at the positions at which replica 1 commits its own.
+const TWO_UNCOMMITTED_ENTRIES: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Isolate(&[0]),
+        Stage::Send(Ask::Write("x", "1"), 0),
+        Stage::Send(Ask::Write("x", "2"), 0),
+        Stage::Succeed(Ask::Write("y", "3"), 1),
+        Stage::Reconnect,
+        Stage::Succeed(Ask::Write("z", "4"), 1),
+    ]),
+    0,
+)])];
+
+/// The claims of a scenario in which the replicas that run cannot serve.
+const NO_SERVICE: &[(Property<SingleLeader>, Verdict)] = claims! {
+    violated SURVIVORS_SERVE 0;
+};
+
+pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settings";
+    "read-after-a-lost-write"
+        "Does a read at the new leader return a write that the old leader acknowledged asynchronously?"
+        ASYNCHRONOUS, suspicions(1).in_order(), &[client(&[write("x", "1", 0), read("x", 1)])];
+        violated REGULAR 7, LINEARIZABLE 7;
+
+    "read-before-a-lost-write"
+        "Does a value that was read at an asynchronous leader survive a failover?"
+        ASYNCHRONOUS, suspicions(1).in_order(), OWN_WRITE;
+        violated NO_READ_IS_UNDONE 7;
+
+    "appended-entry-disappears"
+        "Can a later read miss an uncommitted entry that an earlier read has returned?"
+        SingleLeader { visibility: Visibility::Appended, ..ALL }, suspicions(1).in_order(), READ_TWICE;
+        violated LINEARIZABLE 12;
+
+    "applied-entry-disappears"
+        "Can a later read miss an entry that a synchronous follower has applied and returned?"
+        SYNCHRONOUS.settings, suspicions(1).in_order(),
+        &[client(&[write("x", "1", 0)]), client(&[read("x", 2), read("x", 1)])];
+        violated LINEARIZABLE 9, NO_READ_IS_UNDONE 7;
+
+    "exposed-entry-disappears"
+        "Can a later read miss an entry that the leader showed after its acknowledgements timed out?"
+        SingleLeader { ack_timeout: AckTimeout::Expose, ..ALL }, suspicions(2).in_order(), READ_TWICE;
+        violated LINEARIZABLE 13;
+
+    "acknowledged-write-stays-invisible"
+        "Does a read show an asynchronous write, if reads need a majority and the only follower is lost?"
+        SingleLeader { visibility: Visibility::Committed, ..LED },
+        IN_ORDER.with_permanent_crashes(1).sparing(&[0]), OWN_WRITE;
+        violated REGULAR 6, LINEARIZABLE 6, QUORUMS_INTERSECT 3, NO_ACKNOWLEDGED_WRITE_IS_LOST 4;
+
+    "controller-ignores-the-lease"
+        "Are reads under a lease fresh, if a controller appoints the next leader without waiting for that lease?"
+        SingleLeader { read: ReadRule::Lease { duration: 1, promise: 3 }, ..in_sync(2, 1) },
+        controlled(2).with_suspicions(1).suspected_by(&[2]).with_repeats(1).in_order(),
+        &[client(&[write("x", "1", 1), read("x", 0)])];
+        violated REGULAR 13, LINEARIZABLE 13;
+
+    "conflicting-entries-stay"
+        "Do all replicas get an acknowledged write if followers keep entries that conflict with the leader's log?"
+        SingleLeader { truncation: Truncation::Never, ..MAJORITY },
+        suspicions(1).suspected_by(&[0]).in_order(), TWO_UNCOMMITTED_ENTRIES;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 7, REPLICAS_CONVERGE_WHEN_CALM 6, REPLICAS_RECOVER 6;
+
+    "backup-from-before-the-third-member"
+        "Does an acknowledged write survive if a replica is restored from a backup of the time when there were two members?"
+        SingleLeader { members: ReplicaSet::first(2), rejoin: Rejoin::InDoubt, ..MAJORITY },
+        IN_ORDER.with_older_copies(1).with_crashes(1).sparing(&[2]).cutting(&[(0, 2)]), GROWN_AFTER_THE_BACKUP;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 9;
+
+    "controller-returns-to-a-backup"
+        "Does an acknowledged write survive if the controller is restored from a backup that lists an evicted replica as in sync?"
+        in_sync(2, 1), controlled(2).with_suspicions(1).suspected_by(&[2]).in_order(),
+        EVICTED_AFTER_THE_BACKUP;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 9;
+
+    "leader-resumes-without-its-entries"
+        "Do replicas converge if a leader loses an unsynced entry that its follower has, and then resumes its epoch?"
+        SingleLeader { persistence: Persistence::Lazy, ..LED },
+        IN_ORDER.with_unclean_crashes(1).sparing(&[1]), WRITE_TWICE;
+        violated REPLICAS_CONVERGE_WHEN_CALM 4;
+
+    "leader-resumes-after-truncating"
+        "Do replicas converge if a restarted leader truncates an entry that its follower has, and then resumes its epoch?"
+        SingleLeader { truncation: Truncation::HighWatermark, ..LED },
+        IN_ORDER.with_crashes(1).sparing(&[1]), WRITE_TWICE;
+        violated REPLICAS_CONVERGE_WHEN_CALM 4;
+
+    "restored-replica-votes-twice"
+        "Do replicas converge if a replica that was restored from a backup votes for a second leader of one epoch?"
+        MAJORITY, IN_ORDER, TWO_LEADERS_OF_ONE_EPOCH;
+        violated REPLICAS_CONVERGE_WHEN_CALM 8;
+
+    "survivors-cannot-commit"
+        "Do the remaining synchronous replicas converge if a machine is lost during a write?"
+        SingleLeader { ack_means: AckMeans::Applied, ..of_three(ALL) },
+        IN_ORDER.with_permanent_crashes(1).sparing(&[0, 1]), ONE_WRITE;
+        violated REPLICAS_CONVERGE_WHEN_CALM 3;
+
+    "synchronous-follower-stays-down"
+        "Does the cluster serve while a follower is down, if all followers must acknowledge?"
+        ALL, down(&[1], 0), &[];
+        claims NO_SERVICE;
+
+    "fixed-leader-stays-down"
+        "Does the cluster serve while its leader is down, if no other replica may take over?"
+        LED, down(&[0], 0), &[];
+        claims NO_SERVICE;
+
+    "lone-leader-cannot-confirm-reads"
+        "Does an asynchronous leader answer reads while its only follower is down, if a majority has to confirm them?"
+        SingleLeader { read: ReadRule::ReadIndex, ..ASYNCHRONOUS }, down(&[1], 0), &[];
+        claims NO_SERVICE;
+
+    "lagging-follower-stays-down"
+        "Does the leader go on accepting writes while a follower is down, if it limits the lag of followers?"
+        SingleLeader { lag_limit: Some(1), ..MAJORITY }, down(&[2], 0), &[];
+        claims NO_SERVICE;
+
+    "witness-outlives-the-only-copy"
+        "Does the cluster serve again if the leader is lost after only the witness has acknowledged a write?"
+        SingleLeader { witnesses: ReplicaSet::of(&[2]), ..MAJORITY }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[1]),
+                Stage::Succeed(Ask::Write("x", "1"), 0),
+                Stage::Crash(0, Crash::Permanent),
+            ]),
+            0,
+        )])];
+        violated SURVIVORS_SERVE 3;
+
+    "deaf-leader-stays-in-office"
+        "Does the cluster serve if its leader can send but not receive, and there is no check-quorum?"
+        MAJORITY, IN_ORDER.cutting(&[(1, 0), (2, 0)]), &[];
+        claims NO_SERVICE;
+
+    "restarts-erase-the-members"
+        "Does the cluster serve again if its only member restarts without the entry that removed the other one?"
+        SingleLeader { persistence: Persistence::EpochOnly, ..SingleLeader::majority(2) },
+        IN_ORDER.with_crashes(1), &[client(&[remove(0, 0)])];
+        violated MAKES_PROGRESS 7;
+
+    "restart-truncates-the-members"
+        "Does the cluster serve again if its only member restarts, and truncates the entry that removed the other one?"
+        SingleLeader { truncation: Truncation::HighWatermark, ..SingleLeader::majority(2) },
+        IN_ORDER.with_crashes(1), &[client(&[remove(0, 0)])];
+        violated MAKES_PROGRESS 7;
+
+    "in-sync-set-runs-empty"
+        "Does the cluster serve again if every in-sync replica restarts, and none syncs its log?"
+        lazy(2, 1), controlled(2).with_crashes(2).in_order(), ONE_WRITE;
+        violated SURVIVORS_SERVE 10, REPLICAS_CONVERGE_WHEN_CALM 8;
+
+    "change-leaves-too-few-members"
+        "Does the cluster serve if an operator removes a running member while another one is lost?"
+        MAJORITY, IN_ORDER,
+        &[client(&[
+            call(&Directive::Prepare(&[Stage::Crash(2, Crash::Permanent)]), 0),
+            call(&Directive::Insist(Ask::RemoveReplica(1), 1), 0),
+        ])];
+        violated MAKES_PROGRESS 3;
+};

@@ -1,0 +1,209 @@
+//! These scenarios check that a cluster comes together again where no majority elects its leader,
+//! where an election is cut short, and after a restore that no recovery follows.
+
+use super::in_sync::{controlled, in_sync};
+use super::membership::remove;
+use super::*;
+use crate::config::designs::SYNCHRONOUS;
+use crate::{Eviction, Rejoin};
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Crash, Directive, Stage};
+
+const IN_ORDER: Environment = CALM.in_order();
+
+/// The cluster serves again, and its copies become equal.
+const HEALS: &[(Property<SingleLeader>, Verdict)] = claims! {
+    reached AN_UPDATE_IS_ACKNOWLEDGED;
+    holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS, REPLICAS_RECOVER, REPLICAS_CONVERGE_WHEN_CALM;
+};
+
+/// Replica 2 is removed while it is cut off, so it still counts itself as a member.
+const REMOVED_UNAWARE: &[Client] = &[client(&[
+    call(&Directive::Prepare(&[Stage::Isolate(&[2]), Stage::Succeed(Ask::RemoveReplica(2), 0)]), 0),
+    write("x", "1", 0),
+])];
+
+/// Replica 2 becomes the only member. Replica 0 knows that, but replica 1 does not.
+const BOTH_ARE_REPLACED: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::RemoveReplica(1), 0),
+            Stage::Succeed(Ask::AddReplica(2), 0),
+            Stage::Succeed(Ask::RemoveReplica(0), 0),
+        ]),
+        0,
+    ),
+    write("x", "1", 1),
+])];
+
+const ONLY_THE_REMOVED_TIMES_OUT: Environment = suspicions(1).suspected_by(&[2]).in_order();
+
+/// The claims of a cluster that a removed replica cannot take over.
+const STAYS_REMOVED: &[(Property<SingleLeader>, Verdict)] = claims! {
+    reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
+    holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST, MAKES_PROGRESS, REPLICAS_RECOVER;
+};
+
+pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together again";
+    "removed-synchronous-follower-times-out"
+        "Does an acknowledged write survive if a removed synchronous follower promotes itself?"
+        SYNCHRONOUS.settings, ONLY_THE_REMOVED_TIMES_OUT, REMOVED_UNAWARE;
+        claims STAYS_REMOVED;
+
+    "removed-asynchronous-follower-times-out"
+        "Does an acknowledged write survive if a removed asynchronous follower promotes itself?"
+        ASYNCHRONOUS, suspicions(1).suspected_by(&[1]).in_order(),
+        &[client(&[
+            call(&Directive::Prepare(&[Stage::Isolate(&[1]), Stage::Succeed(Ask::RemoveReplica(1), 0)]), 0),
+            write("x", "1", 0),
+            write("y", "1", 0),
+        ])];
+        claims STAYS_REMOVED;
+
+    "removed-follower-learns-of-its-removal"
+        "Does a synchronous follower promote itself if it is removed while it is connected?"
+        SYNCHRONOUS.settings, ONLY_THE_REMOVED_TIMES_OUT,
+        &[client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::RemoveReplica(2), 0)]), 0)])];
+        reached MEMBERS_CHANGE;
+        unreachable ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED;
+
+    "lone-leader-removes-itself"
+        "Does the cluster serve again if a new leader that waits for no follower removes itself while it is cut off?"
+        SingleLeader { election: Election::Fenced, eviction: Eviction::Deposed, ..ALL }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[Stage::Isolate(&[0]), Stage::TimeOut(1, "Suspect"), Stage::Send(Ask::RemoveReplica(1), 1)]),
+            0,
+        )])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "unclean-election-passes-over-a-spare"
+        "Does a controller appoint a replica that is no member, if it may appoint replicas that are not in sync?"
+        SingleLeader { election: Election::Appointed { unclean: true }, members: ReplicaSet::first(1), ..in_sync(2, 1) },
+        controlled(2).with_suspicions(1).suspected_by(&[2]).in_order(), ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        unreachable ANOTHER_REPLICA_LEADS, A_DEPOSED_LEADER_FOLLOWS;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST, MAKES_PROGRESS;
+
+    "recovering-follower-is-asked-to-read"
+        "Does a follower answer a read from its backup before it has recovered, if followers serve reads?"
+        SingleLeader { rejoin: Rejoin::InDoubt, read: ReadRule::FollowerLocal, ..MAJORITY }, IN_ORDER,
+        &[client(&[
+            call(
+                &Directive::Prepare(&[Stage::Copy(1), Stage::Succeed(Ask::Write("x", "1"), 0), Stage::Crash(1, Crash::Forgetful)]),
+                0,
+            ),
+            read("x", 1),
+        ])];
+        reached A_REPLICA_IS_IN_DOUBT, EVERY_CLIENT_IS_DONE;
+        holds REGULAR;
+
+    "two-removed-replicas-meet"
+        "Does an acknowledged write reach the only member if two removed synchronous replicas find each other?"
+        SingleLeader { members: ReplicaSet::first(2), ..SYNCHRONOUS.settings },
+        suspicions(1).suspected_by(&[1]).in_order(), BOTH_ARE_REPLACED;
+        reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "removal-is-overtaken"
+        "Does the cluster serve again if a follower takes over while only the old leader has the entry that removes it?"
+        SingleLeader { election: Election::BestReachable, ..of_three(ALL) },
+        suspicions(1).suspected_by(&[2]).in_order(),
+        &[client(&[call(&Directive::Prepare(&[Stage::Isolate(&[0]), Stage::Send(Ask::RemoveReplica(2), 0)]), 0)])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS, REPLICAS_RECOVER;
+
+    "candidate-has-missed-a-write"
+        "Does a follower stand back if it times out first, and the other follower has a longer log?"
+        SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[2]),
+                Stage::Succeed(Ask::Write("x", "1"), 0),
+                Stage::Crash(0, Crash::Permanent),
+                Stage::Reconnect,
+                Stage::TimeOut(2, "Suspect"),
+                Stage::TimeOut(2, "Decide"),
+            ]),
+            0,
+        )])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        unreachable ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "candidate-has-missed-an-epoch"
+        "Does the follower with the longest log take over if the other one has missed a whole epoch?"
+        SingleLeader { election: Election::BestReachable, ..of_three(ONE_FOLLOWER) }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[2]),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::TimeOut(1, "Decide"),
+                Stage::Succeed(Ask::Write("x", "1"), 1),
+                Stage::Crash(2, Crash::Clean),
+                Stage::Crash(1, Crash::Permanent),
+                Stage::Reconnect,
+                Stage::TimeOut(2, "Suspect"),
+                Stage::TimeOut(2, "Decide"),
+            ]),
+            0,
+        )])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "restored-replica-rejoins-the-set"
+        "Do writes go on after a restore, if all replicas must be in sync and leaders evict none?"
+        SingleLeader { eviction: Eviction::Never, ..in_sync(2, 2) }, controlled(2).with_older_copies(1).in_order(), ONE_WRITE;
+        claims HEALS;
+
+    "asynchronous-leader-removes-both-followers"
+        "Does an epoch have one leader if an asynchronous leader that is cut off is asked to remove both followers?"
+        SingleLeader { ack: AckRule::Asynchronous, ..MAJORITY },
+        failures(1, 2).suspected_by(&[0, 1]).sparing(&[1, 2]).cutting(&[(0, 1), (1, 0), (0, 2), (2, 0)]).in_order(),
+        &[client(&[remove(1, 0), remove(2, 0)])];
+        reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
+
+    "candidate-is-lost-after-the-witness-votes"
+        "Do a replica and a witness serve with pre-vote, if a lost candidate has raised only the epoch of the witness?"
+        SingleLeader { witnesses: ReplicaSet::of(&[2]), election: Election::PreVote, ..MAJORITY },
+        suspicions(2).suspected_by(&[1, 2]).with_permanent_crashes(1).sparing(&[0, 2]).cutting(&[(1, 0)]).in_order(), &[];
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "one-of-two-is-restored"
+        "Do two Raft replicas serve again and converge after one of them is restored from a backup?"
+        SingleLeader::majority(2), IN_ORDER.with_older_copies(1), WRITE_TWICE;
+        claims HEALS;
+
+    "restored-leader-writes-again"
+        "Do replicas converge if a leader that is never replaced is restored from a backup, and accepts another write?"
+        LED, IN_ORDER.with_older_copies(1).with_suspicions(1), WRITE_TWICE;
+        claims HEALS;
+
+    "restored-replica-promotes-itself-again"
+        "Do replicas converge if a replica that has led is restored from an earlier backup, and promotes itself again?"
+        ASYNCHRONOUS, suspicions(1).suspected_by(&[1]).in_order(),
+        &[client(&[
+            call(
+                &Directive::Prepare(&[
+                    Stage::Copy(1),
+                    Stage::TimeOut(1, "Suspect"),
+                    Stage::Succeed(Ask::Write("x", "1"), 1),
+                    Stage::Isolate(&[1]),
+                    Stage::Crash(1, Crash::Forgetful),
+                ]),
+                0,
+            ),
+            write("x", "2", 1),
+        ])];
+        claims HEALS;
+
+    "in-sync-replica-is-restored"
+        "Does an acknowledged write survive if an in-sync replica is restored from a backup, and the controller suspects the leader?"
+        in_sync(2, 2), controlled(2).with_older_copies(1).with_suspicions(1).suspected_by(&[2]).in_order(), ONE_WRITE;
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST, MAKES_PROGRESS, REPLICAS_RECOVER;
+};
