@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::support::binary::{check, command};
+use crate::support::binary::{check, command, ran};
 
 /// A scenario with some hundred thousand states.
-const SCENARIO: &str = "majority-on-lazy-disks";
+const SCENARIO: &str = "removed-replica-is-not-waited-for";
 /// A scenario with few states.
 const SMALL: &str = "asynchronous-failover";
 const OFTEN: [&str; 2] = ["--checkpoint-every", "20ms"];
@@ -99,6 +99,26 @@ fn a_search_that_timed_out_can_be_resumed() {
     assert_eq!(stopped.code, 3, "{}{}", stopped.out, stopped.err);
     let resumed = check(&run(SCENARIO, &["--resume", path]));
     assert_eq!(found(&resumed.out), found(&check(&run(SCENARIO, &["--full"])).out));
+}
+
+/// A limit on the size of files stands for the full disk. Different limits fail different writes.
+#[cfg(unix)]
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_full_disk_truncates_a_search_and_is_named() {
+    let folder = tempfile::tempdir().expect("there is a folder for such");
+    let mut reports = String::new();
+    for blocks in [200, 3_000, 8_000, 12_000] {
+        let limited = format!(r#"trap '' XFSZ; ulimit -f {blocks}; exec "$@""#);
+        let mut command = Command::new("sh");
+        command.args(["-c", &limited, "sh", env!("CARGO_BIN_EXE_check"), "run"]);
+        command.args(["two-keys-in-a-snapshot", "--full", "--threads", "1", "--memory", "64M"]);
+        let ended = ran(command.arg("--spill").arg(folder.path()));
+        assert_eq!(ended.code, 3, "{blocks}: {}{}", ended.out, ended.err);
+        reports += &ended.out;
+    }
+    // With the larger limits, memory may run out first.
+    assert!(reports.contains("File too large"), "{reports}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::designs::A_WRITE;
 use holdfast_cluster::invariants::Replicated;
 use holdfast_cluster::{Cluster, Environment, Narrate, Process, Property, Shared, View};
-use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose};
+use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings, Renamer};
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId, ReplicaSet, Timestamp};
 use holdfast_space::any::AnyCluster;
@@ -51,6 +51,7 @@ impl<P: Protocol> Buggy<P> {
     }
 }
 
+#[deny(clippy::missing_trait_methods)]
 impl<P: Protocol> Protocol for Buggy<P> {
     type Replica = P::Replica;
     type Durable = P::Durable;
@@ -75,6 +76,34 @@ impl<P: Protocol> Protocol for Buggy<P> {
         self.handle(effects, |it, effects| it.start(me, disk, now, effects))
     }
 
+    fn doubting(&self, disk: &P::Durable, is_short: bool, nonce: u64) -> Option<P::Durable> {
+        self.0.doubting(disk, is_short, nonce)
+    }
+
+    fn half_saved(&self, earlier: &P::Durable, later: &P::Durable) -> Option<P::Durable> {
+        self.0.half_saved(earlier, later)
+    }
+
+    fn is_obsolete(&self, message: &P::Message, from: ReplicaId, receiver: &P::Replica) -> bool {
+        self.0.is_obsolete(message, from, receiver)
+    }
+
+    fn synced(&self, disk: &P::Durable) -> Option<P::Message> {
+        self.0.synced(disk)
+    }
+
+    fn ignored_messages_stay(&self) -> bool {
+        self.0.ignored_messages_stay()
+    }
+
+    fn isolation(&self) -> Option<&dyn std::any::Any> {
+        self.0.isolation()
+    }
+
+    fn renamer(&self) -> Option<Renamer<Self>> {
+        None
+    }
+
     fn step(
         &self,
         me: ReplicaId,
@@ -83,12 +112,23 @@ impl<P: Protocol> Protocol for Buggy<P> {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
+        self.step_at(me, replica, Readings::new(now, 0), input, effects);
+    }
+
+    fn step_at(
+        &self,
+        me: ReplicaId,
+        replica: &mut P::Replica,
+        now: Readings,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
         let input = match input {
             Input::Request { from, request } => Input::Request { from, request },
             Input::Message { from, message } => Input::Message { from, message },
             Input::Timeout(timer) => Input::Timeout(timer),
         };
-        self.handle(effects, |it, effects| it.step(me, replica, now, input, effects));
+        self.handle(effects, |it, effects| it.step_at(me, replica, now, input, effects));
     }
 }
 

@@ -5,9 +5,9 @@ use std::collections::{HashMap, VecDeque};
 
 use crate::support::quick::{FAMILIES, ONE_IN, of_size};
 use crate::support::sample::least;
-use crate::support::supervised::supervised;
+use crate::support::supervised::{counting, supervised};
 use holdfast_check::catalog::{Entry, find};
-use holdfast_check::explore::{Exploration, Sought};
+use holdfast_check::explore::Exploration;
 use holdfast_models::cluster::{Cluster, Property, Scenario, State};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::single_leader::{SingleLeader, scenarios};
@@ -62,7 +62,7 @@ fn cluster(scenario: &Scenario<SingleLeader>) -> Cluster<SingleLeader> {
 }
 
 fn explored(entry: &Entry, threads: usize) -> Exploration {
-    supervised(|ticket| entry.cluster.explore(&Sought::Everything, threads, ticket))
+    supervised(|ticket| counting(&*entry.cluster, threads, ticket))
 }
 
 #[test]

@@ -112,7 +112,10 @@ impl Entry {
             proved: of_scenario(scenario),
             claims: claims.chain([(Statement::foundation::<P>(), Verdict::Holds)]).collect(),
             subjects,
-            problem: cluster.problem().or_else(|| scenario.protocol.problem(&scenario.environment)),
+            problem: cluster
+                .problem()
+                .or_else(|| scenario.protocol.problem(&scenario.environment))
+                .or_else(|| P::IS_OWN.then(|| cluster.problem_at_start())?),
             cluster: cluster.shared(),
             safeguarded: safeguarded(scenario),
         }

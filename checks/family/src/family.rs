@@ -49,6 +49,10 @@ pub trait Protocols: Narrate {
     /// The names of the scenarios whose claims rely on their exact requests, or on their limits of
     /// timeouts and ticks. They get no long random runs.
     const BOUNDED: &'static [&'static str] = &[];
+    /// Whether it is a user's protocol. Its scenarios are then started before any search, so that a
+    /// mistake in one is reported as such.
+    #[doc(hidden)]
+    const IS_OWN: bool = false;
     /// Known facts that no scenario shows, with reasons.
     const LEFT_OUT: &'static [(&'static str, &'static str)];
 

@@ -25,8 +25,8 @@ pub struct Repertoire<P> {
     pub has_small_quick_tier: bool,
     /// Overrides of the amount that a feature adds to `weight`. By default a setting adds nothing.
     pub weights: Vec<(&'static str, i8)>,
-    /// Combinations of features whose state spaces are infinite, since a counter grows with each
-    /// copy of a message.
+    /// Combinations of features that cannot be exhausted, whatever their weights say. For example,
+    /// a counter may grow with each copy of a message.
     pub endless: Vec<&'static [&'static str]>,
     /// The timeouts with which a replica takes over, or stops waiting for another one.
     pub failover: fn(&P, Roles) -> Failover,

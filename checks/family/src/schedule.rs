@@ -134,7 +134,7 @@ pub trait Caller: Sync {
 
     /// The reductions of every job, unless [`Resources::whole`] is set.
     fn reductions(&self) -> Reductions {
-        Reductions::Symmetry
+        Reductions::SymmetryAndLosses
     }
 
     /// Where the messages and timers of a job are recorded, if anywhere.

@@ -75,8 +75,10 @@ fn ignored_messages_that_stay_save_states_and_are_only_allowed_for_safety() {
         "{usual:#?}"
     );
     assert!(staying[0].exploration.states < usual[0].exploration.states);
+    let end = &staying[2].exploration.end;
     assert!(
-        matches!(&staying[2].exploration.end, End::Panicked { message, .. } if message.contains("quiescent"))
+        matches!(end, End::Panicked { message, .. } if message.contains("quiescent")),
+        "{end:?}"
     );
     let family = Family::of::<Actors<Ignoring<true>>>();
     let problems = Vec::from_iter(family.entries().filter_map(|it| it.problem.clone()));

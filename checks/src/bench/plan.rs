@@ -13,7 +13,7 @@ use crate::error::Failure;
 /// A scenario with more than a million states that every search can finish.
 const MILLION: &str = "duplicate-reaches-later-leaders";
 /// A scenario with some hundred thousand states.
-const MIDDLE: &str = "majority-on-lazy-disks";
+const MIDDLE: &str = "removed-replica-is-not-waited-for";
 /// A scenario with more than ten million states.
 const TEN_MILLION: &str = "promise-outlives-its-lease-at-length";
 

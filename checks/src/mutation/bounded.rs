@@ -52,7 +52,7 @@ pub fn quick_scenarios(family: &Family) -> Vec<String> {
 #[must_use]
 pub fn measure(entry: &Entry, supervisor: &Supervisor) -> (Judgement, Work) {
     // Merging would also reach code that no real run reaches.
-    judge(entry, supervisor, (&Sought::Everything, Reductions::Symmetry), Work::UNLIMITED)
+    judge(entry, supervisor, (&Sought::Everything, Reductions::SymmetryAndLosses), Work::UNLIMITED)
 }
 
 /// Explores `entry` up to `limit`, or until a property that it claims to hold is violated.

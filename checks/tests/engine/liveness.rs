@@ -231,6 +231,11 @@ impl<P: Protocol> Explicit<P> {
     }
 }
 
+/// The number of actions before the cycle. `Trace::steps` also counts the stages of a preparation.
+fn depth(trace: &Trace) -> usize {
+    trace.path.len() - 1 - trace.story.cycle
+}
+
 /// Checks a trace: it can be retraced, its cycle consists of due steps with a bad state, and no
 /// action is possible all the way round and never taken.
 fn assert_shows<P: Protocol>(cluster: &Cluster<P>, property: usize, trace: &Trace) {
@@ -244,7 +249,7 @@ fn assert_shows<P: Protocol>(cluster: &Cluster<P>, property: usize, trace: &Trac
         let is_due = cluster.is_due(&state, &action);
         state =
             cluster.next_state(&state, &action).expect("every step of a trace changes something");
-        if step < trace.steps() {
+        if step < depth(trace) {
             round.clear();
         } else {
             assert!(is_due, "{action:?} is no part of a loop");
@@ -287,7 +292,7 @@ where
     let together = explored(cluster, 3);
     assert_eq!(together.traces, exploration.traces);
     for (property, trace) in exploration.traces.iter().enumerate() {
-        let steps = trace.as_ref().map(Trace::steps);
+        let steps = trace.as_ref().map(depth);
         assert_eq!(
             steps,
             explicit.violated(cluster, property),

@@ -141,8 +141,9 @@ proptest! {
     fn merging_agrees_with_the_full_search_on_random_protocols(mut cluster in clusters(), reads_quiescence: bool) {
         prop_assume!(cluster.environment.network != NetworkKind::Fifo);
         prop_assume!(holdfast_check::explore::silently(|| naive(&cluster, 3_000)).is_some());
-        // With these two properties, merging has to give way to the full search.
-        cluster.properties.retain(|it| reads_quiescence || !["rest-is-at-one", "all-is-quiet"].contains(&it.name));
+        // With these properties, merging has to give way to the full search.
+        let at_rest = ["rest-is-at-one", "none-rests-at-two", "all-is-quiet"];
+        cluster.properties.retain(|it| reads_quiescence || !at_rest.contains(&it.name));
         let full = supervised(|ticket| cluster.explore_whole(&Sought::Everything, 1, ticket));
         let found = merged(&cluster, Merging::EAGER, 1);
         prop_assert_eq!(lengths(&found), lengths(&full));

@@ -1,6 +1,8 @@
 //! Tests of the search against searches with whole states.
 
 mod declarations;
+mod endings;
+mod environment;
 mod graph;
 mod guided;
 mod liveness;
@@ -11,5 +13,6 @@ mod scenarios;
 mod storage;
 mod symmetry;
 mod table;
+mod tiny;
 #[cfg(feature = "scale-out")]
 mod together;

@@ -4,18 +4,19 @@ use std::collections::HashSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
+use holdfast_models::cluster::script::{call, client, write};
 use holdfast_models::cluster::{
-    Ask, At, Client, Cluster, CrashPoints, Environment, FaultBudget, Links, NetworkKind, Property,
-    Session, Step,
+    Ask, At, Client, Cluster, CrashPoints, Directive, Environment, FaultBudget, Handled, Heard,
+    Links, NetworkKind, Property, Session, Stability, Stage, Step, demand, then,
 };
 use holdfast_models::consistency::Guarantee;
-use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_models::vocabulary::{Operation, ReplicaId, ReplicaSet};
 use proptest::prelude::*;
 use rustc_hash::FxBuildHasher;
 
-use super::table::{Table, rules};
+use super::table::{Table, tables};
 use crate::support::sample::part;
-use crate::support::supervised::supervised;
+use crate::support::supervised::{counting, supervised};
 use holdfast_check::explore::{End, Explorable, Exploration, Sought, silently};
 
 /// Properties with few, many, and conditional dependencies.
@@ -32,6 +33,17 @@ fn properties() -> Vec<Property<Table>> {
         Property::invariant("what-is-acknowledged-is-on-disk", "", |view| {
             view.history().acknowledged_updates().next().is_none()
                 || view.ids().any(|id| view.disk(id).synced.is_some())
+        }),
+        Property::invariant("no-two-at-three", "", |view| {
+            view.every_two_running(|one, other| one + other != 6)
+        }),
+        Property::invariant("none-is-ahead-of-its-disk", "", |view| {
+            view.every_running(|view, id, it| {
+                view.disk(id).synced.as_deref() != Some(&3) || *it != 0
+            })
+        }),
+        Property::transition("none-rests-at-two", "", |_, after| {
+            after.running().all(|(_, replica)| *replica != 2) || !after.is_quiescent()
         }),
         Property::witness("one-at-three", "", |view| {
             view.running().any(|(_, replica)| *replica == 3)
@@ -78,9 +90,32 @@ pub(crate) const SCRIPTS: [&[Client]; 4] = [
     ],
 ];
 
+/// The scripts that name replicas or clients, and so allow no symmetry.
+const ASYMMETRIC_SCRIPTS: [&[Client]; 2] = [
+    &[client(&[write("x", "1", 0), then!(second_write, 1)])],
+    &[client(&[call(&Directive::Prepare(PREPARATION), 0), write("x", "1", 1)])],
+];
+
+const PREPARATION: &[Stage] =
+    &[Stage::Delay(0, 1), Stage::Send(Ask::Write("x", "0"), 0), Stage::Copy(1), Stage::Wait(1)];
+
+fn second_write(heard: Heard<'_>) -> Option<Operation> {
+    (heard.outcomes().count() == 1).then(|| Ask::Write("x", "2").operation())
+}
+
+fn syncs_at_two(step: &Handled<'_, Table>) -> Result<(), String> {
+    let disk = &step.after.disk;
+    demand(step.replicas() != Some((&2, &2)) || disk.synced == disk.written, "sync")
+}
+
+const REFINEMENTS: [Property<Table>; 2] = [
+    Property::refinement(|view| view.every_step(syncs_at_two)),
+    Property::right_steps(|view| view.every_step(syncs_at_two)),
+];
+
 pub(crate) fn faults() -> impl Strategy<Value = FaultBudget> {
     // Few faults, so that most state spaces stay small.
-    prop::collection::vec((0..12_usize, 1..3_u8), 0..3).prop_map(|faults| {
+    prop::collection::vec((0..13_usize, 1..3_u8), 0..3).prop_map(|faults| {
         let mut budget = FaultBudget::NONE;
         for (kind, count) in faults {
             let of_kind = [
@@ -96,10 +131,11 @@ pub(crate) fn faults() -> impl Strategy<Value = FaultBudget> {
                 &mut budget.give_ups,
                 &mut budget.permanent_crashes,
                 &mut budget.clock_jumps,
+                &mut budget.forgets,
             ];
             // Only due steps may be unlimited: repetitions and retries.
             let unlimited = (kind == 4 || kind == 8) && count == 2;
-            *of_kind.into_iter().nth(kind).expect("one of twelve") =
+            *of_kind.into_iter().nth(kind).expect("one of thirteen") =
                 if unlimited { FaultBudget::UNLIMITED } else { count };
         }
         budget
@@ -117,31 +153,42 @@ fn worlds() -> impl Strategy<Value = Environment> {
     let links = || prop_oneof![Just(Links::NONE), Just(Links::of(&[(0, 1)]))];
     let few = || prop_oneof![3 => Just(ReplicaSet::EMPTY), 1 => Just(ReplicaSet::of(&[1]))];
     let clocks = (0..2_u64, prop_oneof![Just(-1), Just(1)]);
-    (network, faults(), crash_points, any::<bool>(), clocks, links(), few(), few()).prop_map(
-        |(network, faults, crash_points, forgets, clocks, cut, down, spared)| Environment {
-            network,
-            faults,
-            crash_points,
-            forgets,
-            clock_skew: clocks.0,
-            jump_ticks: clocks.1,
-            cut,
-            down,
-            spared,
-            partition: Links::of(&[(0, 1), (1, 0)]),
-            ..Environment::CALM
+    let stable = (0..3_u8, 0..3_u8, prop::bool::weighted(0.3))
+        .prop_map(|(ticks, timeouts, is_hasty)| Stability { ticks, timeouts, is_hasty });
+    let stability = prop_oneof![2 => Just(Stability::NONE), 1 => stable];
+    let (flags, replicas) = (any::<[bool; 2]>(), (few(), few()));
+    (network, faults(), crash_points, flags, clocks, links(), replicas, stability).prop_map(
+        |(network, faults, crash_points, flags, clocks, cut, (down, spared), stability)| {
+            Environment {
+                network,
+                faults,
+                crash_points,
+                forgets: flags[0],
+                unnoticed: flags[1],
+                clock_skew: clocks.0,
+                jump_ticks: clocks.1,
+                cut,
+                down,
+                spared,
+                partition: Links::of(&[(0, 1), (1, 0)]),
+                stability,
+                ..Environment::CALM
+            }
         },
     )
 }
 
 pub(crate) fn clusters() -> impl Strategy<Value = Cluster<Table>> {
-    let table = (2..4_u8, prop::collection::vec(rules(), 1..12), any::<u16>(), any::<u16>());
-    (table, worlds(), 0..SCRIPTS.len()).prop_map(
-        |((replicas, rules, some, others), environment, script)| Cluster {
-            protocol: Table { replicas, rules, obsolete: some & others, nameless: false },
+    let scripts = prop::sample::select([&SCRIPTS[..], &ASYMMETRIC_SCRIPTS].concat());
+    (tables(), worlds(), scripts, 0..2 * REFINEMENTS.len()).prop_map(
+        |(protocol, environment, clients, refinement)| Cluster {
+            protocol,
             environment,
-            clients: SCRIPTS[script],
-            properties: properties(),
+            clients,
+            properties: properties()
+                .into_iter()
+                .chain(REFINEMENTS.get(refinement).copied())
+                .collect(),
             stop: Arc::default(),
         },
     )
@@ -203,7 +250,7 @@ pub(crate) fn naive(cluster: &Cluster<Table>, limit: usize) -> Option<Explored> 
 }
 
 fn by_engine(cluster: &Cluster<Table>) -> Explored {
-    explored(&supervised(|ticket| cluster.explore(&Sought::Everything, 1, ticket)))
+    explored(&supervised(|ticket| counting(cluster, 1, ticket)))
 }
 
 /// The result of Stateright, which counts the initial state as a step.
@@ -229,7 +276,7 @@ pub(crate) fn explored(explored: &Exploration) -> Explored {
     let explored = of_states_only(explored.clone());
     let panicked = match &explored.end {
         End::Exhausted => None,
-        End::Panicked { trace: Some(trace), .. } => Some(trace.steps()),
+        End::Panicked { trace: Some(trace), .. } => Some(trace.path.len() - 1),
         end => panic!("the search ends as {end:?}"),
     };
     let traces = explored.traces.iter();
@@ -254,5 +301,16 @@ proptest! {
         let found = by_engine(&cluster);
         prop_assert_eq!(&by_stateright(&cluster), &found);
         prop_assert_eq!(Some(found), expected);
+    }
+
+    #[test]
+    fn leaving_out_what_crashes_lose_changes_no_verdict(mut cluster in clusters(), kept: u16) {
+        cluster.environment.faults.crashes = 1;
+        let mut bits = (0..).map(|at| kept >> at & 1 == 1);
+        cluster.properties.retain(|_| bits.next() == Some(true));
+        let expected = silently(|| naive(&cluster, 3_000));
+        prop_assume!(expected.is_some());
+        let found = explored(&supervised(|ticket| cluster.explore(&Sought::Everything, 1, ticket)));
+        prop_assert_eq!(Some(found.found), expected.map(|it| it.found));
     }
 }

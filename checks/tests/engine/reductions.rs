@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use holdfast_check::explore::{End, Explorable, Exploration, Sought};
 use holdfast_models::cluster::{
-    Cluster, CrashPoints, Narrate, NetworkKind, Property, Scenario, Section, Subject, Symmetry,
+    Cluster, CrashPoints, Narrate, Property, Scenario, Section, Symmetry,
 };
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 use holdfast_models::{leaderless, sharded, single_leader};
@@ -37,7 +37,6 @@ fn compare<P: Narrate>(
     sections: &'static [Section<P>],
     size: usize,
     in_full: fn(&mut Cluster<P>) -> bool,
-    is_excused: fn(Subject) -> bool,
     compared: &mut Compared,
 ) {
     let scenarios = sections.iter().flat_map(|section| section.scenarios);
@@ -56,9 +55,7 @@ fn compare<P: Narrate>(
         for ((property, reduced), full) in
             cluster.properties.iter().zip(&reduced.traces).zip(&full.traces)
         {
-            let differs = reduced.is_some() != full.is_some();
-            let is_fine = !differs || is_excused(property.subject());
-            assert!(is_fine, "{}: {}", scenario.name, property.name);
+            assert_eq!(reduced.is_some(), full.is_some(), "{}: {}", scenario.name, property.name);
         }
         compared.scenarios += 1;
         compared.saved += full.states.saturating_sub(reduced.states);
@@ -66,15 +63,15 @@ fn compare<P: Narrate>(
 }
 
 macro_rules! compare_all {
-    ($size:expr, $in_full:ident, $is_excused:expr) => {{
+    ($size:expr, $in_full:ident) => {{
         let mut compared = Compared::default();
-        compare(single_leader::scenarios::SECTIONS, $size, $in_full, $is_excused, &mut compared);
-        compare(leaderless::scenarios::SECTIONS, $size, $in_full, $is_excused, &mut compared);
-        compare(convergent::scenarios::SECTIONS, $size, $in_full, $is_excused, &mut compared);
-        compare(home_region::scenarios::SECTIONS, $size, $in_full, $is_excused, &mut compared);
-        compare(locking::scenarios::SECTIONS, $size, $in_full, $is_excused, &mut compared);
-        compare(certification::scenarios::SECTIONS, $size, $in_full, $is_excused, &mut compared);
-        compare(sharded::scenarios::SECTIONS, $size, $in_full, $is_excused, &mut compared);
+        compare(single_leader::scenarios::SECTIONS, $size, $in_full, &mut compared);
+        compare(leaderless::scenarios::SECTIONS, $size, $in_full, &mut compared);
+        compare(convergent::scenarios::SECTIONS, $size, $in_full, &mut compared);
+        compare(home_region::scenarios::SECTIONS, $size, $in_full, &mut compared);
+        compare(locking::scenarios::SECTIONS, $size, $in_full, &mut compared);
+        compare(certification::scenarios::SECTIONS, $size, $in_full, &mut compared);
+        compare(sharded::scenarios::SECTIONS, $size, $in_full, &mut compared);
         compared
     }};
 }
@@ -86,7 +83,7 @@ fn keeps_every_message<P: Narrate>(cluster: &mut Cluster<P>) -> bool {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn dropping_messages_without_effect_changes_no_verdict() {
-    let compared = compare_all!(SMALL, keeps_every_message, |_| false);
+    let compared = compare_all!(SMALL, keeps_every_message);
     assert!(
         compared.scenarios > least(150, ONE_IN),
         "only {} scenarios were compared",
@@ -95,24 +92,18 @@ fn dropping_messages_without_effect_changes_no_verdict() {
     assert!(compared.saved > 0, "no message was ever dropped");
 }
 
-/// Whether a property concerns clusters at rest. Such a cluster has received every message. After a
-/// crash before a message was sent, replicas may rest without it until they repeat it.
-fn is_about_rest(subject: Subject) -> bool {
-    subject == Subject::Rest
-}
-
 /// Without these crash points, a lost message stands for a crash before it was sent.
 fn crashes_inside_steps<P: Narrate>(cluster: &mut Cluster<P>) -> bool {
     let environment = &mut cluster.environment;
     environment.crash_points = CrashPoints::BetweenEffects;
     environment.symmetry = Symmetry::NONE;
-    environment.faults.allows_crashes() && environment.network != NetworkKind::Fifo
+    environment.faults.allows_crashes()
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn crashes_inside_a_step_change_no_verdict_where_messages_may_be_lost() {
-    let compared = compare_all!(VERY_SMALL, crashes_inside_steps, is_about_rest);
+fn crashes_inside_a_step_change_no_verdict() {
+    let compared = compare_all!(VERY_SMALL, crashes_inside_steps);
     assert!(
         compared.scenarios > least(30, ONE_IN),
         "only {} scenarios were compared",

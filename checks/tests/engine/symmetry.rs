@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use holdfast_check::catalog::{Entry, Family, entries, families};
-use holdfast_check::explore::{End, Explorable, Exploration, Sought, silently};
+use holdfast_check::explore::{Cause, End, Explorable, Exploration, Sought, silently};
 use holdfast_check::verdict::{Kind, Statement};
 use holdfast_models::cluster::{
     Cluster, CrashPoints, Environment, FaultBudget, NetworkKind, Property, Symmetry, Tier,
@@ -16,10 +16,10 @@ use proptest::prelude::*;
 use proptest::test_runner::TestRunner;
 
 use super::random::{self, explored, naive, symmetric_properties};
-use super::table::{Table, rules};
+use super::table::{Table, tables};
 use crate::support::quick::of_size;
 use crate::support::sample::part;
-use crate::support::supervised::supervised;
+use crate::support::supervised::{counting, supervised};
 
 /// The number of states from which a full search takes seconds.
 const LARGE: usize = 20_000;
@@ -27,7 +27,7 @@ const LARGE: usize = 20_000;
 const TOO_MANY: usize = 12_000_000;
 
 fn reduced(entry: &Entry, threads: usize) -> Exploration {
-    supervised(|ticket| entry.cluster.explore(&Sought::Everything, threads, ticket))
+    supervised(|ticket| counting(&*entry.cluster, threads, ticket))
 }
 
 fn whole(entry: &Entry) -> Exploration {
@@ -88,8 +88,21 @@ fn looking_at_one_of_each_orbit_changes_no_verdict_and_no_count() {
     let is_declared =
         |(entry, _): &(&Entry, _)| declaring.iter().any(|other| other.name == entry.name);
     let small = of_size(0..LARGE).filter(is_declared);
-    let compared = small.map(|(entry, reduced)| compare(entry, &reduced)).count();
+    let compared = small.map(|(entry, _)| compare(entry, &reduced(entry, 1))).count();
     assert!(compared > 20, "only {compared} small scenarios declare a symmetry");
+}
+
+/// Thorough scenarios are explored only once a week.
+#[test]
+fn the_symmetries_of_thorough_scenarios_are_accepted() {
+    let families = families();
+    for entry in declaring(Tier::Thorough, &families) {
+        let end = supervised(|ticket| {
+            ticket.stop(Cause::Interrupted);
+            entry.cluster.explore(&Sought::Everything, 1, ticket).end
+        });
+        assert!(matches!(end, End::Truncated(Cause::Interrupted)), "{}: {end:?}", entry.name);
+    }
 }
 
 #[test]
@@ -110,10 +123,10 @@ fn looking_at_one_of_each_orbit_changes_nothing_where_there_are_many() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn the_number_of_threads_changes_neither_orbits_nor_traces() {
     let mut compared = 0;
-    for (entry, alone) in
+    for (entry, _) in
         of_size(20_000..100_000).filter(|(_, found)| found.orbits.is_some()).step_by(3)
     {
-        let together = reduced(entry, 3);
+        let (alone, together) = (reduced(entry, 1), reduced(entry, 3));
         assert_eq!(together.states, alone.states, "{}", entry.name);
         assert_eq!(together.orbits, alone.orbits, "{}", entry.name);
         assert_eq!(together.coverage, alone.coverage, "{}", entry.name);
@@ -238,20 +251,19 @@ fn worlds() -> impl Strategy<Value = Environment> {
 }
 
 fn clusters(nameless: bool) -> impl Strategy<Value = Cluster<Table>> {
-    let table = (2..4_u8, prop::collection::vec(rules(), 1..12), any::<u16>(), any::<u16>());
-    (table, worlds(), 0..random::SCRIPTS.len()).prop_map(
-        move |((replicas, rules, some, others), environment, script)| Cluster {
-            protocol: Table { replicas, rules, obsolete: some & others, nameless },
+    (tables(), worlds(), 0..random::SCRIPTS.len()).prop_map(move |(table, environment, script)| {
+        Cluster {
+            protocol: Table { nameless, ..table },
             environment,
             clients: random::SCRIPTS[script],
             properties: symmetric_properties(),
             stop: Arc::default(),
-        },
-    )
+        }
+    })
 }
 
 fn by_engine(cluster: &Cluster<Table>) -> Exploration {
-    supervised(|ticket| cluster.explore(&Sought::Everything, 1, ticket))
+    supervised(|ticket| counting(cluster, 1, ticket))
 }
 
 proptest! {

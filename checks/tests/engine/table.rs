@@ -16,6 +16,10 @@ pub(crate) struct Table {
     pub(crate) obsolete: u16,
     /// Whether rules ignore names: then all replicas behave alike.
     pub(crate) nameless: bool,
+    /// Whether it uses the optional methods of `Protocol` about disks.
+    pub(crate) has_notices: bool,
+    pub(crate) recovers: bool,
+    pub(crate) saves_in_parts: bool,
 }
 
 /// The effect of a step.
@@ -106,6 +110,18 @@ impl Protocol for Table {
         replica
     }
 
+    fn synced(&self, durable: &u8) -> Option<u8> {
+        (self.has_notices && *durable > 0).then(|| durable - 1)
+    }
+
+    fn doubting(&self, durable: &u8, is_short: bool, _: u64) -> Option<u8> {
+        (self.recovers && (is_short || *durable == 2)).then_some(3)
+    }
+
+    fn half_saved(&self, earlier: &u8, later: &u8) -> Option<u8> {
+        self.saves_in_parts.then_some(earlier ^ later)
+    }
+
     fn is_obsolete(&self, message: &u8, _: ReplicaId, receiver: &u8) -> bool {
         self.obsolete & (1 << (4 * (message % 4) + receiver)) != 0
     }
@@ -180,7 +196,7 @@ impl Narrate for Table {
 }
 
 /// Random rules, few of which panic.
-pub(crate) fn rules() -> impl Strategy<Value = Rule> {
+fn rules() -> impl Strategy<Value = Rule> {
     let persists = prop_oneof![
         Just(None),
         Just(Some(SyncPolicy::Lazy)),
@@ -198,6 +214,22 @@ pub(crate) fn rules() -> impl Strategy<Value = Rule> {
             answers,
             arms,
             panics,
+        },
+    )
+}
+
+/// Random protocols.
+pub(crate) fn tables() -> impl Strategy<Value = Table> {
+    let rules = prop::collection::vec(rules(), 1..12);
+    (2..4_u8, rules, any::<[u16; 2]>(), any::<[bool; 3]>()).prop_map(
+        |(replicas, rules, [some, others], [has_notices, recovers, saves_in_parts])| Table {
+            replicas,
+            rules,
+            obsolete: some & others,
+            nameless: false,
+            has_notices,
+            recovers,
+            saves_in_parts,
         },
     )
 }

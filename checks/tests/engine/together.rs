@@ -6,8 +6,9 @@ use proptest::prelude::*;
 
 use super::random::{clusters, of_states_only};
 use crate::support::sample::part;
+use crate::support::supervised::counting;
 use holdfast_check::catalog::{Entry, entries, families, find};
-use holdfast_check::explore::{End, Explorable, Exploration, Sought, Supervisor};
+use holdfast_check::explore::{End, Explorable, Exploration, Supervisor};
 use holdfast_check::scale_out::Team;
 use holdfast_check::verdict::Kind;
 
@@ -18,7 +19,7 @@ const MEMORY: u64 = 4 << 30;
 fn alone(cluster: &dyn Explorable, time: Duration) -> Option<Exploration> {
     let supervisor = Supervisor::new(MEMORY);
     let ticket = supervisor.watch(time);
-    let exploration = cluster.explore(&Sought::Everything, 1, &ticket);
+    let exploration = counting(cluster, 1, &ticket);
     (!ticket.is_stopped()).then(|| of_states_only(exploration))
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_check::catalog::{families, find};
-use holdfast_check::explore::{End, Sought};
+use holdfast_check::explore::{End, Explorable, Exploration, Reductions, Sought};
 use holdfast_check::explore::{Supervisor, Ticket};
 
 const MEMORY: u64 = 8 << 30;
@@ -21,6 +21,15 @@ pub(crate) fn supervised_for<T>(time: Duration, explore: impl FnOnce(&Arc<Ticket
     explore(&supervisor.watch(time))
 }
 
+/// A complete search that counts the same states as Stateright. `explore` may leave out losses.
+pub(crate) fn counting(
+    cluster: &dyn Explorable,
+    threads: usize,
+    ticket: &Arc<Ticket>,
+) -> Exploration {
+    cluster.explore_with((&Sought::Everything, Reductions::Symmetry), threads, ticket, None)
+}
+
 /// Asserts that the engine finds the states and traces of Stateright's own checker in the scenario
 /// `name`, with one thread and with two.
 pub(crate) fn assert_agrees_with_stateright(name: &str) {
@@ -29,7 +38,7 @@ pub(crate) fn assert_agrees_with_stateright(name: &str) {
     let reference = supervised(|ticket| world.cluster.explore_by_stateright(&sought, 1, ticket));
     assert!(reference.states > 10, "{name}: {}", reference.states);
     for threads in [1, 2] {
-        let found = supervised(|ticket| world.cluster.explore(&sought, threads, ticket));
+        let found = supervised(|ticket| counting(&*world.cluster, threads, ticket));
         assert!(matches!(found.end, End::Exhausted), "{name}: {:?}", found.end);
         assert_eq!((found.states, &found.traces), (reference.states, &reference.traces), "{name}");
     }

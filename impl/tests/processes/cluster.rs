@@ -203,7 +203,7 @@ impl Processes {
         child.wait().expect("it is ours").success()
     }
 
-    /// Replays the traces of all replicas. Together they are a run of the cluster: every message
+    /// Replays the traces of all replicas. They have to fit together: every message
     /// was sent before it arrived.
     pub(crate) fn assert_one_run(&self) {
         let traces = std::fs::read_dir(self.folder.join("traces")).expect("they were written");
@@ -212,7 +212,7 @@ impl Processes {
         let replayed = replayed.expect("the binary was built");
         assert!(replayed.status.success(), "{}", String::from_utf8_lossy(&replayed.stderr));
         let said = String::from_utf8_lossy(&replayed.stdout);
-        assert!(said.contains("a run of the cluster"), "{said}");
+        assert!(said.contains("the traces fit together"), "{said}");
     }
 
     /// The addresses for other replicas.

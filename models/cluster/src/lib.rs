@@ -59,6 +59,8 @@ pub use model::action::{Action, Stimulus};
 pub use model::enabled::possible;
 pub use model::handled::{Handled, demand};
 pub use model::kind::Kind;
+#[doc(hidden)]
+pub use model::losses::LostBy;
 pub use model::network::{Address, Body, Envelope, Network};
 pub use model::peers::{Peers, Scripts};
 pub use model::shared::Shared;

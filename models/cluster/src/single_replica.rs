@@ -138,23 +138,20 @@ impl<P: Protocol> Cluster<P> {
         self.isolation().is_some_and(|it| it.me != replica)
     }
 
-    /// Adds the actions that only a replica in isolation has. Returns whether it may take any: not
-    /// beyond the bounds.
-    pub(crate) fn single_replica_actions(
-        &self,
-        state: &State<P>,
-        actions: &mut Vec<Action<P>>,
-    ) -> bool {
+    /// Whether the search goes on from `state`. Only a replica in isolation has such bounds.
+    pub(crate) fn is_within_bounds(&self, state: &State<P>) -> bool {
         let Some(Isolation { me, peers }) = self.isolation() else { return true };
-        let Some(process) = &state.place(*me).process else { return true };
-        if !peers.is_within_bounds(&process.replica) {
-            return false;
-        }
-        let mut arriving: Vec<_> =
-            peers.inputs(&process.replica).into_iter().filter_map(|it| envelope(*me, it)).collect();
-        // The order of a network, which the search knows.
-        arriving.sort_by_key(|it| it.from);
-        actions.extend(arriving.into_iter().map(Shared::new).map(Action::Deliver));
+        state.place(*me).process.as_ref().is_none_or(|it| peers.is_within_bounds(&it.replica))
+    }
+
+    /// Adds the inputs that a running replica in isolation may get. Returns whether there is such a
+    /// replica.
+    pub(crate) fn inputs_from_peers(&self, state: &State<P>, actions: &mut Vec<Action<P>>) -> bool {
+        let Some(Isolation { me, peers }) = self.isolation() else { return false };
+        let Some(process) = &state.place(*me).process else { return false };
+        let arriving =
+            peers.inputs(&process.replica).into_iter().filter_map(|it| envelope(*me, it));
+        actions.extend(arriving.map(Shared::new).map(Action::Deliver));
         true
     }
 

@@ -21,7 +21,7 @@
 //!    message after the restart, as on a TCP connection.
 //!
 //! A driver guarantees nothing else about the network: messages may be lost, duplicated, delayed
-//! and reordered.
+//! and reordered. In particular, a crash may lose the messages that the replica has just sent.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -153,6 +153,11 @@ pub trait Protocol: Clone + Debug + Eq + Hash + Send + Sync + 'static {
     /// The message that notifies a replica that `durable`, which it persisted with
     /// [`SyncPolicy::Lazy`], has been synced. The driver delivers it as a message from the replica
     /// itself. Returns `None` if the replica needs no notification.
+    ///
+    /// The replica may have persisted later states by the time the message arrives. So the message
+    /// has to say which state it is about, for example by the length of the log. One notification
+    /// may stand for several lazy writes, and the replica has to ignore one that tells it nothing
+    /// new.
     fn synced(&self, _durable: &Self::Durable) -> Option<Self::Message> {
         None
     }

@@ -4,6 +4,10 @@
 //! those updates. The replica *may* have applied any update that began before the answer. It *must*
 //! have applied what it had acknowledged or shown before, together with the causes of those
 //! updates. After a recovery, it must have applied every acknowledged update.
+//!
+//! An answer need not reveal which updates it has shown. For example, a counter shows 1 after
+//! either of two increments. So each answer is also compared with the earlier answers that it must
+//! include.
 
 use std::collections::BTreeSet;
 
@@ -106,6 +110,28 @@ fn shown<'a>(call: &Call<'a>) -> &'a [Value] {
     }
 }
 
+/// The amount that a call adds to a counter.
+fn amount(call: &Call<'_>) -> i128 {
+    if let Operation::Add { amount, .. } = call.operation { i128::from(*amount) } else { 0 }
+}
+
+/// The sum in a call's answer. A read of a sum beyond the range of `i64` does not show it.
+fn count(call: &Call<'_>) -> Option<i128> {
+    let count = match call.outcome? {
+        Outcome::Counted(sum) => *sum,
+        Outcome::Found(value) => value.as_ref().map_or(Some(0), Value::as_number)?,
+        _ => return None,
+    };
+    (i64::MIN < count && count < i64::MAX).then_some(count.into())
+}
+
+/// The results of adding any subset of `amounts` to `base`.
+fn sums(base: i128, amounts: impl Iterator<Item = i128>) -> BTreeSet<i128> {
+    amounts.fold(BTreeSet::from([base]), |sums, amount| {
+        sums.into_iter().flat_map(|sum| [sum, sum + amount]).collect()
+    })
+}
+
 fn causal_pasts(calls: &[Call<'_>]) -> Vec<FixedBitSet> {
     let direct = |call: &Call<'_>| {
         let same_key =
@@ -145,12 +171,40 @@ impl Answer<'_> {
         self.possible().filter(|it| self.past[self.at][*it])
     }
 
+    /// The earlier answers about the same key that this one must include.
+    fn earlier(&self) -> impl Iterator<Item = usize> {
+        let own = &self.calls[self.at];
+        self.past[self.at].ones().filter(move |it| {
+            let call = &self.calls[*it];
+            call.precedes(own)
+                && call.has_succeeded()
+                && call.operation.key() == own.operation.key()
+        })
+    }
+
+    /// Whether an earlier read has shown that the value of `update` was removed. A register with
+    /// another value does not show that, since it may hide siblings.
+    fn was_shown_removed(&self, update: usize) -> bool {
+        self.earlier().any(|it| {
+            let read = &self.calls[it];
+            let lacks_it = match read.outcome {
+                Some(Outcome::Elements(all)) => {
+                    all.iter().all(|it| Some(it) != added(&self.calls[update]))
+                }
+                outcome => outcome == Some(&Outcome::Found(None)),
+            };
+            matches!(read.operation, Operation::Read { .. }) && self.past[it][update] && lacks_it
+        })
+    }
+
     /// Each shown value comes from a different update, which no applied update `removes`.
     fn shows_only_live(&self, removes: impl Fn(usize, usize) -> bool) -> Result<(), String> {
         let shown = shown(&self.calls[self.at]);
         shown.iter().try_for_each(|value| {
             let sources = self.possible().filter(|it| added(&self.calls[*it]) == Some(value));
-            let live = sources.filter(|it| !self.certain().any(|later| removes(later, *it)));
+            let live = sources.filter(|it| {
+                !self.certain().any(|later| removes(later, *it)) && !self.was_shown_removed(*it)
+            });
             require(live.count() >= shown.iter().filter(|it| *it == value).count(), || {
                 format!("{value} was never added, or has been removed")
             })
@@ -221,17 +275,10 @@ impl Answer<'_> {
 
     /// A counter is the sum of the applied additions. A read shows the nearest `i64`.
     fn of_counter(&self, outcome: &Outcome) -> Result<(), String> {
-        let amount = |at: usize| {
-            if let Operation::Add { amount, .. } = self.calls[at].operation {
-                i128::from(*amount)
-            } else {
-                0
-            }
-        };
-        let mut sums = BTreeSet::from([self.certain().chain([self.at]).map(amount).sum::<i128>()]);
-        for uncertain in self.possible().filter(|it| !self.past[self.at][*it]) {
-            sums = sums.into_iter().flat_map(|sum| [sum, sum + amount(uncertain)]).collect();
-        }
+        let amount = |at: usize| amount(&self.calls[at]);
+        let certain = self.certain().chain([self.at]).map(amount).sum();
+        let uncertain = self.possible().filter(|it| !self.past[self.at][*it]);
+        let sums = sums(certain, uncertain.map(amount));
         // A replica also refuses an addition once its increments or its decrements total more than
         // a `u64`.
         let volume: i128 = self.possible().chain([self.at]).map(|it| amount(it).abs()).sum();
@@ -258,6 +305,26 @@ impl Answer<'_> {
         };
         require(sums.iter().any(gives_it), || {
             format!("the additions can only sum to one of {sums:?}")
+        })?;
+        self.continues_earlier_counts()
+    }
+
+    /// A counter differs from each earlier answer only by additions that the earlier one may lack.
+    fn continues_earlier_counts(&self) -> Result<(), String> {
+        let Some(now) = count(&self.calls[self.at]) else { return Ok(()) };
+        self.earlier().try_for_each(|earlier| {
+            let Some(then) = count(&self.calls[earlier]) else { return Ok(()) };
+            let later = self.possible().filter(|it| *it != earlier && !self.past[earlier][*it]);
+            let (mut surely, mut maybe) = (then + amount(&self.calls[self.at]), Vec::new());
+            for (it, call) in later.map(|it| (it, &self.calls[it])) {
+                match self.past[self.at][it] && self.calls[earlier].precedes(call) {
+                    true => surely += amount(call),
+                    false => maybe.push(amount(call)),
+                }
+            }
+            require(sums(surely, maybe.into_iter()).contains(&now), || {
+                format!("the counter has shown {then}, and no further additions lead from there to {now}")
+            })
         })
     }
 

@@ -37,7 +37,8 @@ mod ttl;
 #[cfg(test)]
 mod tests;
 
-use holdfast_contract::consistency::History;
+use holdfast_contract::consistency::{History, OperationId};
+use holdfast_contract::vocabulary::ReplicaId;
 
 use durability::Demand;
 pub use durability::{missing_sibling, missing_update, shows_only_acknowledged, updated_keys};
@@ -50,11 +51,28 @@ impl Reference {
     /// time, or never.
     #[must_use]
     pub fn check(&self, history: &History) -> Verdict {
+        self.check_answered_by(history, &|_| None)
+    }
+
+    /// Like [`Self::check`], where `replica_of` knows who has answered some requests although the
+    /// history has no details.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn check_answered_by(
+        &self,
+        history: &History,
+        replica_of: &dyn Fn(OperationId) -> Option<ReplicaId>,
+    ) -> Verdict {
         let mut calls = call::calls(history, self);
         let (reads, updates) = match self.consistency {
             Consistency::Serializable(reads) => (reads, None),
             Consistency::SnapshotIsolation(all) => (all, Some(all)),
-            Consistency::Convergent(overwrites) => return convergent::check(&calls, overwrites),
+            Consistency::Convergent(overwrites) => {
+                for call in calls.iter_mut().filter(|it| it.outcome.is_some()) {
+                    call.replica = call.replica.or_else(|| replica_of(call.id));
+                }
+                return convergent::check(&calls, overwrites);
+            }
             Consistency::Lossy => return lossy::check(history, &calls, Demand::NoInvention),
             Consistency::LossyWithRetries => return lossy::check(history, &calls, Demand::Least),
         };

@@ -217,6 +217,33 @@ fn a_convergent_counter_has_its_own_additions_and_each_other_one_at_most_once() 
 }
 
 #[test]
+fn a_convergent_replica_takes_back_no_addition_or_deletion_that_it_has_shown() {
+    let reference = Reference::new(Consistency::Convergent(Overwrites::Applied));
+    // Either addition explains the first read.
+    let counted = [add(0, 5, Counted(5)), add(2, 5, Counted(5)), read(1, 0, Some("5"))];
+    let later = [None, Some("5"), Some("10")].map(|it| read(1, 0, it));
+    assert_eq!(allows(reference, &counted, later), [false, true, true]);
+
+    // The history does not show that the deletion had seen the write.
+    let delete = (2, 0, Operation::Delete { key: x() }, Done);
+    let deleted = [write(0, "1"), delete, read(1, 0, Some("1")), read(1, 0, None)];
+    let later = [read(1, 0, Some("1")), read(1, 0, None), read(0, 0, Some("1"))];
+    assert_eq!(allows(reference, &deleted, later), [false, true, true]);
+}
+
+#[test]
+fn a_history_without_details_can_be_told_its_replicas() {
+    let mut history = History::new(1);
+    for (_, _, operation, outcome) in [write(0, "1"), read(0, 0, None)] {
+        let id = history.invoke(0, operation);
+        history.complete(id, outcome);
+    }
+    let reference = Reference::new(Consistency::Convergent(Overwrites::Applied));
+    assert_eq!(reference.check(&history), Verdict::Allowed);
+    assert_ne!(reference.check_answered_by(&history, &|_| Some(ReplicaId(0))), Verdict::Allowed);
+}
+
+#[test]
 fn sets_and_texts_have_the_elements_that_were_not_removed() {
     let edit = |edit, outcome| (0, 0, Operation::Edit { key: x(), edit }, outcome);
     let shows = |elements: &[&str]| {

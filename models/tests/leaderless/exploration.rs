@@ -24,7 +24,7 @@ fn forgetting_obsolete_messages_changes_no_verdict() {
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn crashes_inside_a_step_change_no_verdict_where_messages_may_be_lost() {
+fn crashes_inside_a_step_change_no_verdict() {
     let compared = compare_crashes_inside_steps(scenarios(), 5 * SMALL);
     assert!(compared > 2, "only {compared} scenarios with crashes are small enough to compare");
 }

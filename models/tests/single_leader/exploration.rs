@@ -1,9 +1,7 @@
 //! Tests that the model checker's state reductions change no result, by also exploring every small
 //! scenario without them.
 
-use holdfast_cluster::reductions::{
-    compare_crashes_inside_steps, compare_forgetting, compare_unsynced,
-};
+use holdfast_cluster::reductions::{compare_crashes_inside_steps, compare_forgetting};
 use holdfast_cluster::{Action, Cluster, Crash, Film, Scenario, possible};
 use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_single_leader::SingleLeader;
@@ -27,18 +25,9 @@ fn forgetting_obsolete_messages_changes_no_verdict() {
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn crashes_inside_a_step_change_no_verdict_where_messages_may_be_lost() {
+fn crashes_inside_a_step_change_no_verdict() {
     let compared = compare_crashes_inside_steps(scenarios(), SMALL);
     assert!(compared > 8, "only {compared} scenarios with crashes are small enough to compare");
-}
-
-#[test]
-fn disks_that_count_as_synced_after_the_last_power_failure_change_no_verdict() {
-    let compared = compare_unsynced(scenarios(), SMALL);
-    assert!(
-        compared > 3,
-        "only {compared} scenarios with power failures are small enough to compare"
-    );
 }
 
 #[test]

@@ -7,7 +7,7 @@
 //! ([`Tables`]), and calls the model only once for each new part or pair of parts. So the search is
 //! compiled once for all protocols, and a protocol's own code runs rarely.
 
-use crate::tables::{Charged, Front, FrontStep, Node, Step, Tables};
+use crate::tables::{Charged, Front, FrontStep, Gate, Node, Step, Tables};
 
 /// A model whose states are encoded as rows of ids.
 ///
@@ -44,6 +44,18 @@ pub trait Space: Sync {
     /// The clock reading of a replica.
     fn clock(&self, place: u32) -> u64;
 
+    /// Whether a replica is down.
+    fn is_down(&self, place: u32) -> bool {
+        let _ = place;
+        false
+    }
+
+    /// The condition on another replica under which the action with this id is possible.
+    fn gate(&self, action: u32) -> Gate {
+        let _ = action;
+        Gate::Open
+    }
+
     /// The summary of a front that the search needs.
     fn front(&self, front: u32) -> Front;
 
@@ -60,8 +72,12 @@ pub trait Space: Sync {
     /// The node after its clock has ticked, with the violations that this causes.
     fn tick(&self, me: usize, node: u32) -> (u32, u32);
 
-    /// The node once no machine can crash any more, with the violations that this causes.
-    fn leave_danger(&self, me: usize, node: u32) -> (u32, u32);
+    /// The node once no machine can crash any more, with the violations that this causes. The
+    /// search asks only if some front is [in danger](Front::in_danger).
+    fn leave_danger(&self, me: usize, node: u32) -> (u32, u32) {
+        let _ = me;
+        (node, 0)
+    }
 
     /// The front after a replica's step has sent replies and used up faults.
     fn charge(&self, front: u32, charge: u32) -> Charged;

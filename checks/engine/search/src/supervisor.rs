@@ -95,6 +95,8 @@ pub struct Ticket {
     own_violations: AtomicU32,
     is_paused: AtomicBool,
     cause: OnceLock<Cause>,
+    /// An error of the disk after the search had been stopped, as in its last checkpoint.
+    late_error: OnceLock<String>,
     states: AtomicUsize,
     most_states: AtomicUsize,
     interlude: Mutex<Option<BetweenLevels>>,
@@ -121,10 +123,11 @@ impl fmt::Debug for BetweenLevels {
 }
 
 impl Ticket {
-    /// Asks the search to end. Only the first cause counts.
+    /// Asks the search to end. Only the first cause counts, and the first error of the disk.
     pub fn stop(&self, cause: Cause) {
-        // The first cause is reported.
-        let _ = self.cause.set(cause);
+        if let Err(Cause::Disk(said)) = self.cause.set(cause) {
+            let _ = self.late_error.set(said);
+        }
     }
 
     /// The value of `result`. If it is an error, asks the search to end with that cause.
@@ -141,7 +144,10 @@ impl Ticket {
     /// Why the search has to end, if so.
     #[must_use]
     pub fn cause(&self) -> Option<Cause> {
-        self.cause.get().cloned()
+        match (self.cause.get()?, self.late_error.get()) {
+            (first @ Cause::Disk(_), _) | (first, None) => Some(first.clone()),
+            (first, Some(said)) => Some(Cause::Disk(format!("{first}, and {said}"))),
+        }
     }
 
     /// Reports a violation.
@@ -337,6 +343,7 @@ impl Supervisor {
             own_violations: AtomicU32::new(0),
             is_paused: AtomicBool::new(false),
             cause: OnceLock::new(),
+            late_error: OnceLock::new(),
             states: AtomicUsize::new(0),
             most_states: AtomicUsize::new(usize::MAX),
             interlude: Mutex::default(),

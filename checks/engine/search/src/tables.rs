@@ -136,6 +136,31 @@ impl Conditions {
     }
 }
 
+/// A condition of a step on the replica with this index, which need not be the one that takes the
+/// step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Gate {
+    /// The step has no such condition.
+    Open,
+    /// The replica has to run.
+    WhileUp(u8),
+    /// The replica has to be down.
+    WhileDown(u8),
+}
+
+impl Gate {
+    /// Whether the step is possible while the replicas with these bits are `down`.
+    #[inline]
+    pub(crate) const fn is_open(self, down: u32) -> bool {
+        match self {
+            Self::Open => true,
+            Self::WhileUp(replica) => down >> replica & 1 == 0,
+            Self::WhileDown(replica) => down >> replica & 1 == 1,
+        }
+    }
+}
+
 impl Node {
     /// A node without computed steps.
     #[must_use]

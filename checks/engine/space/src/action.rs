@@ -20,6 +20,14 @@ pub(crate) fn next_state(cluster: &Cluster, state: &State, action: &Action) -> O
     })
 }
 
+/// The actions of a state that has only one of its parts. Losses are left out, because they depend
+/// on other parts.
+pub(crate) fn of_part(cluster: &Cluster, part: &State) -> Vec<Action> {
+    let mut actions = possible(cluster, part);
+    actions.retain(|action| !matches!(action, Action::Lose(_) | Action::Tick { .. }));
+    actions
+}
+
 /// The conditions that enable a step which uses up the faults in `price`. If `is_cut_off`, the
 /// partition disables the step.
 pub(crate) fn conditions_of(price: FaultBudget, action: &Action, is_cut_off: bool) -> Conditions {
@@ -43,8 +51,8 @@ pub(crate) const fn conditions_met(
 /// left in the budget.
 const CONNECTED: u16 = 1 << 15;
 
-/// The bit for "faults have not ended": a crash that was paid for earlier needs it.
-const UNSTABLE: u16 = 1 << 14;
+/// The bit for "faults have not ended". The faults that were paid for earlier need it.
+pub(crate) const UNSTABLE: u16 = 1 << 14;
 
 /// The kinds of which there are at least `least` faults, as bits. This runs for every step, so it
 /// avoids iterators, which are slow in debug builds.

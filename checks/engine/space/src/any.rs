@@ -15,7 +15,7 @@ use holdfast_cluster::{
 };
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
-use holdfast_search::found::Sought;
+use holdfast_search::found::{Found, Sought};
 use holdfast_search::silence::{locating_panics, message, silently};
 use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
@@ -86,6 +86,12 @@ impl AnyCluster {
         self.0.problem()
     }
 
+    /// The reason why the first state is not the one that the scenario describes, if it is not.
+    #[must_use]
+    pub fn problem_at_start(&self) -> Option<String> {
+        unless_it_panics(|| self.0.problem_at_start())
+    }
+
     /// Whether some replica can acknowledge a write and answer a read despite the environment's cut
     /// links and stopped replicas.
     #[must_use]
@@ -111,7 +117,7 @@ impl dyn Explorable + '_ {
 
 impl Explorable for AnyCluster {
     fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-        self.explore_with((sought, Reductions::Symmetry), threads, ticket, None)
+        self.explore_with((sought, Reductions::SymmetryAndLosses), threads, ticket, None)
     }
 
     fn explore_with(
@@ -126,12 +132,21 @@ impl Explorable for AnyCluster {
             if reductions == Reductions::None {
                 cluster.environment.symmetry = Symmetry::NONE;
             }
-            let parts = Parts::new(&cluster);
-            let merging = match reductions {
-                Reductions::Merging(when) => parts.mergeable().zip(Some(when)),
-                Reductions::None | Reductions::Symmetry => None,
+            let search = |parts: &Parts| {
+                let merging = match reductions {
+                    Reductions::Merging(when) => parts.mergeable().zip(Some(when)),
+                    Reductions::None | Reductions::Symmetry | Reductions::SymmetryAndLosses => None,
+                };
+                search_merging((parts, merging), sought, threads, ticket)
             };
-            let (found, is_merged) = search_merging((&parts, merging), sought, threads, ticket);
+            // A checkpoint belongs to one search, which therefore cannot start again.
+            let is_reduced = reductions.omit_losses() && ticket.checkpointing().is_none();
+            let mut parts =
+                if is_reduced { Parts::reduced(&cluster) } else { Parts::new(&cluster) };
+            let (mut found, mut is_merged) = search(&parts);
+            if parts.has_missed_losses() {
+                (found, is_merged, parts) = search_again(found, parts, search, ticket);
+            }
             let mut found = Exploration::of(&parts, found, ticket);
             if is_merged {
                 found.set_merged();
@@ -346,6 +361,27 @@ impl Explorable for AnyCluster {
     }
 }
 
+/// Repeats a search with the losses by crashes, which the `first` one has left out. If a limit has
+/// ended one of the two, the findings of the first stand, as those of an incomplete search.
+fn search_again(
+    first: Found,
+    reduced: Parts,
+    search: impl Fn(&Parts) -> (Found, bool),
+    ticket: &Ticket,
+) -> (Found, bool, Parts) {
+    if !ticket.is_stopped() {
+        let parts = Parts::new(&reduced.judged);
+        let (second, is_merged) = search(&parts);
+        let mut routes = first.routes.iter().zip(&second.routes);
+        let has_found_all = routes.all(|(first, second)| first.is_none() || second.is_some())
+            && (first.panic.is_none() || second.panic.is_some());
+        if !ticket.is_stopped() || has_found_all {
+            return (second, is_merged, parts);
+        }
+    }
+    (Found { exhausted: false, ..first }, false, reduced)
+}
+
 fn with_its_bounds(cluster: Cluster) -> Shrunk {
     let (environment, clients) = (cluster.environment, cluster.clients);
     Shrunk { environment, clients, cluster: AnyCluster(cluster).shared() }
@@ -356,12 +392,23 @@ fn unless_it_panics<T>(work: impl FnOnce() -> Option<T>) -> Option<T> {
 }
 
 /// Runs a search and measures its duration. A panic is caught, and reported as the reason why the
-/// search ended.
+/// search ended. So is a failed preparation, after which the search has explored something else.
 fn explore(
     cluster: &Cluster,
     ticket: &Arc<Ticket>,
     search: impl FnOnce() -> Exploration,
 ) -> Exploration {
+    let search = || {
+        let mut explored = search();
+        if matches!(explored.end, End::Exhausted | End::Satisfied)
+            && !preparation(cluster.clients).is_empty()
+            && let Some(problem) = cluster.problem_at_start()
+        {
+            let message = format!("the scenario was not checked, because {problem}");
+            explored.end = End::Panicked { message, trace: None };
+        }
+        explored
+    };
     let explored = silently(|| catch_unwind(AssertUnwindSafe(search)));
     let explored = explored.unwrap_or_else(|payload| Exploration {
         states: ticket.states(),

@@ -29,14 +29,20 @@ pub enum Reductions {
     /// Of all states that differ only in the ids of interchangeable replicas or clients, the search
     /// visits one.
     Symmetry,
+    /// The search uses symmetry, and leaves out what crashes lose where no property can tell.
+    SymmetryAndLosses,
     /// The search uses symmetry, and may also merge states that differ only in their messages in
-    /// flight.
+    /// flight. With the usual thresholds, it also leaves out losses.
     Merging(Merging),
 }
 
 impl Reductions {
     /// The reductions of `check run`, unless `--full` is given.
     pub const USUAL: Self = Self::Merging(Merging::USUAL);
+
+    pub(crate) fn omit_losses(self) -> bool {
+        self == Self::SymmetryAndLosses || self == Self::USUAL
+    }
 }
 
 /// A cluster that can be explored, with its protocol's type erased.
@@ -187,7 +193,9 @@ pub trait Explorable: Send + Sync {
         let _ = traffic;
         match reductions {
             Reductions::None => self.explore_whole(sought, threads, ticket),
-            Reductions::Symmetry | Reductions::Merging(_) => self.explore(sought, threads, ticket),
+            Reductions::Symmetry | Reductions::SymmetryAndLosses | Reductions::Merging(_) => {
+                self.explore(sought, threads, ticket)
+            }
         }
     }
 

@@ -80,7 +80,7 @@ impl Exploration {
         let end = End::of(cluster, panic.map(|panic| ways.panic(&panic)), found.exhausted, ticket);
         let traces = routes.iter().enumerate().map(|(property, route)| {
             let route = route.as_ref()?;
-            describe_path(cluster, &ways.route(route), route.then, Some(property))
+            Some(describe_path(cluster, &ways.route(route), route.then, Some(property)))
         });
         Self {
             states: found.states,
@@ -136,7 +136,10 @@ impl End {
             Some(path) => {
                 let said = path.last().and_then(|(state, _)| state.panicked.as_deref());
                 let message = said.unwrap_or("a panic without a message").to_owned();
-                Self::Panicked { message, trace: describe_path(cluster, &path, Then::Found, None) }
+                Self::Panicked {
+                    message,
+                    trace: Some(describe_path(cluster, &path, Then::Found, None)),
+                }
             }
             None if exhausted => Self::Exhausted,
             None => ticket.cause().map_or(Self::Satisfied, Self::Truncated),

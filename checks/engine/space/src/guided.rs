@@ -8,6 +8,7 @@ use holdfast_search::walk::Guide;
 pub use holdfast_search::walk::Strategy;
 
 use crate::any::{AnyCluster, audited};
+use crate::parts::Parts;
 use crate::walk::{Walked, Walks};
 
 /// The number of cached steps and property results at which the cache is cleared. They take about
@@ -26,7 +27,7 @@ impl Guided {
     #[must_use]
     pub fn new(cluster: &AnyCluster, strategies: &[Strategy], seed: u64) -> Self {
         Self {
-            walks: Walks::new(cluster.0.clone(), MOST_REMEMBERED),
+            walks: Walks::new(cluster.0.clone(), MOST_REMEMBERED, Parts::reduced),
             guide: Guide::new(strategies, seed),
             seed,
         }

@@ -36,7 +36,10 @@ impl Inboxes for Parts {
             return self.front_with(part, Network::empty());
         }
         let node = self.tables.node(column, part);
-        self.node(column, node.place, self.inboxes.intern(Network::empty()), node.out_of_danger)
+        // A disk's notice is part of the core, because it keeps the next notice from being sent.
+        let mut notice = self.inboxes.get(node.inbox).clone();
+        notice.forget(|it| !it.is_notice());
+        self.node(column, node.place, self.inboxes.intern(notice))
     }
 
     fn merged(&self, column: usize, one: u32, other: u32) -> u32 {
@@ -54,7 +57,7 @@ impl Inboxes for Parts {
             let merged = self.inboxes.get(one.inbox).merged(kind, self.inboxes.get(other.inbox));
             [self.inboxes.intern(merged), 0]
         });
-        self.node(column, one.place, inbox, one.out_of_danger)
+        self.node(column, one.place, inbox)
     }
 
     fn steps_read_quiescence(&self) -> bool {

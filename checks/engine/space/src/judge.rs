@@ -60,7 +60,11 @@ impl Parts {
                 let found = catch_unwind(AssertUnwindSafe(judge))
                     .map(|is_true| is_true == is_witness)
                     .map_err(|payload| message(&*payload));
-                Judged { property, found, seen: seen(&watch) }
+                let seen = seen(&watch);
+                if seen.quiescence {
+                    self.states_read_quiescence.store(true, Ordering::Relaxed);
+                }
+                Judged { property, found, seen }
             })
             .collect()
     }

@@ -3,7 +3,10 @@
 
 use std::sync::{PoisonError, RwLock};
 
-use holdfast_cluster::Kind;
+use holdfast_cluster::{Kind, Stability};
+use holdfast_search::tables::NOT_COUNTED;
+
+use crate::model::Cluster;
 
 /// The kinds that the protocol lists, and then others that occurred.
 pub(crate) struct Kinds {
@@ -12,7 +15,16 @@ pub(crate) struct Kinds {
 }
 
 impl Kinds {
-    pub(crate) fn of(all: Vec<Kind>) -> Self {
+    /// Only listed kinds have the same ids in all processes of a shared search.
+    pub(crate) fn in_cluster(cluster: &Cluster) -> Self {
+        let mut listed = cluster.protocol.kinds();
+        listed
+            .extend((cluster.environment.stability != Stability::NONE).then_some(Kind::Stabilize));
+        Self::of(listed)
+    }
+
+    fn of(mut all: Vec<Kind>) -> Self {
+        all.truncate(NOT_COUNTED.into());
         Self { listed: all.len(), all: RwLock::new(all) }
     }
 
@@ -20,22 +32,23 @@ impl Kinds {
         self.all.read().unwrap_or_else(PoisonError::into_inner).len()
     }
 
-    /// The id of `kind`. A new kind gets the next one.
+    /// The id of `kind`. A new kind gets the next one, or is not counted if none is left.
     pub(crate) fn number(&self, kind: Kind) -> u8 {
         let place = |all: &[Kind]| all.iter().position(|other| *other == kind);
         let known = place(&self.all.read().unwrap_or_else(PoisonError::into_inner));
         let number = known.unwrap_or_else(|| {
             let mut all = self.all.write().unwrap_or_else(PoisonError::into_inner);
             place(&all).unwrap_or_else(|| {
-                all.push(kind);
-                all.len() - 1
+                let next = all.len();
+                all.extend((next < NOT_COUNTED.into()).then_some(kind));
+                next
             })
         });
-        u8::try_from(number).expect("there are few kinds of steps")
+        u8::try_from(number).unwrap_or(NOT_COUNTED)
     }
 
-    pub(crate) fn get(&self, number: u8) -> Kind {
-        self.all.read().unwrap_or_else(PoisonError::into_inner)[usize::from(number)]
+    pub(crate) fn get(&self, number: u8) -> Option<Kind> {
+        self.all.read().unwrap_or_else(PoisonError::into_inner).get(usize::from(number)).copied()
     }
 
     /// The number of steps of each kind, in an order that does not depend on threads.
@@ -46,5 +59,19 @@ impl Kinds {
             met.sort_unstable();
         }
         counted
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn kinds_beyond_the_last_number_are_not_counted() {
+        let kinds = Kinds::of(Vec::new());
+        let number =
+            |it: u32| kinds.number(Kind::Message(holdfast_cluster::interned(&it.to_string())));
+        assert_eq!((0..300).map(number).last(), Some(NOT_COUNTED));
+        assert_eq!((number(254), kinds.get(NOT_COUNTED)), (254, None));
     }
 }

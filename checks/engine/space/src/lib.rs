@@ -10,9 +10,9 @@
 //!
 //! A state has one *node* for each replica with its inbox, and a *front* with everything else. The
 //! replica's own state, without the inbox, is its *place*. The steps of a node may depend only on
-//! the node, on whether machines can still crash, and on the partition. The steps of the front may
-//! depend only on the front. Differential tests check this assumption against Stateright's search,
-//! which uses whole states.
+//! the node and on the partition, and the steps of the front only on the front. The exception is
+//! the loss of a message, which also depends on whether its sender is down (`losses`). Differential
+//! tests check this assumption against Stateright's search, which uses whole states.
 
 mod action;
 #[doc(hidden)]
@@ -29,6 +29,7 @@ pub mod guided;
 mod inboxes;
 mod judge;
 mod kinds;
+mod losses;
 mod model;
 mod obsolete;
 mod parts;

@@ -18,11 +18,10 @@ use holdfast_search::supervisor::Ticket;
 use holdfast_search::{Interner, Space};
 use rustc_hash::FxHashSet;
 
-use crate::action::next_state;
 use crate::found::{End, Exploration};
-use crate::model::{Action, Cluster, Envelope, Property, State};
+use crate::model::{Action, Envelope, Property, State};
 use crate::parts::Parts;
-use crate::trace::{Path, describe_path};
+use crate::trace::{describe_path, path_of};
 
 type Messages = BTreeSet<Shared<Envelope>>;
 
@@ -75,9 +74,9 @@ impl Parts {
         }
         match self.run_that_misses(&suspects, &dropping, ticket) {
             Some(actions) => {
-                let trace = path_of(cluster, actions)
-                    .and_then(|path| describe_path(cluster, &path, Then::Found, Some(property)));
-                found.traces[property] = Some(trace.expect("the cluster has taken these steps"));
+                let path = path_of(cluster, actions).expect("the cluster has taken these steps");
+                found.traces[property] =
+                    Some(describe_path(cluster, &path, Then::Found, Some(property)));
             }
             None => found.end = ticket.cause().map_or(End::Exhausted, End::Truncated),
         }
@@ -185,14 +184,4 @@ fn receiver(sent: &Envelope) -> usize {
         unreachable!("only messages to replicas are obsolete")
     };
     to.0.into()
-}
-
-fn path_of(cluster: &Cluster, actions: Vec<Action>) -> Option<Path> {
-    let (mut path, mut state) = (Path::new(), cluster.initial_state());
-    for action in actions {
-        let after = next_state(cluster, &state, &action)?;
-        path.push((std::mem::replace(&mut state, after), Some(action)));
-    }
-    path.push((state, None));
-    Some(path)
 }

@@ -51,7 +51,7 @@ pub(crate) struct Parts {
     pub(crate) histories: Interner<Shared<History>>,
     pub(crate) actions: Interner<Action>,
     pub(crate) charges: Interner<Charge>,
-    /// Reactions by replica state, action and possible machine crashes.
+    /// Reactions by replica state and action.
     pub(crate) reaction_of: Answers,
     /// Inboxes after an action has consumed a message.
     pub(crate) taken: Answers,
@@ -65,6 +65,10 @@ pub(crate) struct Parts {
     pub(crate) unions: Answers,
     /// Whether a property of steps has asked whether the cluster is quiescent.
     pub(crate) steps_read_quiescence: AtomicBool,
+    /// Whether a property of states has asked so.
+    pub(crate) states_read_quiescence: AtomicBool,
+    /// Whether a crash can lose messages that its replica has sent: see `losses`.
+    pub(crate) has_losses_by_crashes: bool,
     /// Cached property results for one or two replicas, by question and replica states.
     pub(crate) answers: Answers,
     pub(crate) questions: Interner<usize>,
@@ -112,7 +116,7 @@ pub(crate) struct Charge {
 }
 
 impl Charge {
-    const fn price(price: FaultBudget) -> Self {
+    pub(crate) const fn price(price: FaultBudget) -> Self {
         Self { price, replies: Vec::new(), panicked: None, broken: 0 }
     }
 
@@ -152,7 +156,7 @@ impl Parts {
             network: Network::empty(),
             clients: Vec::new(),
             history: Shared::new(History::new(0)),
-            budget: faults.or(stability.budget()).at_most(2),
+            budget: faults.or(stability.budget()).at_most(1),
             partitioned: false,
             stable: false,
             broken: 0,
@@ -172,7 +176,7 @@ impl Parts {
             start: Vec::new(),
             properties: cluster.properties.iter().map(known).collect(),
             tables: Tables::new(replicas),
-            kinds: Kinds::of(cluster.protocol.kinds()),
+            kinds: Kinds::in_cluster(cluster),
             blank,
             places: Interner::new(),
             inboxes: Interner::new(),
@@ -187,6 +191,8 @@ impl Parts {
             kept: Answers::new(),
             unions: Answers::new(),
             steps_read_quiescence: AtomicBool::new(false),
+            states_read_quiescence: AtomicBool::new(false),
+            has_losses_by_crashes: true,
             answers: Answers::new(),
             questions: Interner::new(),
             renamed: Renamed::new(),
@@ -205,37 +211,27 @@ impl Parts {
     }
 
     /// A state with one replica and the messages to it. Each kind of fault in the environment is
-    /// left once; machine crashes twice, so that one of them is not the last.
-    pub(crate) fn alone(
-        &self,
-        me: usize,
-        place: u32,
-        inbox: Network,
-        out_of_danger: bool,
-    ) -> State {
+    /// left once.
+    pub(crate) fn alone(&self, me: usize, place: u32, inbox: Network) -> State {
         let mut state = self.blank.clone();
         state.places[me].clone_from(self.places.get(place));
         state.network = inbox;
-        let may_crash = !out_of_danger && state.budget.unclean_crashes > 0;
-        state.budget.unclean_crashes = if may_crash { 2 } else { 0 };
         state
     }
 
     /// A state that contains only `node`, as replica `me`.
     pub(crate) fn node_alone(&self, me: usize, node: &Node) -> State {
-        self.alone(me, node.place, self.inboxes.get(node.inbox).clone(), node.out_of_danger)
+        self.alone(me, node.place, self.inboxes.get(node.inbox).clone())
     }
 
-    /// Interns the only node in `state`. The node is marked `out_of_danger` if the budget allows no
-    /// further machine crash.
+    /// Interns the only node in `state`.
     pub(crate) fn node_of(&self, me: usize, state: &State) -> u32 {
         let place = self.places.intern(state.places[me].clone().into());
-        let inbox = self.inboxes.intern(self.to_replica(state, me));
-        self.node(me, place, inbox, state.budget.unclean_crashes == 0)
+        self.node(me, place, self.inboxes.intern(self.to_replica(state, me)))
     }
 
-    pub(crate) fn node(&self, me: usize, place: u32, inbox: u32, out_of_danger: bool) -> u32 {
-        self.tables.intern(me, Node::new(place, inbox, out_of_danger))
+    pub(crate) fn node(&self, me: usize, place: u32, inbox: u32) -> u32 {
+        self.tables.intern(me, Node::new(place, inbox, true))
     }
 
     /// The id of the front of `state`.

@@ -23,7 +23,7 @@ impl PathBuilder<'_> {
         let mut path = self.along(&route.rows, false);
         for (action, row) in &route.cycle {
             if let Some((_, taken)) = path.last_mut() {
-                *taken = Some(self.parts.actions.get(*action).clone());
+                *taken = Some(self.parts.action(*action).clone());
             }
             path.push((self.parts.join(row), None));
         }

@@ -57,9 +57,9 @@ impl Parts {
         }
         let node = self.tables.node(place, id);
         let (at, inbox) = (self.renamed_place(node.place, by), self.renamed_inbox(node.inbox, by));
-        let digest = digest(&(self.places.get(at), self.inboxes.get(inbox), node.out_of_danger));
+        let digest = digest(&(self.places.get(at), self.inboxes.get(inbox)));
         let me = self.renamed.replica(place, by);
-        Image { id: self.node(me, at, inbox, node.out_of_danger), digest }
+        Image { id: self.node(me, at, inbox), digest }
     }
 
     pub(crate) fn renamed_place(&self, place: u32, by: usize) -> u32 {

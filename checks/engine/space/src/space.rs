@@ -7,7 +7,7 @@ use holdfast_contract::digest::Digest;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Timestamp};
 use holdfast_search::Space;
 use holdfast_search::space::{Image, Judged, Property, Renamings};
-use holdfast_search::tables::{Charged, Front, FrontStep, Node, Step, Tables};
+use holdfast_search::tables::{Charged, Front, FrontStep, Gate, Node, Step, Tables};
 
 use crate::action::conditions_met;
 use crate::model::{Action, State};
@@ -56,6 +56,14 @@ impl Space for Parts {
         self.places.get(place).clock.0
     }
 
+    fn is_down(&self, place: u32) -> bool {
+        self.places.get(place).process.is_none()
+    }
+
+    fn gate(&self, action: u32) -> Gate {
+        self.gate_of(action)
+    }
+
     fn front(&self, front: u32) -> Front {
         let front = self.fronts.get(front);
         let State { budget, partitioned, stable, .. } = front.state;
@@ -64,7 +72,7 @@ impl Space for Parts {
             conditions: conditions_met(budget, partitioned, stable),
             is_stable: stable,
             may_tick: budget.ticks > 0,
-            in_danger: budget.unclean_crashes > 0,
+            in_danger: false,
             has_panicked: front.state.panicked.is_some(),
         }
     }
@@ -89,10 +97,6 @@ impl Space for Parts {
         })
     }
 
-    fn leave_danger(&self, me: usize, node: u32) -> (u32, u32) {
-        self.changed(me, node, |state| state.budget.unclean_crashes = 0)
-    }
-
     /// The front after a replica's step.
     fn charge(&self, front: u32, charge: u32) -> Charged {
         let charge = self.charges.get(charge);
@@ -100,8 +104,11 @@ impl Space for Parts {
         state.budget = state.budget.less(charge.price);
         self.cluster.send(&mut state, charge.replies.iter().cloned());
         state.panicked.clone_from(&charge.panicked);
-        let in_danger = state.budget.unclean_crashes > 0;
-        Charged { front: self.front_of(&state), in_danger, has_panicked: state.panicked.is_some() }
+        Charged {
+            front: self.front_of(&state),
+            in_danger: false,
+            has_panicked: state.panicked.is_some(),
+        }
     }
 
     fn panicked(&self, front: u32, message: &str) -> u32 {
@@ -123,7 +130,6 @@ impl Space for Parts {
             let node = self.tables.node(column, id);
             self.places.get(node.place).hash(&mut hasher);
             self.inboxes.get(node.inbox).hash(&mut hasher);
-            node.out_of_danger.hash(&mut hasher);
         } else {
             self.fronts.get(id).state.hash(&mut hasher);
         }

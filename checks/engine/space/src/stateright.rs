@@ -18,6 +18,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
+use holdfast_cluster::interned;
 use holdfast_search::found::{Sought, Then};
 use holdfast_search::silence::message;
 use holdfast_search::supervisor::Ticket;
@@ -43,8 +44,7 @@ pub(crate) fn search_breadth_first(
     model.retracing.store(true, Ordering::Relaxed);
     let mut discoveries = checker.discoveries();
     let mut path_to = |name| discoveries.remove(name).map(stateright::Path::into_vec);
-    let mut paths: Vec<_> =
-        cluster.properties.iter().map(|property| path_to(property.name)).collect();
+    let mut paths: Vec<_> = (0..cluster.properties.len()).map(name).map(&mut path_to).collect();
     let panic = match model.misjudged.get() {
         Some((index, message)) => paths[*index].take().map(|path| ending_in_panic(path, message)),
         None => path_to(Property::NO_HANDLER_PANICS.name),
@@ -52,7 +52,7 @@ pub(crate) fn search_breadth_first(
     // This comes first, because the time limit may pass while the traces are built.
     let counted = counted(&checker, panic);
     let trace = |(index, path): (usize, Option<_>)| {
-        describe_path(cluster, &path?, Then::Found, Some(index))
+        Some(describe_path(cluster, &path?, Then::Found, Some(index)))
     };
     let traces = paths.into_iter().enumerate().map(trace).collect();
     // Stateright's parallel searches do not report the depth.
@@ -199,9 +199,11 @@ impl Model for Watched {
             name,
             condition,
         };
-        let judged = self.cluster.properties.iter().zip(conditions());
-        judged
-            .map(|(property, condition)| named(property.name, condition))
+        let count = self.cluster.properties.len();
+        assert!(count <= conditions().len(), "Stateright checks at most 30 properties");
+        (0..count)
+            .zip(conditions())
+            .map(|(index, condition)| named(name(index), condition))
             .chain([
                 named(Property::NO_HANDLER_PANICS.name, Self::nothing_panicked),
                 // Never found, so every state is expanded.
@@ -209,6 +211,12 @@ impl Model for Watched {
             ])
             .collect()
     }
+}
+
+/// Stateright's name for the property with this `index`. It finds discoveries by their names, which
+/// two properties of a scenario may share.
+fn name(index: usize) -> &'static str {
+    interned(&index.to_string())
 }
 
 type Condition = fn(&Watched, &State) -> bool;

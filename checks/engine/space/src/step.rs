@@ -8,8 +8,9 @@ use holdfast_search::silence::message;
 use holdfast_search::tables::{FrontStep, NOT_COUNTED, Node, Reaction, Step};
 
 use crate::action::{
-    conditions_of, envelope, next_state, order_of, possible, price_of, replica_of,
+    conditions_of, envelope, next_state, of_part, order_of, possible, price_of, replica_of,
 };
+use crate::losses::Loss;
 use crate::model::{Action, Network, State};
 use crate::parts::{Charge, Front, Parts, address};
 
@@ -24,7 +25,7 @@ impl Parts {
     pub(crate) fn work_out_steps(&self, me: usize, node: &Node) -> Vec<Step> {
         self.note_reached(node.place);
         let mut state = self.node_alone(me, node);
-        let mut actions = possible(&self.cluster, &state);
+        let mut actions = of_part(&self.cluster, &state);
         actions.retain(|action| replica_of(action) == Some(me));
         state.partitioned = true;
         let has_partition = !self.cluster.environment.partition.is_empty();
@@ -45,7 +46,7 @@ impl Parts {
             let broken = broken | self.charges.get(charge).broken;
             Some(Step {
                 order: order_of(action),
-                node: self.node(me, place, inbox, node.out_of_danger),
+                node: self.node(me, place, inbox),
                 reaction,
                 broken,
                 conditions: conditions_of(price_of(&self.cluster, action), action, is_cut_off),
@@ -53,9 +54,31 @@ impl Parts {
                 kind: kind as u8,
             })
         });
-        let mut steps: Vec<_> = steps.collect();
+        let losses = self.losses(&state.network).into_iter().map(|it| self.losing(me, node, it));
+        let mut steps: Vec<_> = steps.chain(losses).collect();
         steps.sort_by_key(|step| step.order);
         steps
+    }
+
+    /// The step in which a message to `node` is lost.
+    fn losing(&self, me: usize, node: &Node, loss: Loss<'_>) -> Step {
+        let [reaction, _] = self.reaction_of.get_or([node.place, loss.id, 0], || {
+            let charge = self.charges.intern(Charge::price(loss.price(&self.cluster)));
+            let (place, mail, action) = (node.place, Box::default(), loss.id);
+            [self.tables.push(Reaction { place, mail, charge, action }), 0]
+        });
+        let [inbox, _] = self.taken.get_or([node.inbox, loss.id, 0], || {
+            [self.inboxes.intern(loss.left_of(self.inboxes.get(node.inbox))), 0]
+        });
+        Step {
+            order: loss.order(),
+            node: self.node(me, node.place, inbox),
+            reaction,
+            broken: 0,
+            conditions: loss.conditions(&self.cluster),
+            is_fault: true,
+            kind: self.loss_kind(),
+        }
     }
 
     /// The reaction to the action with number `id`, the inbox afterwards, and the violations that
@@ -72,7 +95,9 @@ impl Parts {
         if noted == NO_REACTION {
             return None;
         }
-        let taken = if self.takes_inbox_down(action) {
+        let is_crash = matches!(action, Action::Crash { .. } | Action::CrashDuring { .. });
+        let has_notice = || self.inboxes.get(node.inbox).iter().any(|it| it.is_notice());
+        let taken = if self.takes_inbox_down(action) || is_crash && has_notice() {
             let after = self.cluster.next_state(&self.node_alone(me, node), action)?;
             self.inboxes.intern(self.to_replica(&after, me))
         } else {
@@ -80,11 +105,8 @@ impl Parts {
         };
         let place = self.tables.reaction(noted[0]).place;
         // A node has no messages that its replica ignores for ever.
-        let (inbox, broken) = if place == node.place {
-            (taken, 0)
-        } else {
-            self.settle(me, place, taken, node.out_of_danger)
-        };
+        let (inbox, broken) =
+            if place == node.place { (taken, 0) } else { self.settle(me, place, taken) };
         Some((noted, inbox, broken))
     }
 
@@ -96,7 +118,7 @@ impl Parts {
     }
 
     fn memoised(&self, me: usize, node: &Node, id: u32) -> Noted {
-        self.reaction_of.get_or([node.place, id, u32::from(node.out_of_danger)], || {
+        self.reaction_of.get_or([node.place, id, 0], || {
             let action = self.actions.get(id);
             let Some(reaction) = self.react(me, node, action, id) else { return NO_REACTION };
             if !self.takes_inbox_down(action) {
@@ -123,12 +145,13 @@ impl Parts {
         if let Some(envelope) = envelope(action) {
             inbox.send(self.cluster.environment.network, vec![envelope.clone()]);
         }
-        let before = self.alone(me, node.place, inbox, node.out_of_danger);
-        let after = self.cluster.next_state(&before, action)?;
+        let before = self.alone(me, node.place, inbox);
+        let mut after = self.cluster.next_state(&before, action)?;
         let price = price_of(&self.cluster, action);
         assert_eq!(before.budget.less(price), after.budget, "{action:?} takes what it costs");
-        let others = (0..self.replicas()).filter(|other| *other != me);
-        let mail = others.filter_map(|to| self.mail(&after, to));
+        // A datagram that has arrived is still in flight, but this step has not sent it.
+        after.network.forget(|it| it.to == address(me) && !it.is_notice());
+        let mail = (0..self.replicas()).filter_map(|to| self.mail(&after, to));
         Some(Reaction {
             place: self.places.intern(after.places[me].clone().into()),
             mail: mail.collect(),
@@ -153,17 +176,13 @@ impl Parts {
     /// The inbox after the action with number `id` has consumed its message. A datagram can arrive
     /// again.
     fn take(&self, inbox: u32, action: &Action, id: u32) -> u32 {
-        let (network, is_lost) =
-            (self.cluster.environment.network, matches!(action, Action::Lose(_)));
-        let consumed = envelope(action).filter(|_| is_lost || network != NetworkKind::Datagram);
+        let network = self.cluster.environment.network;
+        let consumed =
+            envelope(action).filter(|it| network != NetworkKind::Datagram || it.is_notice());
         let Some(envelope) = consumed else { return inbox };
         let [left, _] = self.taken.get_or([inbox, id, 0], || {
             let mut left = self.inboxes.get(inbox).clone();
-            if is_lost {
-                left.forget(|other| *other == **envelope);
-            } else {
-                left.deliver(network, envelope);
-            }
+            left.deliver(network, envelope);
             [self.inboxes.intern(left), 0]
         });
         left
@@ -171,13 +190,13 @@ impl Parts {
 
     /// The inbox without messages that the replica will never act on, and the violations that this
     /// shows.
-    fn settle(&self, me: usize, place: u32, inbox: u32, out_of_danger: bool) -> (u32, u32) {
+    fn settle(&self, me: usize, place: u32, inbox: u32) -> (u32, u32) {
         if !self.cluster.environment.forgets {
             return (inbox, 0);
         }
         let settled = self.settled.get_or([place, inbox, 0], || {
             let left = self.inboxes.get(inbox).clone();
-            let mut state = self.alone(me, place, left, out_of_danger);
+            let mut state = self.alone(me, place, left);
             let broken = self.settle_alone(&mut state, place);
             [self.inboxes.intern(state.network), broken]
         });
@@ -188,7 +207,7 @@ impl Parts {
     /// Whether a message stays in flight depends on its receiver, and not on other messages.
     pub(crate) fn with_parcel(&self, me: usize, node: &Node, parcel: u32) -> (u32, u32) {
         let [kept, broken] = self.kept.get_or([node.place, parcel, 0], || {
-            let mut state = self.alone(me, node.place, Network::empty(), node.out_of_danger);
+            let mut state = self.alone(me, node.place, Network::empty());
             self.cluster.send(&mut state, self.parcels.get(parcel).iter().cloned());
             let broken = self.settle_alone(&mut state, node.place);
             let is_unchanged = state.places[me] == **self.places.get(node.place);
@@ -201,7 +220,7 @@ impl Parts {
             self.inboxes.get(kept).iter().cloned().collect(),
         );
         let inbox = self.inboxes.intern(inbox);
-        (self.node(me, node.place, inbox, node.out_of_danger), broken)
+        (self.node(me, node.place, inbox), broken)
     }
 
     /// The node of replica `me` after a `change` without a reaction of the replica.
@@ -222,10 +241,8 @@ impl Parts {
     /// The steps of a front by itself, in order.
     pub(crate) fn work_out_front_steps(&self, front: &Front) -> Box<[FrontStep]> {
         let before = &front.state;
-        let mut actions = possible(&self.cluster, before);
-        actions.retain(|action| {
-            replica_of(action).is_none() && !matches!(action, Action::Tick { .. })
-        });
+        let mut actions = of_part(&self.cluster, before);
+        actions.retain(|action| replica_of(action).is_none());
         let steps = actions.iter().filter_map(|action| {
             let after = next_state(&self.cluster, before, action)?;
             let mail = (0..self.replicas()).find_map(|to| self.mail(&after, to));
@@ -237,7 +254,17 @@ impl Parts {
             let action = self.actions.intern(action.clone());
             Some(FrontStep { order, front, action, mail, counts_if_new, is_fault, panics, kind })
         });
-        let mut steps: Vec<_> = steps.collect();
+        let losses = self.front_losses(before).into_iter().map(|loss| FrontStep {
+            order: loss.order(),
+            front: self.front_after(before, loss),
+            action: loss.id,
+            mail: None,
+            counts_if_new: false,
+            is_fault: true,
+            panics: false,
+            kind: self.loss_kind(),
+        });
+        let mut steps: Vec<_> = steps.chain(losses).collect();
         steps.sort_by_key(|step| step.order);
         steps.into()
     }

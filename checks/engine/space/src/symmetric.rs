@@ -15,15 +15,14 @@ impl Parts {
         if self.renamed.others().is_empty() {
             return;
         }
-        let (known, danger) = (&self.renamed.symmetric_steps, u32::from(node.out_of_danger));
-        let [is_symmetric, _] = known.get_or([node.place, action, danger], || {
+        let known = &self.renamed.symmetric_steps;
+        let [is_symmetric, _] = known.get_or([node.place, action, 0], || {
             let (own, mut images) = (self.reaction(me, node, action), Vec::new());
             let is_symmetric = self.renamed.others().all(|by| {
                 // A reaction does not depend on the inbox.
-                let image =
-                    Node::new(self.renamed_place(node.place, by), node.inbox, node.out_of_danger);
+                let image = Node::new(self.renamed_place(node.place, by), node.inbox, true);
                 let action = self.actions.intern(self.renamed_action(self.actions.get(action), by));
-                images.push([image.place, action, danger]);
+                images.push([image.place, action, 0]);
                 match (own, self.reaction(self.renamed.replica(me, by), &image, action)) {
                     (Some(own), Some(other)) => self.correspond(own, other, by),
                     (own, other) => own.is_none() && other.is_none(),
@@ -35,10 +34,9 @@ impl Parts {
             [is_symmetric.into(), 0]
         });
         if is_symmetric == 0 {
-            self.renamed.asymmetric_nodes.put(
-                [me as u32, self.node(me, node.place, node.inbox, node.out_of_danger), 0],
-                [0; 2],
-            );
+            self.renamed
+                .asymmetric_nodes
+                .put([me as u32, self.node(me, node.place, node.inbox), 0], [0; 2]);
         }
     }
 

@@ -73,7 +73,7 @@ pub(crate) fn retraced(cluster: &Cluster, path: &[usize], property: usize) -> Op
             _ => (cluster.is_quiescent(last) && !is_good(last)).then_some(Then::Nothing),
         },
     };
-    describe_path(cluster, &steps, then?, Some(property))
+    Some(describe_path(cluster, &steps, then?, Some(property)))
 }
 
 /// Whether a cycle is weakly fair: it only takes steps that are due, and postpones none that is
@@ -112,19 +112,39 @@ pub(crate) fn follow(cluster: &Cluster, path: &[usize]) -> Option<Path> {
     Some(followed)
 }
 
-/// Describes a path to a finding about `property` as text and as indices. `None` if the cluster has
-/// no such path.
+/// The path that takes `actions` from the first state. `None` if one of them changes nothing.
+pub(crate) fn path_of(cluster: &Cluster, actions: Vec<Action>) -> Option<Path> {
+    let (mut path, mut state) = (Path::new(), cluster.initial_state());
+    for action in actions {
+        let after = next_state(cluster, &state, &action)?;
+        path.push((std::mem::replace(&mut state, after), Some(action)));
+    }
+    path.push((state, None));
+    Some(path)
+}
+
+/// Describes a path to a finding about `property` as text and as indices.
+///
+/// # Panics
+/// If the cluster has no such path. A finding without a trace would read as "holds".
 pub(crate) fn describe_path(
     cluster: &Cluster,
     steps: &Path,
     then: Then,
     property: Option<usize>,
-) -> Option<Trace> {
-    let (first, _) = steps.first()?;
-    let mut path = (*first == cluster.initial_state()).then(|| vec![0])?;
+) -> Trace {
+    const DIFFERS: &str =
+        "the protocol is not deterministic: it does not repeat the steps to a finding";
+    // A property that panics in the first state leaves its message there.
+    let unmarked = |state: &State| State { panicked: None, ..state.clone() };
+    let first = steps.first().map(|(first, _)| unmarked(first));
+    assert!(first == Some(unmarked(&cluster.initial_state())), "{DIFFERS}");
+    let mut path = vec![0];
     for (state, action) in steps {
         let Some(action) = action else { break };
-        path.push(possible(cluster, state).iter().position(|other| other == action)?);
+        path.push(
+            possible(cluster, state).iter().position(|other| other == action).expect(DIFFERS),
+        );
     }
     let cycle = match then {
         Then::Again(steps) => steps,
@@ -137,5 +157,5 @@ pub(crate) fn describe_path(
         // No path has this step, since the message was dropped.
         story.moments.extend(wrongly_obsolete(cluster, steps));
     }
-    Some(Trace { path, story, then, violation })
+    Trace { path, story, then, violation }
 }

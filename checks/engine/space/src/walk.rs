@@ -8,8 +8,9 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
-use holdfast_cluster::Kind;
+use holdfast_cluster::{Judge, Kind};
 use holdfast_search::silence::{message, silently};
 use holdfast_search::supervisor::Ticket;
 pub use holdfast_search::walk::Random;
@@ -18,7 +19,7 @@ use holdfast_search::walk::{Properties, Walk, Walker};
 use crate::model::Cluster;
 use crate::parts::Parts;
 use crate::shrinker::shortened;
-use crate::trace::Trace;
+use crate::trace::{Trace, path_of};
 
 /// The result of some walks.
 #[derive(Clone, Debug, Default)]
@@ -58,12 +59,14 @@ pub(crate) struct Walks {
     pub(crate) cluster: Cluster,
     /// The number of cached results at which the cache is cleared. Each takes about a kilobyte.
     most_remembered: usize,
+    /// Makes the parts, with all losses or without some.
+    parts: fn(&Cluster) -> Parts,
     tables: Option<(Arc<Parts>, Walker<'static>)>,
 }
 
 impl Walks {
     pub(crate) fn walking(cluster: Cluster, most_remembered: usize) -> Walking<'static> {
-        let mut walks = Self::new(cluster, most_remembered);
+        let mut walks = Self::new(cluster, most_remembered, Parts::new);
         Box::new(move |seeds, longest, sought, ticket| walks.take(seeds, longest, sought, ticket))
     }
 
@@ -96,8 +99,12 @@ impl Walks {
         self.record(walk, seed, open, walked);
     }
 
-    pub(crate) const fn new(cluster: Cluster, most_remembered: usize) -> Self {
-        Self { cluster, most_remembered, tables: None }
+    pub(crate) const fn new(
+        cluster: Cluster,
+        most_remembered: usize,
+        parts: fn(&Cluster) -> Parts,
+    ) -> Self {
+        Self { cluster, most_remembered, parts, tables: None }
     }
 
     pub(crate) fn walker(&mut self) -> &mut Walker<'static> {
@@ -105,7 +112,7 @@ impl Walks {
             // Walks keep obsolete messages, because delivering one just changes nothing.
             let mut whole = self.cluster.clone();
             whole.environment.forgets = false;
-            let parts = Arc::new(Parts::new(&whole));
+            let parts = Arc::new((self.parts)(&whole));
             (Arc::clone(&parts), Walker::new(parts))
         });
         &mut tables.1
@@ -133,13 +140,23 @@ impl Walks {
         let mut kinds = [false; 256];
         for (_, kind) in &steps {
             if !std::mem::replace(&mut kinds[usize::from(*kind)], true) {
-                walked.kinds.insert(parts.kinds.get(*kind));
+                walked.kinds.extend(parts.kinds.get(*kind));
             }
         }
+        let actions = || steps.iter().map(|(action, _)| parts.action(*action).clone()).collect();
         let trace = |property| {
-            let steps = steps.iter().map(|(action, _)| parts.actions.get(*action).clone());
-            shortened(cluster, steps.collect(), property)
+            shortened(cluster, actions(), property)
                 .expect("the cluster itself ends where the tables do")
+        };
+        // A row has no messages in flight. Calm periods depend on those, and so does the quiescence
+        // of a step. So the whole state has to confirm such a violation.
+        let is_real = |index: usize| {
+            let property = &cluster.properties[index];
+            let needs_messages = property.needs_calm_period()
+                || matches!(property.judge, Judge::Transition(_))
+                    && parts.steps_read_quiescence.load(Ordering::Relaxed);
+            let end = || path_of(&parts.judged, actions())?.pop();
+            !needs_messages || end().is_none_or(|(end, _)| !cluster.judge_end(index, &end))
         };
         if has_panicked {
             walked.panicked = Some((seed, trace(None)));
@@ -149,7 +166,7 @@ impl Walks {
             let is_violated = match cluster.properties[index].needs_calm_period() {
                 true => !cluster.judge_end(index, &parts.join_without_messages(&last)),
                 false => violated >> index & 1 == 1,
-            };
+            } && is_real(index);
             walked.violated.extend(is_violated.then(|| (index, seed, trace(Some(index)))));
             !is_violated
         });

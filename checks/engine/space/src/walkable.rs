@@ -10,7 +10,8 @@ use holdfast_search::tables::{Conditions, Tables};
 use holdfast_search::walk::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
 use rustc_hash::FxBuildHasher;
 
-use crate::action::{conditions_of, envelope, next_state, possible, price_of, replica_of};
+use crate::action::{conditions_of, envelope, next_state, of_part, possible, price_of, replica_of};
+use crate::losses::Loss;
 use crate::model::{Action, Envelope, Network, State};
 use crate::parts::{Charge, Parts, address};
 
@@ -31,12 +32,12 @@ impl Terrain for Parts {
     }
 
     fn front_offers(&self, front: u32) -> Vec<Offer> {
-        let mut actions = possible(&self.cluster, &self.fronts.get(front).state);
-        actions.retain(|action| {
-            replica_of(action).is_none() && !matches!(action, Action::Tick { .. })
-        });
+        let front = &self.fronts.get(front).state;
+        let mut actions = of_part(&self.cluster, front);
+        actions.retain(|action| replica_of(action).is_none());
         // The front's budget has already filtered these actions, so they need no conditions.
-        actions.into_iter().map(|action| self.offer(action, Conditions(0))).collect()
+        let offers = actions.into_iter().map(|action| self.offer(action, Conditions(0)));
+        offers.chain(self.front_losses(front).into_iter().map(|it| self.offer_loss(it))).collect()
     }
 
     fn own_offers(&self, me: usize, node: u32) -> Vec<Offer> {
@@ -49,7 +50,8 @@ impl Terrain for Parts {
         state
             .network
             .send(self.cluster.environment.network, self.parcels.get(letter.envelope).clone());
-        self.offers(me, state, true)
+        let losses = self.losses(&state.network).into_iter().map(|it| self.offer_loss(it));
+        self.offers(me, state, true).into_iter().chain(losses).collect()
     }
 
     fn runs(&self, me: usize, node: u32) -> bool {
@@ -61,8 +63,12 @@ impl Terrain for Parts {
     }
 
     fn front_step(&self, front: u32, action: u32) -> Option<Reacted> {
-        let action = self.actions.get(action);
-        let after = next_state(&self.cluster, &self.fronts.get(front).state, action)?;
+        let before = &self.fronts.get(front).state;
+        if let Some(loss) = self.loss(action) {
+            return Some(silent(self.front_after(before, loss), Tables::NO_CHARGE));
+        }
+        let action = self.action(action);
+        let after = next_state(&self.cluster, before, action)?;
         Some(Reacted {
             part: self.front_of(&after),
             mail: self.letters(&after, None),
@@ -73,17 +79,16 @@ impl Terrain for Parts {
     }
 
     fn react(&self, me: usize, id: u32, action: u32) -> Option<Reacted> {
-        let (node, action) = (self.tables.node(me, id), self.actions.get(action));
+        if let Some(loss) = self.loss(action) {
+            return Some(silent(id, self.charges.intern(Charge::price(loss.price(&self.cluster)))));
+        }
+        let (node, action) = (self.tables.node(me, id), self.action(action));
         let mut inbox = Network::empty();
         inbox.send(self.cluster.environment.network, Vec::from_iter(envelope(action).cloned()));
-        let after = next_state(
-            &self.cluster,
-            &self.alone(me, node.place, inbox, node.out_of_danger),
-            action,
-        )?;
+        let after = next_state(&self.cluster, &self.alone(me, node.place, inbox), action)?;
         let place = self.places.intern(after.places[me].clone().into());
         Some(Reacted {
-            part: self.node(me, place, node.inbox, node.out_of_danger),
+            part: self.node(me, place, node.inbox),
             mail: self.letters(&after, Some(me)),
             charge: self.charges.intern(Charge::of(price_of(&self.cluster, action), &after)),
             closes: self.takes_inbox_down(action),
@@ -96,7 +101,7 @@ impl Terrain for Parts {
     }
 
     fn nature(&self, action: u32) -> Nature {
-        match self.actions.get(action) {
+        match self.action(action) {
             Action::Crash { .. } | Action::CrashDuring { .. } => Nature::Crash,
             Action::Fire { timer, .. } => Nature::Timer(FxBuildHasher.hash_one(timer)),
             Action::Deliver(it) if matches!(it.to, Address::Client(_)) => Nature::Reply,
@@ -112,7 +117,7 @@ impl Terrain for Parts {
 impl Parts {
     /// The steps of replica `me` in `state`: those that take a message, or the others.
     fn offers(&self, me: usize, mut state: State, take_message: bool) -> Vec<Offer> {
-        let mut actions = possible(&self.cluster, &state);
+        let mut actions = of_part(&self.cluster, &state);
         actions.retain(|action| {
             replica_of(action) == Some(me) && envelope(action).is_some() == take_message
         });
@@ -139,7 +144,12 @@ impl Parts {
         }
     }
 
-    /// The messages in `state` to replicas other than `sender`.
+    fn offer_loss(&self, loss: Loss<'_>) -> Offer {
+        let offer = self.offer(self.action(loss.id).clone(), loss.conditions(&self.cluster));
+        Offer { action: loss.id, ..offer }
+    }
+
+    /// The messages in `state` to replicas, without those that `sender` has received.
     fn letters(&self, state: &State, sender: Option<usize>) -> Vec<Letter> {
         let letter = |sent: &Shared<Envelope>| {
             let Address::Replica(to) = sent.to else { return None };
@@ -147,7 +157,7 @@ impl Parts {
                 Address::Replica(replica) => replica.0,
                 Address::Client(client) => 32 + client.0 as u8,
             };
-            (Some(sent.to) != sender.map(address)).then(|| Letter {
+            (Some(sent.to) != sender.map(address) || sent.is_notice()).then(|| Letter {
                 envelope: self.parcels.intern(vec![sent.clone()]),
                 from,
                 to: to.0,
@@ -155,4 +165,9 @@ impl Parts {
         };
         state.network.iter().filter_map(letter).collect()
     }
+}
+
+/// A reaction that sends nothing.
+const fn silent(part: u32, charge: u32) -> Reacted {
+    Reacted { part, mail: Vec::new(), charge, closes: false, counts_if_new: false }
 }

@@ -5,7 +5,7 @@
 //! different messages, replies or disk contents than they do with the nodes' default value.
 
 use holdfast_cluster::erased::Erased;
-use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, State};
+use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, LostBy, State};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{Outcome, Refusal};
 
@@ -125,6 +125,10 @@ impl Tried<'_> {
         random: &mut Random,
     ) -> Option<(Action<Erased>, State<Erased>)> {
         let mut actions = self.cluster.possible(state);
+        // What a crash loses is no evidence of the feature `message-loss`, and keeps others from
+        // taking effect.
+        actions
+            .retain(|it| !matches!(it, Action::Lose(lost) if state.lost_by(lost) == LostBy::Crash));
         while !actions.is_empty() {
             let at = random.below(actions.len());
             if actions[at].is_fault(&self.cluster.0) && random.below(calm) > 0 {

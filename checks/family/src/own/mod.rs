@@ -82,6 +82,7 @@ impl<P: Own> Protocols for P {
     const NEVER_EXERCISED: &'static [(&'static str, &'static str)] = &[];
     const NEVER_DELIVERED: &'static [(&'static str, &'static str)] = <P as Own>::NEVER_DELIVERED;
     const BOUNDED: &'static [&'static str] = <P as Own>::BOUNDED;
+    const IS_OWN: bool = true;
     const LEFT_OUT: &'static [(&'static str, &'static str)] = &[];
     const THEOREMS: &'static [&'static Theorem] = <P as Own>::THEOREMS;
     const SHOWN: &'static [Shown<Self>] = <P as Own>::SHOWN;

@@ -2,7 +2,7 @@
 
 use std::fmt::{self, Debug};
 
-use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose};
+use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, Readings, Renamer};
 use holdfast_contract::vocabulary::{Refusal, ReplicaId, Request, Timestamp};
 use holdfast_node::config::{Patience, Timers};
 use holdfast_node::disk::Journal;
@@ -42,11 +42,23 @@ where
     }
 }
 
+// A method that is not forwarded would make nodes run other code than the model checker has
+// checked.
+#[deny(clippy::missing_trait_methods)]
 impl<P: Sendable> Protocol for AsNode<P> {
     type Replica = P::Replica;
     type Durable = Kept<P::Durable>;
     type Message = P::Message;
     type Timer = P::Timer;
+
+    /// Nodes use no symmetry reduction.
+    fn renamer(&self) -> Option<Renamer<Self>> {
+        None
+    }
+
+    fn isolation(&self) -> Option<&dyn std::any::Any> {
+        self.0.isolation()
+    }
 
     fn replicas(&self) -> u8 {
         self.0.replicas()
@@ -78,6 +90,22 @@ impl<P: Sendable> Protocol for AsNode<P> {
         self.0.doubting(&durable.0, is_short, nonce).map(Kept)
     }
 
+    fn half_saved(&self, earlier: &Self::Durable, later: &Self::Durable) -> Option<Self::Durable> {
+        self.0.half_saved(&earlier.0, &later.0).map(Kept)
+    }
+
+    fn is_obsolete(&self, message: &P::Message, from: ReplicaId, receiver: &P::Replica) -> bool {
+        self.0.is_obsolete(message, from, receiver)
+    }
+
+    fn synced(&self, durable: &Kept<P::Durable>) -> Option<P::Message> {
+        self.0.synced(&durable.0)
+    }
+
+    fn ignored_messages_stay(&self) -> bool {
+        self.0.ignored_messages_stay()
+    }
+
     fn step(
         &self,
         me: ReplicaId,
@@ -86,14 +114,30 @@ impl<P: Sendable> Protocol for AsNode<P> {
         input: Input<Self>,
         effects: &mut Effects<Self>,
     ) {
-        let input = match input {
-            Input::Request { from, request } => Input::Request { from, request },
-            Input::Message { from, message } => Input::Message { from, message },
-            Input::Timeout(timer) => Input::Timeout(timer),
-        };
         let mut own = Effects::none();
-        self.0.step(me, replica, now, input, &mut own);
+        self.0.step(me, replica, now, unwrapped(input), &mut own);
         *effects = kept(own);
+    }
+
+    fn step_at(
+        &self,
+        me: ReplicaId,
+        replica: &mut P::Replica,
+        readings: Readings,
+        input: Input<Self>,
+        effects: &mut Effects<Self>,
+    ) {
+        let mut own = Effects::none();
+        self.0.step_at(me, replica, readings, unwrapped(input), &mut own);
+        *effects = kept(own);
+    }
+}
+
+fn unwrapped<P: Sendable>(input: Input<AsNode<P>>) -> Input<P> {
+    match input {
+        Input::Request { from, request } => Input::Request { from, request },
+        Input::Message { from, message } => Input::Message { from, message },
+        Input::Timeout(timer) => Input::Timeout(timer),
     }
 }
 

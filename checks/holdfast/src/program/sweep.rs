@@ -94,14 +94,14 @@ fn run<P: Checked>(steps: usize) -> Result<String, String> {
         }
     }
     // A program that never answers keeps every guarantee.
-    let doubt = if answers == 0 {
-        " No request succeeded, so the guarantees may never have been exercised."
-    } else {
-        ""
-    };
+    if answers == 0 {
+        return Err(format!(
+            "no request succeeded in {count} random runs, so no guarantee was exercised"
+        ));
+    }
     let [count, taken, answers] = [count, taken, answers].map(thousands);
     Ok(format!(
-        "No violation was found in {count} random runs, which proves nothing. They had {taken} steps and {answers} successful requests.{doubt}"
+        "No violation was found in {count} random runs, which proves nothing. They had {taken} steps and {answers} successful requests."
     ))
 }
 
@@ -158,9 +158,13 @@ impl Searches {
     /// the caller must audit the digest.
     fn exhaust<P: Checked>(&mut self, workload: &Workload) -> Result<Option<usize>, String> {
         let (entry, ticket) = (workload.entry::<P>(), self.supervisor.watch(Duration::MAX));
-        let Some(cluster) = entry.cluster.any().filter(|_| entry.problem.is_none()) else {
-            return Ok(None);
-        };
+        let Some(cluster) = entry.cluster.any() else { return Ok(None) };
+        if entry.problem.is_some() {
+            // Any other problem says that the search would have no end.
+            return cluster
+                .problem_at_start()
+                .map_or(Ok(None), |it| Err(format!("{workload}: {it}")));
+        }
         ticket.limit_states(self.each);
         let found = cluster.explore(&Sought::Any((0..entry.claims.len()).collect()), 1, &ticket);
         self.left = self.left.saturating_sub(found.states + SETUP);

@@ -126,7 +126,7 @@ fn explore(
             (Sought::Any(holding.collect()), supervisor.watch(limits.time(world.tier)));
         let traffic = traffic.filter(|_| world.tier == Tier::Quick);
         world.judgement(world.cluster.explore_with(
-            (&sought, Reductions::Symmetry),
+            (&sought, Reductions::SymmetryAndLosses),
             1,
             &ticket,
             traffic,

@@ -91,7 +91,7 @@ pub(super) fn replay_of<P: Hosted>(
     if traces.len() > 1 {
         let _ = writeln!(
             text,
-            "together they are a run of the cluster: {messages} messages were sent before they arrived"
+            "the traces fit together: {messages} messages were sent before they arrived"
         );
     }
     let _ = writeln!(text, "{replies} replies left after the state behind them was on disk");

@@ -66,12 +66,10 @@ impl<P: Persisted, D: Disk> Storage<P, D> {
         } else {
             self.store.write(durable)
         }?;
-        if laziest == SyncPolicy::Lazy
-            && let Some(message) = protocol.synced(durable)
-        {
-            self.unsynced.push_back((self.store.last(), message));
-        }
-        let is_urgent = strictest == SyncPolicy::BeforeRelease || protocol.syncs_at_once();
+        let notice = (laziest == SyncPolicy::Lazy).then(|| protocol.synced(durable)).flatten();
+        let is_urgent =
+            strictest == SyncPolicy::BeforeRelease || notice.is_some() || protocol.syncs_at_once();
+        self.unsynced.extend(notice.map(|message| (self.store.last(), message)));
         let due = if is_urgent { now } else { now + timers.lazy_sync };
         self.sync_at = Some(self.sync_at.map_or(due, |earlier| earlier.min(due)));
         Ok(())

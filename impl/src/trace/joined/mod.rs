@@ -1,5 +1,7 @@
-//! Joins the traces of several replicas, and checks that together they form one run of the cluster
-//! model.
+//! Joins the traces of several replicas, and checks that every message that arrived had been sent.
+//!
+//! This is weaker than a run of the cluster model. Nothing here checks when timers fire, what a
+//! crash loses, or whether a link keeps its order.
 //!
 //! Replaying a trace shows which messages its replica sent and received. This module then looks for
 //! an order of all steps in which every message is sent before it arrives. Nodes may merge
@@ -25,7 +27,7 @@ const OVERTAKEN: usize = 256;
 /// The maximum number of messages that a node merges into one.
 const MERGED: usize = 1_024;
 
-/// The statistics of traces that are one run of the cluster.
+/// The statistics of traces that fit together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Joined {
     /// The sums over all traces.
@@ -47,7 +49,7 @@ pub struct Faults {
     pub suspicions: u64,
 }
 
-/// The first reason why the traces do not form one run of the cluster.
+/// The first reason why the traces do not fit together.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Disagreement {
     /// A trace differs from the state machine.

@@ -82,8 +82,8 @@ fault_budget! {
         /// Clocks that are set back or ahead. A machine that was suspended looks like one whose
         /// clock was set back.
         clock_jumps => with_clock_jumps,
-        /// Messages that are lost for good. A message may stay undelivered without that, but then
-        /// the cluster is not at rest.
+        /// Messages that the network loses for good. A message may stay undelivered without that,
+        /// but then the cluster is not at rest. What a crash loses does not count.
         losses => with_losses,
         /// Times that the partition appears. It may heal at any time.
         partitions => with_partitions,

@@ -211,15 +211,15 @@ pub enum NetworkKind {
     /// A message may be delivered once, in any order, or never.
     AtMostOnce,
     /// Each link delivers every message once and in order, or stops: a TCP connection. Messages in
-    /// flight to a replica that crashes are lost.
+    /// flight to a replica that crashes are lost, and the last ones that it has sent may be.
     Fifo,
 }
 
 /// Where inside a step a crash may happen.
 ///
-/// On a network that may lose messages the first choice loses nothing. Effects begin with
-/// persisting, so a crash in the middle of a step looks like one after it whose remaining messages
-/// are never delivered.
+/// The first choice hides nothing unless the protocol saves its state in parts. Effects begin with
+/// persisting, so a crash in the middle of a step looks like one after it that loses the remaining
+/// messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Choices)]
 pub enum CrashPoints {
     /// Before or after a step.

@@ -34,7 +34,8 @@ pub enum Action<P: Protocol> {
     },
     /// A message arrives.
     Deliver(Shared<Envelope<P::Message>>),
-    /// A message is lost, with all its copies.
+    /// A message is lost, with all its copies. If its sender is down, the crash has lost it
+    /// instead, and only its last copy.
     Lose(Shared<Envelope<P::Message>>),
     /// A timer fires.
     Fire {
@@ -65,7 +66,8 @@ pub enum Action<P: Protocol> {
         /// The replica.
         replica: ReplicaId,
     },
-    /// A disk is flushed: what was written is synced.
+    /// A disk is flushed: what was written is synced. If the replica waits for that, the notice
+    /// arrives in a later step.
     Flush {
         /// The replica.
         replica: ReplicaId,

@@ -2,7 +2,7 @@
 //! next.
 
 use crate::{
-    Action, Address, At, Cluster, Crash, CrashPoints, Disk, Envelope, State, Step, Stimulus,
+    Action, Address, At, Cluster, Crash, CrashPoints, Envelope, LostBy, State, Step, Stimulus,
 };
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet, Timestamp};
@@ -21,14 +21,17 @@ pub fn possible<P: Protocol>(cluster: &Cluster<P>, state: &State<P>) -> Vec<Acti
 impl<P: Protocol> Cluster<P> {
     /// Every action that may be possible in `state`, in a fixed order. Some change nothing.
     pub fn actions(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
-        if state.panicked.is_some() || !self.single_replica_actions(state, actions) {
+        if state.panicked.is_some() || !self.is_within_bounds(state) {
             return;
         }
         self.client_actions(state, actions);
+        let first_delivery = actions.len();
         self.deliveries(state, actions);
-        if state.budget.losses > 0 {
-            actions.extend(state.network.iter().cloned().map(Action::Lose));
+        if self.inputs_from_peers(state, actions) {
+            // The order of a network, which the search knows.
+            actions[first_delivery..].sort_by_key(|it| it.arriving().map(|sent| sent.from));
         }
+        self.losses(state, LostBy::Network, actions);
         self.timeouts(state, actions);
         self.crashes(state, actions);
         actions.extend(self.forgetting_alone(state));
@@ -56,6 +59,7 @@ impl<P: Protocol> Cluster<P> {
             actions.push(Action::Cut);
         }
         self.stability(state, actions);
+        self.losses(state, LostBy::Crash, actions);
     }
 
     fn client_actions(&self, state: &State<P>, actions: &mut Vec<Action<P>>) {
@@ -179,18 +183,6 @@ impl<P: Protocol> Cluster<P> {
     fn can_restart(&self, state: &State<P>, replica: ReplicaId) -> bool {
         let place = state.place(replica);
         place.process.is_none() && !place.is_gone && !self.environment.down.contains(replica)
-    }
-
-    /// Whether flushing could matter: only a crash of a machine tells written from synced, unless
-    /// the replica is told.
-    fn can_flush(&self, state: &State<P>, replica: ReplicaId) -> bool {
-        let disk = &state.place(replica).disk;
-        disk.written != disk.synced && (state.budget.unclean_crashes > 0 || self.is_told(disk))
-    }
-
-    /// Whether a replica is told when `disk` has synced what is written.
-    pub(crate) fn is_told(&self, disk: &Disk<P::Durable>) -> bool {
-        disk.written.as_deref().is_some_and(|it| self.protocol.synced(it).is_some())
     }
 
     /// Whether a disk may return to what is now synced on it. One earlier state is enough: each of

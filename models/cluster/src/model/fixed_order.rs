@@ -40,8 +40,10 @@ pub(crate) struct FixedOrderRun<P: Protocol> {
 }
 
 impl<P: Protocol> FixedOrderRun<P> {
-    /// The run from `state`. All links work, and the messages in flight are lost.
-    pub(crate) fn new(cluster: &Cluster<P>, state: State<P>) -> Self {
+    /// The run from `state`. All links work, and the messages in flight are lost. The notices of
+    /// disks do not cross the network, so they still arrive.
+    pub(crate) fn new(cluster: &Cluster<P>, mut state: State<P>) -> Self {
+        state.network.forget(|it| !it.is_notice());
         let environment = Environment {
             network: NetworkKind::Fifo,
             crash_points: CrashPoints::BetweenSteps,
@@ -58,8 +60,10 @@ impl<P: Protocol> FixedOrderRun<P> {
             unreached: vec![ReplicaSet::EMPTY; state.places.len()],
             cluster: Cluster { protocol, environment, clients, properties: Vec::new(), stop },
             state: State {
-                network: Network::empty(),
                 clients: Vec::new(),
+                partitioned: false,
+                stable: false,
+                broken: 0,
                 budget: FaultBudget { repeats, suspicions, ..FaultBudget::NONE },
                 ..state
             },
@@ -120,6 +124,15 @@ impl<P: Protocol> FixedOrderRun<P> {
             }
         }
         self.drain();
+    }
+
+    /// Sends each running replica the notice of what its disk has synced, whether or not it has had
+    /// that notice before.
+    pub(crate) fn repeat_notices(&mut self) {
+        self.state.network = Network::empty();
+        let notices = self.cluster.replicas().filter_map(|id| self.cluster.notice(&self.state, id));
+        let notices = Vec::from_iter(notices);
+        self.cluster.send(&mut self.state, notices);
     }
 
     /// Advances all clocks by one tick.

@@ -1,7 +1,7 @@
 //! Records single steps of a replica. A refinement check then compares each step with the abstract
 //! actions that the protocol's safety theorem allows.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 
 use crate::inspection::notes::{self, expect_that};
 use crate::model::role::{Role, Strictness};
@@ -113,17 +113,20 @@ pub fn demand(is_done: bool, what: &str) -> Result<(), String> {
     Err(format!("it does not {what}"))
 }
 
-/// A step under judgement, and the reason if it has failed.
+/// A step under judgement, and the first reason for which it has failed.
 pub(crate) struct Trial<'a, P: Protocol> {
     pub(crate) step: Handled<'a, P>,
     failure: RefCell<Option<String>>,
+    /// Whether the latest rule has rejected the step.
+    is_rejected: Cell<bool>,
 }
 
 impl<P: Protocol> Trial<'_, P> {
     /// Keeps the reason of `verdict`. Returns whether the step has passed.
     pub(crate) fn note(&self, verdict: Result<(), String>) -> bool {
-        self.failure.replace(verdict.err());
-        self.failure.borrow().is_none()
+        self.is_rejected.set(verdict.is_err());
+        self.failure.replace_with(|earlier| earlier.take().or(verdict.err()));
+        !self.is_rejected.get()
     }
 }
 
@@ -238,13 +241,13 @@ impl<P: Protocol> Cluster<P> {
                 is_told: notes::are_collected(),
                 has_postconditions: refinement.role() != Role::Steps(Strictness::Required),
             };
-            let trial = Trial { step, failure: RefCell::default() };
-            judge(&View::trying(self, state, &trial));
-            if let Some(failure) = trial.failure.into_inner() {
+            let trial = Trial { step, failure: RefCell::default(), is_rejected: Cell::default() };
+            // A judge may combine several rules, with "and" as well as with "or".
+            let is_rejected = !judge(&View::trying(self, state, &trial)) || trial.is_rejected.get();
+            if let Some(failure) = trial.failure.into_inner().filter(|_| is_rejected) {
                 notes::note(|notes| notes.rejection = Some(failure));
                 state.broken |= LEFT_THE_PROOF;
-                // A wrong step may change nothing, and searches drop such steps. So its replica is
-                // given up.
+                // What follows a failed postcondition would only multiply the states.
                 state.place_mut(me).is_gone |= is_obliged;
             }
         }

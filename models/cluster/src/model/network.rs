@@ -75,16 +75,11 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
     pub fn deliverable(&self, kind: NetworkKind) -> impl Iterator<Item = &Shared<Envelope<M>>> {
         self.envelopes.iter().enumerate().filter_map(move |(index, envelope)| {
             let before = index.checked_sub(1).map(|before| &self.envelopes[before]);
-            let waits = match kind {
-                NetworkKind::Datagram => false,
-                NetworkKind::AtMostOnce => before == Some(envelope),
-                NetworkKind::Fifo => before.is_some_and(|before| before.link() == envelope.link()),
-            };
-            (!waits).then_some(envelope)
+            (!before.is_some_and(|before| envelope.waits_behind(kind, before))).then_some(envelope)
         })
     }
 
-    /// Puts `sent` in flight.
+    /// Puts `sent` in flight. A notice is left out if its replica still has one in flight.
     pub fn send(&mut self, kind: NetworkKind, sent: Vec<Shared<Envelope<M>>>) {
         if sent.is_empty() {
             return;
@@ -92,6 +87,9 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
         let mut envelopes = Vec::with_capacity(self.envelopes.len() + sent.len());
         envelopes.extend_from_slice(&self.envelopes);
         for envelope in sent {
+            if envelope.is_notice() && envelopes.iter().any(|it| it.link() == envelope.link()) {
+                continue;
+            }
             let place = match kind {
                 NetworkKind::Datagram => match envelopes.binary_search(&envelope) {
                     Ok(_) => continue,
@@ -130,15 +128,19 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
 
     /// Removes `envelope`, where a message is delivered once.
     pub fn deliver(&mut self, kind: NetworkKind, envelope: &Shared<Envelope<M>>) {
-        match kind {
-            NetworkKind::Datagram => {}
-            NetworkKind::AtMostOnce | NetworkKind::Fifo => {
-                self.envelopes.update(|envelopes| {
-                    if let Some(place) = envelopes.iter().position(|other| other == envelope) {
-                        envelopes.remove(place);
-                    }
-                });
-            }
+        if kind != NetworkKind::Datagram || envelope.is_notice() {
+            self.remove(self.envelopes.iter().position(|other| other == envelope));
+        }
+    }
+
+    /// Removes the copy of `envelope` that was sent last.
+    pub(crate) fn remove_last(&mut self, envelope: &Shared<Envelope<M>>) {
+        self.remove(self.envelopes.iter().rposition(|other| other == envelope));
+    }
+
+    fn remove(&mut self, place: Option<usize>) {
+        if let Some(place) = place {
+            self.envelopes.update(|envelopes| _ = envelopes.remove(place));
         }
     }
 
@@ -166,6 +168,24 @@ impl<M: Clone + Eq + Ord + Hash> Network<M> {
 impl<M> Envelope<M> {
     const fn link(&self) -> (Address, Address) {
         (self.from, self.to)
+    }
+
+    /// Whether it is a disk's notice of a sync, which is a message from a replica to itself.
+    #[doc(hidden)]
+    pub fn is_notice(&self) -> bool {
+        self.from == self.to
+    }
+
+    /// Whether it can arrive only after `earlier`, which precedes it in the network.
+    pub(crate) fn waits_behind(&self, kind: NetworkKind, earlier: &Self) -> bool
+    where
+        M: PartialEq,
+    {
+        match kind {
+            NetworkKind::Datagram => false,
+            NetworkKind::AtMostOnce => self == earlier,
+            NetworkKind::Fifo => self.link() == earlier.link(),
+        }
     }
 
     /// Its receiver and the input that it is, if it goes to a replica.

@@ -82,7 +82,11 @@ impl<P: Protocol> Cluster<P> {
         let (to, input) = envelope
             .input()
             .expect("requests go to replicas, replies to clients, messages to replicas");
-        self.step(state, to, input, extent)
+        let next = envelope.is_notice().then(|| self.notice(state, to)).flatten();
+        let happened = self.step(state, to, input, extent);
+        let runs = state.place(to).process.is_some();
+        self.send(state, next.filter(|it| runs && it != envelope));
+        happened
     }
 
     pub(crate) fn fire(
@@ -99,19 +103,6 @@ impl<P: Protocol> Cluster<P> {
         let Some(process) = &mut state.place_mut(replica).process else { return false };
         process.timers.retain(|armed| *armed != timer);
         self.step(state, replica, Input::Timeout(timer), extent)
-    }
-
-    /// Syncs what is written, and tells the replica if it waits for that.
-    pub(crate) fn flush(&self, state: &mut State<P>, replica: ReplicaId) {
-        let begun = self.begin(state.place(replica), None);
-        let disk = &mut state.place_mut(replica).disk;
-        disk.synced = disk.written.clone();
-        let told = disk.synced.as_deref().and_then(|durable| self.protocol.synced(durable));
-        self.end(state, replica, begun);
-        if let Some(message) = told {
-            let input = Input::Message { from: replica, message };
-            self.step(state, replica, input, Extent::Whole);
-        }
     }
 
     /// Whether a replica would act on `message`. Arming an armed timer is no action.
@@ -164,8 +155,8 @@ impl<P: Protocol> Cluster<P> {
     fn step(&self, state: &mut State<P>, me: ReplicaId, input: Input<P>, extent: Extent) -> bool {
         let (place, is_whole) = (state.place(me), matches!(extent, Extent::Whole));
         let Some(process) = &place.process else { return is_whole };
-        let (begun, is_timeout) =
-            (self.begin(place, Some(&input)), matches!(input, Input::Timeout(_)));
+        let (begun, may_stay) =
+            (self.begin(place, Some(&input)), self.stays_if_ignored(me, &input));
         let (handled, report) = self.handle(place, me, &process.replica, input);
         if let Some(report) = report {
             notes::note(|notes| notes.steps.push(report));
@@ -185,7 +176,7 @@ impl<P: Protocol> Cluster<P> {
         let changed = replica != *process.replica;
         if !changed && effects.is_empty() {
             self.end(state, me, begun.filter(|_| is_whole).map(Begun::ignored));
-            return is_whole && (is_timeout || !self.keeps_ignored_messages());
+            return is_whole && !may_stay;
         }
         if changed && let Some(process) = &mut state.place_mut(me).process {
             process.replica = Shared::new(replica);
@@ -193,8 +184,16 @@ impl<P: Protocol> Cluster<P> {
         match extent {
             Extent::Whole => {
                 let begun = begun.map(|it| it.with(&effects));
+                let is_unsynced =
+                    |it: &State<P>| it.place(me).disk.written != it.place(me).disk.synced;
+                let was_unsynced = is_unsynced(state);
                 self.release(state, me, effects, u8::MAX);
                 self.end(state, me, begun);
+                // A sync that the step has asked for also covers the lazy writes before it.
+                if was_unsynced && !is_unsynced(state) {
+                    let notice = self.notice(state, me);
+                    self.send(state, notice);
+                }
                 true
             }
             Extent::First(0, crash) => {
@@ -215,8 +214,15 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// See [`Protocol::ignored_messages_stay`].
-    fn keeps_ignored_messages(&self) -> bool {
-        self.environment.network == NetworkKind::AtMostOnce && self.protocol.ignored_messages_stay()
+    fn stays_if_ignored(&self, me: ReplicaId, input: &Input<P>) -> bool {
+        let is_from_network = match input {
+            Input::Request { .. } => true,
+            Input::Message { from, .. } => *from != me,
+            Input::Timeout(_) => false,
+        };
+        is_from_network
+            && self.environment.network == NetworkKind::AtMostOnce
+            && self.protocol.ignored_messages_stay()
     }
 
     /// Leaves the disk as an interrupted saving of `persist` does. Returns whether that differs
@@ -243,9 +249,8 @@ impl<P: Protocol> Cluster<P> {
     fn stop(&self, state: &mut State<P>, replica: ReplicaId, crash: Crash) {
         state.place_mut(replica).crash(crash);
         self.doubt(state, replica, crash);
-        if self.closes_connections(crash) {
-            state.network.forget(|envelope| envelope.to == Address::Replica(replica));
-        }
+        let closes = self.closes_connections(crash);
+        state.network.forget(|it| it.to == Address::Replica(replica) && (closes || it.is_notice()));
     }
 
     /// Whether messages in flight to a replica are lost when it goes down.
@@ -290,19 +295,18 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Puts messages in flight, except those that would always be ignored and those to a replica
-    /// that has gone down for good. Nothing that a replica in isolation sends has a receiver.
+    /// that has gone down for good. A replica in isolation can send only to itself.
     pub fn send(
         &self,
         state: &mut State<P>,
         envelopes: impl IntoIterator<Item = Shared<Envelope<P::Message>>>,
     ) {
-        if self.isolation().is_some() {
-            return;
-        }
+        let has_peers = self.isolation().is_none();
         let State { clients, places, .. } = &*state;
         let is_gone = |to| matches!(to, Address::Replica(to) if places[usize::from(to.0)].is_gone);
         let sent = envelopes
             .into_iter()
+            .filter(|sent| has_peers || sent.is_notice())
             .filter(|sent| is_awaited(clients, sent.to, &sent.body) && !is_gone(sent.to))
             .collect();
         state.network.send(self.environment.network, sent);

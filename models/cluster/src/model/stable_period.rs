@@ -26,9 +26,7 @@ impl<P: Protocol> Cluster<P> {
                 actions.push(Action::Stabilize);
             }
         } else if !self.environment.stability.is_hasty {
-            let is_busy = |action: &Action<P>| {
-                !action.is_fault(self) && self.next_state(state, action).is_some()
-            };
+            let is_busy = |it: &Action<P>| !it.is_fault(self) && self.has_effect(state, it);
             if actions.iter().any(is_busy) {
                 actions.retain(|action| !action.is_fault(self));
             }

@@ -68,6 +68,21 @@ impl<P: Protocol> Cluster<P> {
     /// The state after `action`; `None` if it changes nothing.
     #[must_use]
     pub fn next_state(&self, before: &State<P>, action: &Action<P>) -> Option<State<P>> {
+        let mut state = self.take(before, action)?;
+        // A step that panicked is judged by the panic alone.
+        let broken = || self.broken_between(&View::new(self, before), &View::new(self, &state));
+        state.broken = if state.panicked.is_none() { broken() | state.broken } else { 0 };
+        Some(state)
+    }
+
+    /// Whether `action` changes anything. It evaluates no transition property, so that those can
+    /// ask whether the cluster is quiescent.
+    pub(crate) fn has_effect(&self, state: &State<P>, action: &Action<P>) -> bool {
+        self.take(state, action).is_some()
+    }
+
+    /// The state after `action`, if it has an effect. Only the built-in properties are evaluated.
+    fn take(&self, before: &State<P>, action: &Action<P>) -> Option<State<P>> {
         let mut state = State { broken: 0, ..before.clone() };
         if let Action::Crash { crash, .. } | Action::CrashDuring { crash, .. } = action
             && let Some(left) = crash.budget(&mut state.budget)
@@ -83,10 +98,7 @@ impl<P: Protocol> Cluster<P> {
             Action::Deliver(envelope) => {
                 happened = self.deliver(&mut state, envelope, Extent::Whole);
             }
-            Action::Lose(envelope) => {
-                spend(&mut state.budget.losses);
-                state.network.forget(|other| *other == **envelope);
-            }
+            Action::Lose(envelope) => state.lose(envelope),
             Action::Fire { replica, timer } => {
                 happened = self.fire(&mut state, *replica, *timer, Extent::Whole);
             }
@@ -126,13 +138,9 @@ impl<P: Protocol> Cluster<P> {
             Action::Stabilize => self.stabilize(&mut state),
         }
         let marked = self.settle(&mut state) | std::mem::replace(&mut state.broken, before.broken);
-        if !happened || state == *before {
-            return None;
-        }
-        // A step that panicked is judged by the panic alone.
-        let broken = || self.broken_between(&View::new(self, before), &View::new(self, &state));
-        state.broken = if state.panicked.is_none() { broken() | marked } else { 0 };
-        Some(state)
+        // A step that only violates something counts, too, or its violation would be lost.
+        let has_effect = happened && (state != *before || marked & !before.broken != 0);
+        has_effect.then_some(State { broken: marked, ..state })
     }
 
     /// Quiescence: whether only faults could change anything.
@@ -140,29 +148,7 @@ impl<P: Protocol> Cluster<P> {
     pub fn is_quiescent(&self, state: &State<P>) -> bool {
         let mut actions = Vec::new();
         self.actions(state, &mut actions);
-        actions
-            .iter()
-            .filter(|action| self.is_due(state, action))
-            .all(|action| self.next_state(state, action).is_none())
-    }
-
-    /// Normalises a state after a step: drops differences that cannot matter any more. Returns the
-    /// properties that this violated, as bits.
-    pub fn settle(&self, state: &mut State<P>) -> u32 {
-        self.forget_what_no_crash_can_tell_apart(state);
-        self.forget_obsolete_messages(state)
-    }
-
-    /// Without machine crashes to come, synced and written data need not be distinguished, unless
-    /// the replica waits for its disk.
-    fn forget_what_no_crash_can_tell_apart(&self, state: &mut State<P>) {
-        if state.budget.unclean_crashes == 0 && self.environment.faults.unclean_crashes > 0 {
-            for place in &mut state.places {
-                if !self.is_told(&place.disk) {
-                    place.disk.synced = place.disk.written.clone();
-                }
-            }
-        }
+        !actions.iter().any(|action| self.is_due(state, action) && self.has_effect(state, action))
     }
 
     /// Drops obsolete messages, which their receiver says it will never act on, if the environment
@@ -173,7 +159,7 @@ impl<P: Protocol> Cluster<P> {
     /// The receiver's claim is checked: each message is delivered once more before it is dropped.
     /// If the receiver acts on it, a built-in property is violated, and its bit is returned. The
     /// search also tries the message in the later states of its receiver.
-    fn forget_obsolete_messages(&self, state: &mut State<P>) -> u32 {
+    pub fn settle(&self, state: &mut State<P>) -> u32 {
         let Environment { forgets, faults, jump_ticks, .. } = self.environment;
         let may_be_set_back = faults.clock_jumps > 0 && jump_ticks < 0;
         if !forgets || faults.amnesias > 0 || may_be_set_back {
@@ -182,7 +168,9 @@ impl<P: Protocol> Cluster<P> {
         let mut acted_on = 0;
         let State { network, places, .. } = state;
         network.forget(|envelope| match (envelope.from, envelope.to, &envelope.body) {
-            (Address::Replica(from), Address::Replica(to), Body::Message(message)) => {
+            (Address::Replica(from), Address::Replica(to), Body::Message(message))
+                if from != to =>
+            {
                 let place = &places[usize::from(to.0)];
                 let Some(process) = &place.process else { return false };
                 if place.disk.copied.is_some() {
@@ -209,7 +197,7 @@ impl<P: Protocol> Cluster<P> {
         }
         for (index, property) in self.properties.iter().enumerate() {
             if let Judge::Transition(keeps) = property.judge
-                && !keeps(before, after)
+                && !keeps(&before.of_property(index), &after.of_property(index))
             {
                 broken |= 1 << index;
             }

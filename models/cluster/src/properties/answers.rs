@@ -31,7 +31,7 @@ impl<P: Specified> Property<P> {
         /// The consistency model of these settings allows every answer, and keys last as long as
         /// their TTLs say.
         pub const ANSWERS_ARE_ALLOWED = invariant("answers-are-allowed", |view| {
-            passes(wrong_answer::check(reference(view), view.history()))
+            passes(wrong_answer::check_scripted(reference(view), view.history(), view.clients()))
         });
 
         /// Once faults end, reads find the result of all acknowledged updates, and every TTL ends

@@ -192,7 +192,8 @@ impl<P: Protocol> Cluster<P> {
         goal: Goal,
         rules: &Rules<P>,
     ) -> Result<(), String> {
-        let calm = || Calm::without(view, rules, ReplicaSet::EMPTY);
+        let calm =
+            || Calm::without(view, rules, ReplicaSet::EMPTY).restarted(view, ReplicaSet::EMPTY);
         match goal {
             Goal::Progress => progress(view, calm()),
             Goal::Service => {
@@ -231,7 +232,7 @@ fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<()
 
 fn recovery<P: Protocol>(calm: &mut Calm<'_, P>) -> Result<(), String> {
     let is_over = |calm: &Calm<'_, P>| {
-        let now = calm.run.view();
+        let now = calm.view();
         (calm.rules.has_recovered)(&now) || !(calm.rules.suffice)(&now, calm.side)
     };
     let rounds = calm.rounds();
@@ -311,6 +312,8 @@ fn named(replicas: ReplicaSet) -> String {
 pub(crate) struct Calm<'a, P: Protocol> {
     rules: &'a Rules<P>,
     run: FixedOrderRun<P>,
+    /// The record of what the property has read of the state before the calm period.
+    origin: Option<&'a Watch>,
     /// The replicas that have to serve.
     side: ReplicaSet,
     /// The replica whose turn it is to time out.
@@ -327,19 +330,19 @@ pub(crate) struct Calm<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Calm<'a, P> {
-    /// The calm period after `view`, once the replicas have restarted. All links work, and the
-    /// `absent` replicas take no part.
-    fn without(view: &View<'_, P>, rules: &'a Rules<P>, absent: ReplicaSet) -> Self {
+    /// The calm period after `view`, before any step. All links work, and the `absent` replicas
+    /// take no part.
+    fn without(view: &View<'a, P>, rules: &'a Rules<P>, absent: ReplicaSet) -> Self {
         let own = view.own();
         let places = view.ids().map(|id| view.place(id).clone()).collect();
         let mut run = FixedOrderRun::new(own.cluster, State { places, ..own.state.clone() });
         absent.iter().for_each(|id| run.state.place_mut(id).process = None);
-        run.restart(own.cluster.environment.down.union(absent));
         let client = ClientId(view.clients().len() as u64);
         Self {
             rules,
             side: run.running(),
             run,
+            origin: view.watch(),
             next: ReplicaId(0),
             first_asked: ReplicaId(0),
             trusted_by: FixedOrderRun::side_of,
@@ -349,6 +352,17 @@ impl<'a, P: Protocol> Calm<'a, P> {
         }
     }
 
+    /// Restarts the replicas that are down, except the `absent` ones.
+    fn restarted(mut self, view: &View<'_, P>, absent: ReplicaSet) -> Self {
+        self.run.restart(view.environment().down.union(absent));
+        Self { side: self.run.running(), ..self }
+    }
+
+    /// The present state of the run.
+    pub(crate) const fn view(&self) -> View<'_, P> {
+        self.run.view().continuing(self.origin)
+    }
+
     /// Keeps the environment's links cut if the protocol tolerates that, and heals them otherwise.
     /// Returns whether enough replicas run.
     fn find_side(&mut self, view: &View<'_, P>) -> bool {
@@ -356,13 +370,13 @@ impl<'a, P: Protocol> Calm<'a, P> {
         self.run.cut(|from, to| cut.contain(from, to));
         let is_closed = |side: &ReplicaSet| side.iter().all(|id| self.run.side_of(id) == *side);
         let mut sides = self.side.iter().map(|replica| self.run.side_of(replica)).filter(is_closed);
-        if let Some(side) = sides.find(|side| (self.rules.suffice)(&self.run.view(), *side)) {
+        if let Some(side) = sides.find(|side| (self.rules.suffice)(&self.view(), *side)) {
             self.side = side;
             return true;
         }
         let is_connected =
             |some: &ReplicaSet| some.iter().all(|id| some.is_subset(self.run.side_of(id)));
-        let suffices = |some| (self.rules.suffice)(&self.run.view(), some);
+        let suffices = |some| (self.rules.suffice)(&self.view(), some);
         if self.rules.tolerates_partial_partitions
             && !cut.is_empty()
             && subsets(self.side).filter(is_connected).any(suffices)
@@ -370,7 +384,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
             return true;
         }
         self.run.cut(|_, _| false);
-        (self.rules.suffice)(&self.run.view(), self.side)
+        (self.rules.suffice)(&self.view(), self.side)
     }
 
     fn serves_whoever_times_out_first(
@@ -518,7 +532,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
 
     fn is_right(&self, replica: ReplicaId, timer: P::Timer) -> bool {
         let trusted = (self.trusted_by)(&self.run, replica);
-        (self.rules.suspects_rightly)(&self.run.view(), replica, timer, trusted)
+        (self.rules.suspects_rightly)(&self.view(), replica, timer, trusted)
     }
 
     fn rounds(&self) -> usize {

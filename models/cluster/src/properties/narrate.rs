@@ -232,6 +232,8 @@ pub struct Violation {
 pub fn variant(value: &impl Debug) -> &'static str {
     let printed = format!("{value:?}");
     let name = printed.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default();
+    // All numbers are of one kind.
+    let name = if name.starts_with(|c: char| c.is_ascii_digit()) { "number" } else { name };
     let mut words = String::new();
     for letter in name.chars() {
         if letter.is_uppercase() && !words.is_empty() {

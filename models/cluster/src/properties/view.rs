@@ -25,6 +25,8 @@ pub struct View<'a, P: Protocol> {
 #[derive(Clone, Copy)]
 struct Reads<'a> {
     watch: Option<&'a Watch>,
+    /// In a calm period, the record for the state before it. Both have the same history.
+    origin: Option<&'a Watch>,
     /// The replicas that a cached judgement has looked at.
     replicas: Option<&'a Cell<ReplicaSet>>,
     memory: Option<&'a dyn Memory>,
@@ -81,14 +83,14 @@ impl<'a, P: Protocol> View<'a, P> {
     /// A view of `state`.
     #[must_use]
     pub const fn new(cluster: &'a Cluster<P>, state: &'a State<P>) -> Self {
-        let reads = Reads { watch: None, replicas: None, memory: None, property: None };
+        let reads = Reads::NONE;
         Self { scene: Scene::Own(Own::new(cluster, state)), reads }
     }
 
     /// A view of `state` that records what is looked at.
     #[must_use]
     pub const fn watched(cluster: &'a Cluster<P>, state: &'a State<P>, watch: &'a Watch) -> Self {
-        let reads = Reads { watch: Some(watch), replicas: None, memory: None, property: None };
+        let reads = Reads { watch: Some(watch), ..Reads::NONE };
         Self { scene: Scene::Own(Own::new(cluster, state)), reads }
     }
 
@@ -124,6 +126,16 @@ impl<'a, P: Protocol> View<'a, P> {
     /// The same view, for the evaluation of the property with this `index`.
     pub(crate) const fn of_property(&self, index: usize) -> Self {
         Self { scene: self.scene, reads: Reads { property: Some(index), ..self.reads } }
+    }
+
+    /// The record of what is read through this view.
+    pub(crate) const fn watch(&self) -> Option<&'a Watch> {
+        self.reads.watch
+    }
+
+    /// The same view, of a state in a calm period. A read of its history is recorded in `origin`.
+    pub(crate) const fn continuing(self, origin: Option<&'a Watch>) -> Self {
+        Self { reads: Reads { origin, ..self.reads }, ..self }
     }
 
     /// The name of the property that is being evaluated, if the cluster records no steps for it.
@@ -215,7 +227,8 @@ impl<'a, P: Protocol> View<'a, P> {
     /// The clients' history.
     #[must_use]
     pub fn history(&self) -> &'a History {
-        self.reads.look(|seen| seen.history = true);
+        let reads = Reads { watch: self.reads.watch.or(self.reads.origin), ..self.reads };
+        reads.look(|seen| seen.history = true);
         untyped!(self, |own| &own.state.history)
     }
 
@@ -376,6 +389,9 @@ impl View<'_, Erased> {
 }
 
 impl Reads<'_> {
+    const NONE: Self =
+        Self { watch: None, origin: None, replicas: None, memory: None, property: None };
+
     /// Looks in the cache first. A new judgement is recorded, and cached if it looked at these
     /// replicas alone.
     fn recall(

@@ -3,11 +3,13 @@
 
 use std::cell::Cell;
 
-use holdfast_contract::consistency::History;
+use holdfast_contract::consistency::{History, OperationId};
+use holdfast_contract::vocabulary::ReplicaId;
 use holdfast_reference::{Reference, Verdict};
 use holdfast_text::abbreviated;
 
 use crate::inspection::notes;
+use crate::{At, Client, Step};
 
 thread_local! {
     /// Whether a history was undecided, while a caller on this thread wants to know.
@@ -26,7 +28,33 @@ pub fn noting_undecided<T>(work: impl FnOnce() -> T) -> (T, bool) {
 
 /// Returns the first wrong answer as a clause.
 pub(crate) fn check(reference: Reference, history: &History) -> Result<(), String> {
-    let wrong = match reference.check(history) {
+    described(reference.check(history), history)
+}
+
+/// The same for a history that has only the requests in the scripts of `clients`. A script tells
+/// which replica has answered, which costs no states.
+pub(crate) fn check_scripted(
+    reference: Reference,
+    history: &History,
+    clients: &[Client],
+) -> Result<(), String> {
+    let replica_of = |id: OperationId| {
+        let script = clients.get(id.session)?.script.iter();
+        let mut requests = script.filter(|it| matches!(it, Step::Ask(..) | Step::Next(..)));
+        // Any other step may send several requests, or none.
+        let replica = |step: &Step| match step {
+            Step::Ask(_, at) if step.directive().is_none() => Some(*at),
+            _ => None,
+        };
+        requests.by_ref().take(id.index).try_for_each(|it| replica(it).map(drop))?;
+        let At::Replica(at) = replica(requests.next()?)? else { return None };
+        Some(ReplicaId(at))
+    };
+    described(reference.check_answered_by(history, &replica_of), history)
+}
+
+fn described(verdict: Verdict, history: &History) -> Result<(), String> {
+    let wrong = match verdict {
         Verdict::Allowed => return Ok(()),
         Verdict::Wrong(wrong) => wrong,
         _ if IS_UNDECIDED.get().is_some() => {

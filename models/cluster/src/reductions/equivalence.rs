@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
-use crate::{Cluster, CrashPoints, Environment, NetworkKind, Property, Scenario, State};
+use crate::{Cluster, CrashPoints, Property, Scenario, State};
 use holdfast_contract::protocol::Protocol;
 
 /// Limit of states in full, relative to the reduced exploration.
@@ -15,18 +15,13 @@ const FULL: usize = 8;
 /// The number of states, and whether each property was violated or reached. Nothing if there are
 /// too many states.
 fn findings<P: Protocol>(cluster: &Cluster<P>, limit: usize) -> Option<(usize, Vec<bool>)> {
-    findings_from(cluster, cluster.initial_state(), limit)
-}
-
-fn findings_from<P: Protocol>(
-    cluster: &Cluster<P>,
-    first: State<P>,
-    limit: usize,
-) -> Option<(usize, Vec<bool>)> {
-    let states = explore_from(cluster, first, limit)?;
+    let states = explore_from(cluster, cluster.initial_state(), limit)?;
     let found = |(index, property): (usize, &Property<P>)| {
-        !property.is_liveness()
-            && states.iter().any(|state| cluster.judge(index, state) == property.is_witness())
+        // A bad state at rest refutes liveness.
+        states.iter().any(|state| {
+            cluster.judge(index, state) == property.is_witness()
+                && (!property.is_liveness() || cluster.is_quiescent(state))
+        })
     };
     Some((states.len(), cluster.properties.iter().enumerate().map(found).collect()))
 }
@@ -51,8 +46,8 @@ pub fn compare_forgetting<P: Protocol>(
     (compared, saved)
 }
 
-/// Compares scenarios of up to `small` states with and without crashes inside a step, where
-/// messages may be lost. Returns how many could be compared.
+/// Compares scenarios of up to `small` states with and without crashes inside a step. Returns how
+/// many could be compared.
 pub fn compare_crashes_inside_steps<P: Protocol>(
     scenarios: impl Iterator<Item = &'static Scenario<P>>,
     small: usize,
@@ -60,8 +55,7 @@ pub fn compare_crashes_inside_steps<P: Protocol>(
     let mut compared = 0;
     for scenario in scenarios {
         let mut cluster = Cluster::new(scenario);
-        let Environment { faults, network, .. } = cluster.environment;
-        if !faults.allows_crashes() || network == NetworkKind::Fifo {
+        if !cluster.environment.faults.allows_crashes() {
             continue;
         }
         let Some((_, found)) = findings(&cluster, small) else { continue };
@@ -71,25 +65,6 @@ pub fn compare_crashes_inside_steps<P: Protocol>(
         compared += 1;
     }
     compared
-}
-
-/// Compares scenarios of up to `small` states with and without disks that count as synced once no
-/// machine can crash. Returns how many could be compared.
-#[doc(hidden)]
-pub fn compare_unsynced<P: Protocol>(
-    scenarios: impl Iterator<Item = &'static Scenario<P>>,
-    small: usize,
-) -> usize {
-    let compare = |scenario: &Scenario<P>| {
-        let mut cluster = Cluster::new(scenario);
-        // With failovers, too few are small.
-        cluster.environment.faults.suspicions = 0;
-        let (_, found) = findings(&cluster, small)?;
-        let (plain, first) = (cluster.keeping_unsynced(), cluster.initial_state());
-        assert_eq!(found, findings_from(&plain, first, FULL * small)?.1, "{}", scenario.name);
-        Some(())
-    };
-    scenarios.filter(|it| it.environment.faults.unclean_crashes > 0).filter_map(compare).count()
 }
 
 /// Every reachable state, nearest first. Stops beyond `limit` states.

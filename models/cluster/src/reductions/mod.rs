@@ -5,6 +5,5 @@ pub mod dropped;
 pub(crate) mod equivalence;
 pub(crate) mod renaming;
 pub(crate) mod symmetry;
-pub(crate) mod unreduced;
 
-pub use equivalence::{compare_crashes_inside_steps, compare_forgetting, compare_unsynced};
+pub use equivalence::{compare_crashes_inside_steps, compare_forgetting};

@@ -30,6 +30,18 @@ impl<P: Protocol> Cluster<P> {
         })
     }
 
+    /// Why the first state is not the one that the scenario describes. Unlike [`Self::problem`],
+    /// this runs the protocol.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn problem_at_start(&self) -> Option<String> {
+        let Some(first) = self.prepared_state() else {
+            return Some("a request of its preparation does not succeed".to_owned());
+        };
+        let differs = "the protocol is not deterministic: two starts lead to different states";
+        (first != self.initial_state()).then(|| differs.to_owned())
+    }
+
     /// The reason why a network that delivers each copy of a message must not get copies without
     /// end.
     fn repeats_copies(&self) -> Option<String> {

@@ -89,9 +89,9 @@ fn told_by_halves(states: &[State<Counter>]) -> bool {
 }
 
 #[test]
-fn a_replica_may_go_down_between_any_two_effects_of_a_step() {
+fn a_crash_may_leave_some_messages_of_a_step_undelivered() {
     assert!(told_by_halves(&told_in_one_step(CrashPoints::BetweenEffects)));
-    assert!(!told_by_halves(&told_in_one_step(CrashPoints::BetweenSteps)));
+    assert!(told_by_halves(&told_in_one_step(CrashPoints::BetweenSteps)));
 }
 
 #[test]

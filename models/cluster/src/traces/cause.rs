@@ -7,7 +7,8 @@ use crate::traces::rows::called;
 use crate::traces::titles::with_titles;
 use crate::traces::trace::{label, moment};
 use crate::{
-    Action, Address, Cluster, Environment, FaultBudget, Links, Narrate, State, View, possible,
+    Action, Address, Cluster, Environment, FaultBudget, Links, LostBy, Narrate, State, View,
+    possible,
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
@@ -89,7 +90,9 @@ impl<P: Narrate> Stuck<'_, P> {
             let action = pair[0].1.as_ref().filter(|action| !cluster.is_due(&pair[0].0, action))?;
             self.ends_well(cluster, Some(at)).then_some(())?;
             let told = match action {
-                Action::Lose(lost) => format!("the network loses \"{}\"", label::<P>(lost)),
+                Action::Lose(lost) if pair[0].0.lost_by(lost) == LostBy::Network => {
+                    format!("the network loses \"{}\"", label::<P>(lost))
+                }
                 _ => uncapitalised(&moment(cluster, &pair[0].0, action, &pair[1].0).headline),
             };
             Some(format!("{} in step {}", with_titles(cluster, &told), self.first + at + 1))

@@ -59,8 +59,8 @@ impl Film {
     pub fn of<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>) -> Self {
         let mut frames = Vec::new();
         cluster.prepared(|_, before, _| frames.push(Frame::unjudged(cluster, before)));
-        let (prepared, real) = (frames.len(), cluster.unreduced(path));
-        let frame = |end| Frame::after_unreduced(cluster, &real[..end], prepared);
+        let prepared = frames.len();
+        let frame = |end| Frame::after(cluster, &path[..end], prepared);
         frames.extend((1..=path.len()).map(frame));
         Self { story: narrate(cluster, path), frames, prepared }
     }
@@ -71,12 +71,8 @@ impl Frame {
     /// stages.
     #[must_use]
     pub fn after<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>, prepared: usize) -> Self {
-        Self::after_unreduced(cluster, &cluster.unreduced(path), prepared)
-    }
-
-    fn after_unreduced<P: Narrate>(cluster: &Cluster<P>, path: &Steps<P>, prepared: usize) -> Self {
         let (state, _) = &path[path.len() - 1];
-        let in_flight = state.network.iter().map(|envelope| Arrow {
+        let in_flight = state.network.iter().filter(|it| !it.is_notice()).map(|envelope| Arrow {
             from: envelope.from,
             to: envelope.to,
             label: with_titles(cluster, &label::<P>(envelope)),
@@ -129,9 +125,7 @@ impl Choice {
         action: &Action<P>,
         after: Option<&State<P>>,
     ) -> Self {
-        let step =
-            |after: &State<P>| [(before.clone(), Some(action.clone())), (after.clone(), None)];
-        let told = |after| moment(cluster, before, action, &cluster.unreduced(&step(after))[1].0);
+        let told = |after| moment(cluster, before, action, after);
         let (headline, details) = match after.map(told) {
             Some(told) => (told.headline.clone(), told.details().map(str::to_owned).collect()),
             None => (

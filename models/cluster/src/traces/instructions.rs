@@ -81,7 +81,7 @@ fn act<P: Protocol>(path: &[(State<P>, Option<Action<P>>)], action: &Action<P>) 
             (_, Address::Client(client), Body::Reply(reply)) => {
                 Act::Reply { client, outcome: reply.outcome.clone() }
             }
-            (Address::Replica(from), Address::Replica(to), Body::Message(_)) => {
+            (Address::Replica(from), Address::Replica(to), Body::Message(_)) if from != to => {
                 Act::Message { from, to, sent_after: sent_after(path, envelope) }
             }
             (_, _, Body::Request(_) | Body::Reply(_) | Body::Message(_)) => Act::Aside,

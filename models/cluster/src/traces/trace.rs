@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use crate::traces::titles::with_titles;
 use crate::{
-    Action, Address, Body, Cluster, Crash, Envelope, Narrate, Shared, State, Step, Stimulus,
-    preparation,
+    Action, Address, Body, Cluster, Crash, Envelope, LostBy, Narrate, Shared, State, Step,
+    Stimulus, preparation,
 };
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, Request};
@@ -64,7 +64,7 @@ pub struct Arrow {
 /// Narrates a path: states and the actions that follow them, the last without one. The stages of a
 /// preparation come first.
 pub fn narrate<P: Narrate>(cluster: &Cluster<P>, path: &[(State<P>, Option<Action<P>>)]) -> Story {
-    let (prepared, path) = (prepared(cluster), &cluster.unreduced(path));
+    let prepared = prepared(cluster);
     let before = prepared.len();
     let moments = path.windows(2).enumerate().filter_map(|(at, pair)| {
         let action = pair[0].1.as_ref()?;
@@ -148,12 +148,16 @@ pub(crate) fn moment<P: Narrate>(
         changes.push(format!("the handler panics: {message}"));
     }
     let named = |text: String| with_titles(cluster, &text);
-    let arrow = action.arriving().map(|envelope| Arrow {
+    let arrow = action.arriving().filter(|it| !it.is_notice()).map(|envelope| Arrow {
         from: envelope.from,
         to: envelope.to,
         label: named(label::<P>(envelope)),
         sent_after: 0,
     });
+    let crash_loss = match action {
+        Action::Lose(lost) => Some(lost).filter(|it| before.lost_by(it) == LostBy::Crash),
+        _ => None,
+    };
     let headline = match action {
         Action::Ask { client, at } => {
             let what = cluster.next_request(before, *client).map(|asked| asked.to_string());
@@ -166,11 +170,15 @@ pub(crate) fn moment<P: Narrate>(
             }
             _ => format!("{} tells no client", client_title(*client)),
         },
+        Action::Lose(lost) if crash_loss.is_some() => {
+            let [from, to] = [lost.from, lost.to].map(|it| title(cluster, it).to_lowercase());
+            format!("The crash of {from} loses its message to {to}: {}", label::<P>(lost))
+        }
         _ => headline(cluster, action),
     };
     Moment {
         arrow,
-        place,
+        place: place.or(crash_loss.map(|it| it.from)),
         headline: named(headline),
         changes: changes.into_iter().map(named).collect(),
         sends: sends.into_iter().map(named).collect(),
@@ -277,6 +285,9 @@ fn arrival<P: Narrate>(cluster: &Cluster<P>, envelope: &Envelope<P::Message>) ->
     match &envelope.body {
         Body::Request(_) => format!("{to} is asked by {from} to {what}"),
         Body::Reply(_) => format!("{to} hears from {from}: {what}"),
+        Body::Message(_) if envelope.is_notice() => {
+            format!("{to} learns of its disk's sync: {what}")
+        }
         Body::Message(_) => format!("{to} receives from {from}: {what}"),
     }
 }
@@ -319,7 +330,7 @@ fn messages<P: Narrate>(
     replica: ReplicaId,
 ) -> Vec<String> {
     let own = after.network.iter().filter(|envelope| envelope.from == Address::Replica(replica));
-    let new = own.filter(|envelope| !before.network.holds(envelope));
+    let new = own.filter(|envelope| !envelope.is_notice() && !before.network.holds(envelope));
     new.map(|envelope| sending(cluster, envelope)).collect()
 }
 
@@ -335,10 +346,6 @@ fn sent_by<P: Narrate>(
     let input = match action {
         Action::Deliver(envelope) => envelope.input().map(|(_, input)| input),
         Action::Fire { timer, .. } => Some(Input::Timeout(*timer)),
-        Action::Flush { .. } => {
-            let told = written.and_then(|durable| protocol.synced(durable));
-            told.map(|message| Input::Message { from: me, message })
-        }
         _ => None,
     };
     if let (Some(process), Some(input)) = (&place.process, input) {

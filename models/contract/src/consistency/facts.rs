@@ -12,7 +12,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::vocabulary::{Key, Operation, Outcome, Value};
+use crate::vocabulary::{Edit, Key, Operation, Outcome, Value};
 
 use super::history::{History, OperationId, Phase, Record};
 use super::register::{Content, Effect, Found};
@@ -80,7 +80,8 @@ impl<'h> Fact<'h> {
 /// The facts of a history, by register, then by session, in session order.
 ///
 /// `None` if an outcome does not answer its operation, as `Done` does not answer a read: a history
-/// that says so is no history of a store, and satisfies nothing.
+/// that says so is no history of a store, and satisfies nothing. Nor does one with an invented
+/// sibling or element.
 pub(super) fn facts_of(history: &History) -> Option<Vec<Fact<'_>>> {
     let operations = history.sessions().iter().map(Vec::len).sum();
     let mut facts = Vec::with_capacity(operations);
@@ -89,7 +90,7 @@ pub(super) fn facts_of(history: &History) -> Option<Vec<Fact<'_>>> {
             if record.is_refused() || !record.operation.concerns_data() {
                 continue;
             }
-            let told = observations(history, record)?;
+            let told = observations(history, record).filter(|_| !invents(history, record))?;
             let returned = record.returned.as_ref().map(|returned| returned.at);
             let went_on = records.get(index + 1).map(|next| next.invoked);
             let answered_in_time =
@@ -113,6 +114,36 @@ pub(super) fn facts_of(history: &History) -> Option<Vec<Fact<'_>>> {
         facts[next].register = previous.register + usize::from(facts[next].key != previous.key);
     }
     Some(facts)
+}
+
+/// Whether `read` shows a sibling or an element that no request can have added by then.
+fn invents(history: &History, read: &Record) -> bool {
+    let Some(Outcome::Siblings(values) | Outcome::Elements(values)) = read.outcome() else {
+        return false;
+    };
+    let adds = |update: &Record, value: &Value| match &update.operation {
+        Operation::Write { value: added, .. }
+        | Operation::CompareAndSet { value: added, .. }
+        | Operation::Edit {
+            edit: Edit::Include(added) | Edit::Insert { element: added, .. },
+            ..
+        } => added == value && update.operation.key() == read.operation.key(),
+        Operation::Transact { writes, .. } => writes
+            .iter()
+            .any(|(key, added)| added.as_ref() == Some(value) && Some(key) == read.operation.key()),
+        Operation::Add { .. } => update.operation.key() == read.operation.key(),
+        Operation::Custom(_) => true,
+        Operation::Read { .. }
+        | Operation::Delete { .. }
+        | Operation::Take { .. }
+        | Operation::Clear
+        | Operation::Edit { .. }
+        | Operation::AddReplica(_)
+        | Operation::RemoveReplica(_)
+        | Operation::Certify(_) => false,
+    };
+    let updates = || history.operations().filter(|(_, it)| !it.is_refused() && !read.precedes(it));
+    values.iter().any(|value| !updates().any(|(_, update)| adds(update, value)))
 }
 
 /// Observation and effect of an operation at one register.
@@ -196,17 +227,14 @@ pub(super) fn unanswered(operation: &Operation) -> (Found<'_>, Effect<'_>) {
 
 fn answered<'h>(operation: &'h Operation, outcome: &'h Outcome) -> Option<(Found<'h>, Effect<'h>)> {
     match operation {
-        // A register has one content: of siblings, and of what sets and texts hold, no guarantee
-        // about registers says anything.
-        Operation::Read { .. }
-            if matches!(outcome, Outcome::Siblings(_) | Outcome::Elements(_)) =>
-        {
-            Some(unanswered(operation))
-        }
-        Operation::Take { .. } if matches!(outcome, Outcome::Siblings(_)) => {
+        // A set or a text is no register.
+        Operation::Read { .. } if matches!(outcome, Outcome::Elements(_)) => {
             Some(unanswered(operation))
         }
         Operation::Read { .. } | Operation::Take { .. } => {
+            if let Outcome::Siblings(values) = outcome {
+                return Some((Found::AnyOf(values), unanswered(operation).1));
+            }
             let Outcome::Found(value) = outcome else { return None };
             let takes = operation.is_update() && value.is_some();
             let effect = if takes { Effect::Put(Content::Nothing) } else { Effect::None };

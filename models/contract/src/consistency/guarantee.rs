@@ -8,6 +8,7 @@ use super::causality::{is_causal, is_causal_across_notification};
 use super::facts::facts_of;
 use super::freshness::{is_safe, misses_at_most, shows_no_effect_twice};
 use super::history::History;
+use super::register::Found;
 use super::sessions::{Rule, sessions_keep};
 use super::total_order::{has_consistent_prefixes, is_linearizable, is_sequential};
 use super::transaction::{is_parallel_snapshot_isolated, is_serializable, is_snapshot_isolated};
@@ -92,7 +93,17 @@ impl Guarantee {
     #[must_use]
     pub fn holds(self, history: &History) -> bool {
         let Some(facts) = facts_of(history) else { return false };
+        let has_siblings = facts.iter().any(|it| matches!(it.found, Found::AnyOf(_)));
         match self {
+            // These promise one copy of the data, which has one value at a time.
+            Self::Linearizable
+            | Self::Sequential
+            | Self::Serializable
+            | Self::SnapshotIsolation
+                if has_siblings =>
+            {
+                false
+            }
             Self::Linearizable => is_linearizable(&facts),
             Self::Sequential => is_sequential(&facts),
             Self::CausalAcrossNotification => is_causal_across_notification(&facts, history),

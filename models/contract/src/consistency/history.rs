@@ -244,11 +244,14 @@ impl History {
         self.returned_in_phase = true;
     }
 
-    /// Session `from` tells session `to`, outside the store, what it has done so far.
+    /// Session `from` tells session `to`, outside the store, what it has done so far, and what it
+    /// has been told since.
     ///
     /// # Panics
     /// If there is no such session.
     pub fn notify(&mut self, from: usize, to: usize) {
+        let relayed = self.told[from].clone();
+        self.told[to].extend(relayed);
         if let Some(index) = self.sessions[from].len().checked_sub(1) {
             self.told[to].push(OperationId { session: from, index });
         }
@@ -370,6 +373,17 @@ mod tests {
         let later = history.invoke(1, read());
         assert_eq!(record(&history, next).told, vec![sent]);
         assert_eq!(record(&history, later).told, vec![]);
+    }
+
+    #[test]
+    fn a_session_passes_on_what_it_has_been_told() {
+        let mut history = History::new(3);
+        let sent = history.invoke(0, write("1"));
+        history.complete(sent, Outcome::Done);
+        history.notify(0, 1);
+        history.notify(1, 2);
+        let next = history.invoke(2, read());
+        assert_eq!(record(&history, next).told, vec![sent]);
     }
 
     #[test]

@@ -30,6 +30,11 @@
 //! - A successful compare-and-set has read the value that it expected. A failed one counts as a
 //!   read of some other value. An addition (an increment) has read the sum that it returned, minus
 //!   its own amount.
+//! - A read that returns siblings counts as a read of one of them, whichever satisfies the
+//!   guarantee. It violates the guarantees of a single copy: linearizability, sequential
+//!   consistency, serializability and snapshot isolation.
+//! - A set or a text is no register, so the guarantees do not say which elements a read has to
+//!   show. But a sibling or an element that no request has added violates every guarantee.
 //! - Operations that add or remove replicas involve no register, and are ignored.
 //! - For the guarantees in the diagram, a transaction counts as one operation on each of its
 //!   registers, in no particular order. Atomicity is checked by three further guarantees:

@@ -26,6 +26,8 @@ pub(super) enum Found<'h> {
     Exactly(Content<'h>),
     /// Another content than this one: a compare-and-set that changed nothing.
     Other(Content<'h>),
+    /// One of these siblings. Its client may go on with any of them.
+    AnyOf(&'h [Value]),
     /// A content that counts as this number: an addition that was told its sum.
     Counted(i64),
 }
@@ -72,9 +74,10 @@ impl Found<'_> {
     pub(super) fn number(self) -> Option<i64> {
         match self {
             Self::Exactly(Content::Number(number)) | Self::Counted(number) => Some(number),
-            Self::Exactly(Content::Nothing | Content::Text(_)) | Self::Other(_) | Self::Untold => {
-                None
-            }
+            Self::Exactly(Content::Nothing | Content::Text(_))
+            | Self::Other(_)
+            | Self::AnyOf(_)
+            | Self::Untold => None,
         }
     }
 
@@ -84,6 +87,7 @@ impl Found<'_> {
             Self::Untold => true,
             Self::Exactly(found) => found == content,
             Self::Other(missed) => missed != content,
+            Self::AnyOf(values) => values.iter().any(|it| Content::of(it) == content),
             Self::Counted(number) => content.number() == Some(number),
         }
     }

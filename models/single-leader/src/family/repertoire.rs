@@ -66,6 +66,8 @@ pub fn of_log<P>(failover: fn(&P, Roles) -> Failover) -> Repertoire<P> {
         ("leaving=hands-over", 2),
         ("election=never", -3),
     ];
+    // The long log of the preparation is sent again, and every message of it stays in the network.
+    repertoire.endless = vec![&["replaced", "disk-loss", "duplicates"]];
     repertoire.failover = failover;
     repertoire.has_controller = |chosen| {
         chosen.iter().any(|(name, value)| *name == "election" && value.starts_with("appointed"))

@@ -106,7 +106,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Divergence";
 
     "truncation-by-epoch-and-position-at-length" [A47] thorough
         "Do acknowledged writes survive two failovers of three replicas whose logs diverge?"
-        of_three(ALL), failures(1, 2).at_most_once().alike(&[1, 2]), ONE_WRITE;
+        of_three(ALL), failures(1, 2).at_most_once(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_DEPOSED_LEADER_FOLLOWS;
         holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 };

@@ -142,7 +142,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "In-sync set";
         REJOINING.alike(&[1, 2]), WRITE_TWICE;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED;
-        violated STEPS_ARE_PROVED 15, WHOEVER_MAY_LEAD_IS_COMPLETE 26;
+        violated STEPS_ARE_PROVED 13, WHOEVER_MAY_LEAD_IS_COMPLETE 24;
 
     "in-sync-set-at-length" [A28] thorough
         "Does a write survive a crash and three appointments or evictions with two replicas?"

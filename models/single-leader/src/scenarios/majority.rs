@@ -148,6 +148,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         violated REFINES_THE_PROOF 4,
             ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 10;
 
+    "leader-writes-during-a-sync" [A41]
+        "Does an acknowledged write survive a power failure if it reached the leader while its disk was syncing an earlier write?"
+        persisting(Persistence::InParallel),
+        CALM.with_unclean_crashes(1).with_suspicions(1).sparing(&[1, 2]).suspected_by(&[2]).at_most_once(),
+        &[client(&[write("x", "1", 0)]), client(&[write("y", "2", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS, A_LEADER_FORGETS_WHAT_IT_SENT;
+        holds NO_ACKNOWLEDGED_UPDATE_IS_LOST, ACKNOWLEDGED_UPDATES_ARE_ON_DISK;
+
     "leader-restarts-before-its-disk" [A41]
         "Does an acknowledged write survive a restart and a power failure of a leader whose disk had not synced it?"
         persisting(Persistence::InParallel), A_MACHINE_CRASHES.with_crashes(1), ONE_WRITE;

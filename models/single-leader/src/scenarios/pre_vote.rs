@@ -74,5 +74,5 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Pre-vote and che
         suspicions(2).at_most_once().alike(&[1, 2]), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 12;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 13;
 };

@@ -34,7 +34,7 @@ use crate::space::{NewSpace, Space};
 use crate::step::judge::Judges;
 use crate::step::lessons::Successors;
 use crate::step::parts::Parts;
-use crate::supervisor::Ticket;
+use crate::supervisor::{Cause, Ticket};
 use crate::team::{Group, Seat, Share, Watch};
 use dataflow::Endpoint;
 use letter::{Content, Letter};
@@ -151,14 +151,16 @@ fn explore_level(
 ) -> Option<Tally> {
     let from = post.me() as u32;
     let letter = |to: usize, content| Letter { level, from, to: to as u32, content };
+    // All peers have to get the same tally, even if this one is stopped meanwhile.
+    let tally = peer.tally(ticket);
     for to in 0..post.peers() {
-        post.send(letter(to, Content::Tally(peer.tally(ticket))));
+        post.send(letter(to, Content::Tally(tally.clone())));
     }
-    let mut tallies = vec![Tally::default(); post.peers()];
+    let mut tallies = vec![None; post.peers()];
     let mut receive = |peer: &mut Peer<'_>, letters: Vec<Letter>| {
         for Letter { from, content, .. } in letters {
             match content {
-                Content::Tally(tally) => tallies[from as usize] = tally,
+                Content::Tally(tally) => tallies[from as usize] = Some(tally),
                 // A stopped peer accepts no more states.
                 Content::States(_) if ticket.is_stopped() => {}
                 Content::States(states) => {
@@ -185,7 +187,10 @@ fn explore_level(
         }
         receive(peer, post.wait(level));
     }
-    Some(Tally::of_all(tallies))
+    if let Some(silent) = tallies.iter().position(Option::is_none) {
+        ticket.stop(Cause::Lost(watch.process_of(silent, post.peers())));
+    }
+    tallies.into_iter().collect::<Option<_>>().map(Tally::of_all)
 }
 
 /// Combines the results.

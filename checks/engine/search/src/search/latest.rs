@@ -15,8 +15,8 @@ impl Search<'_> {
         let some = [0, 64, 16, 8].map(|part| last - last.checked_div(part).unwrap_or_default());
         // These paths are only a hint, so a disk error here must not discard a finding.
         let path = |state| {
-            let mut rows = self.path_to(state).ok()?;
-            Some(rows.split_off(rows.len().saturating_sub(LATEST)))
+            let back = Vec::from_iter(self.visited.ancestors(state).take(LATEST));
+            back.into_iter().rev().map(|it| self.row(it).ok()).collect()
         };
         some.into_iter().filter_map(path).collect()
     }

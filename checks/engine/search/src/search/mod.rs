@@ -161,7 +161,9 @@ impl Search<'_> {
     /// Expands some states of the level. Returns whether the search has to end.
     fn one_round(&mut self, sought: &Sought, round: &mut Round<'_>) -> Result<bool, Cause> {
         let Progress { next, level_end, .. } = self.progress;
-        let end = level_end.min(next + round.size());
+        // A search that may end after any round needs the same rounds for any number of threads.
+        let size = if matches!(sought, Sought::Everything) { round.size() } else { ROUND };
+        let end = level_end.min(next + size);
         let open = self.open();
         let Some(findings) = round.run(&mut self.visited, next, end, open) else {
             self.write_checkpoint()?;
@@ -232,6 +234,10 @@ impl Search<'_> {
 
     fn note(&mut self, findings: Findings, ticket: &Ticket) {
         let Progress { shown, panicked, misjudged, generated, .. } = &mut self.progress;
+        // Whether a property is still evaluated after its violation depends on the size of a round.
+        // So a panic in such an evaluation does not count.
+        let is_open = |property: usize| shown.get(property).is_none_or(Option::is_none);
+        *misjudged = misjudged.take().or(findings.misjudged.filter(|(_, of, _)| is_open(*of)));
         for (property, state) in findings.found {
             shown[property].get_or_insert(state);
             if !self.properties[property].is_witness() {
@@ -239,7 +245,6 @@ impl Search<'_> {
             }
         }
         *panicked = panicked.or(findings.panicked);
-        *misjudged = misjudged.take().or(findings.misjudged);
         *generated += findings.generated;
         self.stood_for += findings.states;
     }
@@ -298,13 +303,13 @@ impl Search<'_> {
         Ok(Route { rows, then: failure.then, cycle: cycle.collect::<Result<_, _>>()? })
     }
 
-    fn row(&mut self, index: usize) -> Result<Row, Cause> {
+    pub(crate) fn row(&mut self, index: usize) -> Result<Row, Cause> {
         let mut row = vec![0; self.parts.columns()];
         self.visited.fetch(index, &mut row)?;
         Ok(row.into())
     }
 
-    pub(crate) fn path_to(&mut self, index: usize) -> Result<Vec<Row>, Cause> {
+    fn path_to(&mut self, index: usize) -> Result<Vec<Row>, Cause> {
         self.visited.path_to(index).into_iter().map(|index| self.row(index)).collect()
     }
 

@@ -129,13 +129,19 @@ impl<'a> Expander<'a> {
         let Self { parts, known, effects, possible, .. } = self;
         let replicas = width::<N>(parts.columns()) - 2;
         possible.clear();
+        let mut down = 0;
+        for (me, node) in row[..replicas].iter().enumerate() {
+            down |= u32::from(known.node(me, *node).is_down) << me;
+        }
         for (index, step) in (0..).zip(front.steps) {
-            possible.push(packed(step.order, replicas, index));
+            if !front.has_gates || parts.space.gate(step.action).is_open(down) {
+                possible.push(packed(step.order, replicas, index));
+            }
         }
         for (me, node) in row[..replicas].iter().enumerate() {
             let node = known.node(me, *node);
             for (number, step) in known.steps(node) {
-                if step.conditions.are_in(front.is.conditions) {
+                if step.conditions.are_in(front.is.conditions) && step.gate.is_open(down) {
                     possible.push(packed(step.order, me, number));
                 }
             }
@@ -262,8 +268,8 @@ impl<'a> Expander<'a> {
         for (at, step) in (0..).zip(&self.taken) {
             let Expanded { is_stable, is_busy, .. } = &mut states[step.parent as usize];
             if *is_stable && !*is_busy && !step.is_fault {
-                let before = &rows[step.parent as usize * columns..][..columns - 1];
-                *is_busy = !are_same(before, &batch.row_mut::<N>(at)[..columns - 1]);
+                let before = &rows[step.parent as usize * columns..][..columns];
+                *is_busy = has_effect(before, batch.row_mut::<N>(at));
             }
         }
     }
@@ -274,12 +280,11 @@ impl<'a> Expander<'a> {
         self.find_busy::<N>(rows, states, batch);
         let Self { parts, judges, taken, broken, combinations, counts, is_merging, .. } = self;
         let columns = width::<N>(parts.columns());
-        let replicas = columns - 2;
         let mut kept = 0;
         batch.complete::<N>(|at, row, _| {
             let mut step = taken[at];
             let before = &rows[step.parent as usize * columns..][..columns];
-            if are_same(&before[..=replicas], &row[..=replicas]) && !*is_merging {
+            if !has_effect(before, row) && !*is_merging {
                 return None;
             }
             let state = &mut states[step.parent as usize];
@@ -298,6 +303,13 @@ impl<'a> Expander<'a> {
         });
         taken.truncate(kept);
     }
+}
+
+/// Whether a step changes a part of the row `before`, or violates something new.
+#[inline(always)]
+fn has_effect(before: &[u32], after: &[u32]) -> bool {
+    let last = before.len() - 1;
+    !are_same(&before[..last], &after[..last]) || after[last] & !before[last] != 0
 }
 
 /// Numbers of kinds of steps fit into a byte.

@@ -4,7 +4,7 @@
 
 use super::parts::Parts;
 use crate::store::cache::entry;
-use crate::tables::{Conditions, Front, FrontStep, Step};
+use crate::tables::{Conditions, Front, FrontStep, Gate, Step};
 
 /// The parts that a thread has seen.
 pub(crate) struct Known<'a> {
@@ -24,6 +24,7 @@ pub(crate) struct KnownNode {
     first: u32,
     end: u32,
     pub(crate) place: u32,
+    pub(crate) is_down: bool,
 }
 
 /// A step of a node with the reaction of its replica.
@@ -41,6 +42,7 @@ pub(crate) struct Move {
     /// The position of its first message.
     mail: u32,
     pub(crate) conditions: Conditions,
+    pub(crate) gate: Gate,
     pub(crate) kind: u8,
     /// The number of its messages, doubled, plus one if it is a fault.
     letters_and_fault: u8,
@@ -50,11 +52,13 @@ pub(crate) struct Move {
 pub(crate) struct KnownFront<'a> {
     /// The front's own steps in order; none after a panic.
     pub(crate) steps: &'a [FrontStep],
+    /// Whether some of these steps have a gate.
+    pub(crate) has_gates: bool,
     pub(crate) is: Front,
 }
 
 /// Marks a node that the thread has not seen. No real node has `first > end`.
-const UNKNOWN: KnownNode = KnownNode { first: u32::MAX, end: 0, place: 0 };
+const UNKNOWN: KnownNode = KnownNode { first: u32::MAX, end: 0, place: 0, is_down: false };
 
 impl Move {
     #[inline]
@@ -125,13 +129,15 @@ impl<'a> Known<'a> {
                 broken,
                 mail: number(mail.len()),
                 conditions,
+                gate: parts.space.gate(reaction.action),
                 kind,
                 letters_and_fault: (reaction.mail.len() as u8) << 1 | u8::from(is_fault),
             });
             mail.extend_from_slice(&reaction.mail);
         }
         let place = parts.tables.node(me, id).place;
-        let node = KnownNode { first, end: number(moves.len()), place };
+        let is_down = parts.space.is_down(place);
+        let node = KnownNode { first, end: number(moves.len()), place, is_down };
         *entry(&mut self.nodes[me], id as usize, UNKNOWN) = node;
         node
     }
@@ -140,7 +146,8 @@ impl<'a> Known<'a> {
     fn learn_front(&mut self, id: u32) -> KnownFront<'a> {
         let is = self.parts.space.front(id);
         let steps = if is.has_panicked { &[] } else { self.parts.space.front_steps(id) };
-        let front = KnownFront { steps, is };
+        let has_gates = steps.iter().any(|it| self.parts.space.gate(it.action) != Gate::Open);
+        let front = KnownFront { steps, has_gates, is };
         *entry(&mut self.fronts, id as usize, None) = Some(front);
         front
     }

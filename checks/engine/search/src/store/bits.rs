@@ -41,17 +41,20 @@ impl Bits {
         self.words.capacity() * size_of::<u64>()
     }
 
-    /// The number of zeros that precede the set bit with index `before` among all set bits.
-    pub(crate) fn zeros_before_one(&self, before: usize) -> usize {
-        let mut left = before;
-        for (index, word) in self.words.iter().enumerate() {
-            let here = word.count_ones() as usize;
-            if left < here {
-                return index * 64 + ones(*word).nth(left).expect("it has so many") - before;
+    /// Returns a function from the index of a set bit, among all set bits, to the number of zeros
+    /// before that bit. The indices have to descend, so that all calls together read each word
+    /// once.
+    pub(crate) fn zeros_before_ones(&self) -> impl FnMut(usize) -> usize {
+        let count = |word: &u64| word.count_ones() as usize;
+        let (mut index, mut earlier) = (self.words.len(), self.words.iter().map(count).sum());
+        move |one| {
+            while one < earlier {
+                index -= 1;
+                earlier -= count(&self.words[index]);
             }
-            left -= here;
+            let bit = ones(self.words[index]).nth(one - earlier).expect("it has so many");
+            index * 64 + bit - one
         }
-        unreachable!("every state but the first has a parent")
     }
 }
 

@@ -120,15 +120,16 @@ impl Visited {
         archive.add_run(rows, &reached)?;
         let mut next = 0;
         for is_child in std::mem::take(family).iter() {
+            next += usize::from(is_child);
+            if is_child && known[next - 1] {
+                continue;
+            }
+            // The bit comes first, because a state whose block cannot be written stays in memory.
+            archive.family.push(is_child);
             if is_child {
-                next += 1;
-                if known[next - 1] {
-                    continue;
-                }
                 rows.read(next - 1, &mut row);
                 archive.push(&row)?;
             }
-            archive.family.push(is_child);
         }
         *rows = States::new(rows.columns(), false);
         tables.iter_mut().for_each(|table| *table = Table::new(Growth::Usual));

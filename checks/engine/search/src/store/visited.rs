@@ -181,14 +181,16 @@ impl Visited {
         self.rows.columns()
     }
 
+    /// State `index`, its parent, and so on up to the first state.
+    pub(crate) fn ancestors(&self, index: usize) -> impl Iterator<Item = usize> {
+        let mut parent = self.family().zeros_before_ones();
+        // The first state has no parent, and so no bit.
+        std::iter::successors(Some(index), move |child| child.checked_sub(1).map(&mut parent))
+    }
+
     /// The path from the first state to state `index`, both included.
-    pub(crate) fn path_to(&self, mut index: usize) -> Vec<usize> {
-        let mut path = vec![index];
-        while index > 0 {
-            // The first state has no parent.
-            index = self.family().zeros_before_one(index - 1);
-            path.push(index);
-        }
+    pub(crate) fn path_to(&self, index: usize) -> Vec<usize> {
+        let mut path = Vec::from_iter(self.ancestors(index));
         path.reverse();
         path
     }

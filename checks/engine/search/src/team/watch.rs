@@ -89,6 +89,11 @@ impl Watch {
         Ok(watch)
     }
 
+    /// The process of one of all `peers`. Each process has equally many.
+    pub(crate) fn process_of(&self, peer: usize, peers: usize) -> u16 {
+        (peer * (self.links.len() + 1) / peers) as u16
+    }
+
     /// Whether waiting for other processes is pointless.
     pub(crate) fn is_broken(&self) -> bool {
         self.lost.get().is_some() || self.failed.load(Ordering::Relaxed)

@@ -9,7 +9,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::walkable::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
 use crate::space::{PropertyKind, Seen};
-use crate::tables::{Conditions, Front, Tables};
+use crate::tables::{Conditions, Front, Gate, Tables};
 
 type Table<K, V> = HashMap<K, V, FxBuildHasher>;
 
@@ -128,10 +128,17 @@ impl<'a> Known<'a> {
         })
     }
 
+    pub(super) fn runs(&mut self, me: usize, node: u32) -> bool {
+        *remembered(&mut self.running, (me, node), || self.terrain.runs(me, node))
+    }
+
+    pub(super) fn gate(&self, offer: &Offer) -> Gate {
+        self.terrain.gate(offer.action)
+    }
+
     /// A letter that `waits` behind another one on its link can only be lost.
     pub(super) fn letter_offers(&mut self, letter: Letter, node: u32, waits: bool) -> &[Offer] {
-        let to = usize::from(letter.to);
-        let runs = *remembered(&mut self.running, (to, node), || self.terrain.runs(to, node));
+        let runs = self.runs(letter.to.into(), node);
         remembered::<_, Vec<_>>(&mut self.letter_offers, (letter, runs, waits), || {
             let mut offers = self.terrain.letter_offers(letter, node);
             offers.retain(|offer| !waits || offer.is_loss);

@@ -22,7 +22,7 @@ pub use walkable::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};
 
 use std::sync::Arc;
 
-use crate::tables::{Front, Tables};
+use crate::tables::{Front, Gate, Tables};
 use known::Known;
 
 /// The number of steps after which a walk draws new preferences, and over which one fault of each
@@ -152,9 +152,30 @@ impl<'a> Walker<'a> {
                 offer(&[tick], By::Clocks(clocks));
             }
         }
+        self.close_gates();
         if front.is_stable && !self.known.is_hasty && self.any_effect(|offer| !offer.is_fault) {
             self.choices.retain(|choice| !choice.offer.is_fault);
         }
+    }
+
+    /// Removes the losses that the state of their sender rules out. On an ordered link, a crash
+    /// loses only the last message.
+    fn close_gates(&mut self) {
+        let replicas = self.replicas();
+        let Self { known, row, in_flight, choices } = self;
+        let is_down = |me: usize| u32::from(!known.runs(me, row[me])) << me;
+        let down = (0..replicas).map(is_down).sum();
+        let is_last =
+            |at: usize| !in_flight[at + 1..].iter().any(|it| it.shares_link(in_flight[at]));
+        choices.retain(|Choice { offer, by }| {
+            match (offer.is_loss.then(|| known.gate(offer)), by) {
+                (None, _) => true,
+                (Some(gate @ Gate::WhileDown(_)), By::Replica(_, Some(at))) => {
+                    gate.is_open(down) && (known.medium != Medium::Ordered || is_last(*at))
+                }
+                (Some(gate), _) => gate.is_open(down),
+            }
+        });
     }
 
     /// Whether one of the listed steps that `counts` changes the state.
@@ -223,13 +244,22 @@ impl<'a> Walker<'a> {
         let Reacted { mail, counts_if_new, .. } = self.known.reaction(reaction);
         let is_news = mail.iter().any(|letter| self.is_new(*letter));
         let is_taken =
-            offer.takes_message && (offer.is_loss || self.known.medium != Medium::Duplicating);
-        let changes = is_news || !counts_if_new && (is_taken || part != before || after != front);
+            matches!(by, By::Replica(_, Some(at)) if offer.is_loss || self.arrives_once(at));
+        let is_wrong = self.known.marks(reaction) & !self.row[self.replicas() + 1] != 0;
+        let changes =
+            is_news || is_wrong || !counts_if_new && (is_taken || part != before || after != front);
         changes.then_some(Effect { reaction: Some(reaction), front: after })
     }
 
+    fn arrives_once(&self, at: usize) -> bool {
+        self.known.medium != Medium::Duplicating || self.in_flight[at].is_to_itself()
+    }
+
     fn is_new(&self, letter: Letter) -> bool {
-        let is_there = self.known.medium == Medium::Duplicating && self.in_flight.contains(&letter);
+        let is_there = match letter.is_to_itself() {
+            true => self.in_flight.iter().any(|it| it.shares_link(letter)),
+            false => self.known.medium == Medium::Duplicating && self.in_flight.contains(&letter),
+        };
         let to = usize::from(letter.to);
         !is_there && !self.known.terrain.is_gone(to, self.row[to])
     }
@@ -239,23 +269,27 @@ impl<'a> Walker<'a> {
         let was_in_danger = self.front().in_danger;
         self.row[replicas] = effect.front;
         match by {
-            By::Replica(_, Some(at)) if offer.is_loss => {
+            By::Replica(_, Some(at))
+                if offer.is_loss && !matches!(self.known.gate(&offer), Gate::WhileDown(_)) =>
+            {
                 let lost = self.in_flight[at];
                 self.in_flight.retain(|letter| *letter != lost);
             }
-            By::Replica(_, Some(at)) if self.known.medium != Medium::Duplicating => {
+            By::Replica(_, Some(at)) if offer.is_loss || self.arrives_once(at) => {
                 _ = self.in_flight.remove(at)
             }
             By::Clocks(clocks) => self.change_nodes(clocks, Known::tick),
             By::Replica(..) | By::Front => {}
         }
         if let Some(reaction) = effect.reaction {
-            let Reacted { part, mail, closes, .. } = self.known.reaction(reaction);
             if let By::Replica(me, _) = by {
-                self.row[usize::from(me)] = *part;
-                self.in_flight.retain(|letter| !closes || letter.to != me);
+                let Reacted { part, closes, .. } = *self.known.reaction(reaction);
+                let is_down = !self.known.runs(me.into(), part);
+                self.row[usize::from(me)] = part;
+                self.in_flight
+                    .retain(|it| it.to != me || !(closes || is_down && it.is_to_itself()));
             }
-            for letter in mail {
+            for letter in &self.known.reaction(reaction).mail {
                 if self.is_new(*letter) {
                     self.in_flight.push(*letter);
                 }

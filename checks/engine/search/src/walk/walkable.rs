@@ -89,6 +89,18 @@ pub struct Letter {
     pub to: u8,
 }
 
+impl Letter {
+    /// Whether a replica has sent it to itself. On every medium, such a message arrives once unless
+    /// the replica goes down, and a replica has at most one in flight.
+    pub(super) const fn is_to_itself(self) -> bool {
+        self.from == self.to
+    }
+
+    pub(super) const fn shares_link(self, other: Self) -> bool {
+        self.from == other.from && self.to == other.to
+    }
+}
+
 /// A step that is possible if the front meets its conditions.
 #[derive(Clone, Copy, Debug)]
 pub struct Offer {
@@ -102,7 +114,8 @@ pub struct Offer {
     pub is_fault: bool,
     /// Whether the step consumes a message that is in flight to a replica.
     pub takes_message: bool,
-    /// Whether the step loses that message, with all its copies.
+    /// Whether the step loses that message, with all its copies. If its [gate](Space::gate) needs
+    /// the sender to be down, it loses only one copy.
     pub is_loss: bool,
     /// Whether the step fires a retransmission timer.
     pub repeats: bool,

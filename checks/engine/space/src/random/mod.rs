@@ -71,6 +71,8 @@ pub struct Failure {
     pub property: Option<&'static str>,
     /// The number of steps after which the failure was detected.
     pub steps: usize,
+    /// The index of the property, since two may have one name.
+    index: Option<usize>,
 }
 
 impl Run {
@@ -103,12 +105,11 @@ impl Failure {
         steps: Vec<Action>,
         budget: &mut usize,
     ) -> Option<Counterexample> {
-        let property = cluster.properties.iter().position(|it| Some(it.name) == self.property);
-        shrinker::counterexample(cluster, steps, Goal { property, is_violated }, budget)
+        shrinker::counterexample(cluster, steps, Goal { property: self.index, is_violated }, budget)
     }
 
     const fn panic(steps: usize) -> Self {
-        Self { rank: (None, false, false), property: None, steps }
+        Self { rank: (None, false, false), property: None, steps, index: None }
     }
 
     /// The violation of the property with this `index`.
@@ -116,7 +117,7 @@ impl Failure {
         let (property, concern) =
             (&cluster.properties[index], Some(cluster.concern(index, || None)));
         let rank = (concern, property.name != ANSWERS_ARE_ALLOWED, property.needs_calm_period());
-        Self { rank, property: Some(property.name), steps }
+        Self { rank, property: Some(property.name), steps, index: Some(index) }
     }
 }
 

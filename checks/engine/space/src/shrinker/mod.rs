@@ -74,7 +74,7 @@ pub(crate) fn shortened(
     let moves = Move::all(steps);
     let shortest = Shrinker::new(cluster, goal, false).shrink(&moves, &mut { BUDGET })?;
     let path = path(cluster, &shortest, goal).or_else(|| path(cluster, &moves, goal))?;
-    describe_path(cluster, &path, Then::Found, property)
+    Some(describe_path(cluster, &path, Then::Found, property))
 }
 
 /// Shrinks `steps` and their scenario, and takes the replayed steps from `budget`. `None` if they
@@ -87,8 +87,8 @@ pub(crate) fn counterexample(
 ) -> Option<Counterexample> {
     let moves = Move::all(steps);
     let best = Shrinker::new(cluster, goal, can_skip(cluster)).shrink(&moves, budget)?;
-    // A smaller budget can change what is possible. For example, disks are synced at once after the
-    // last power failure.
+    // A smaller budget can change what is possible. For example, a disk need not sync at all
+    // without power failures.
     let most = cluster.environment.faults.at_most(FaultBudget::UNLIMITED - 1);
     let prices = best.iter().map(|it| price_of(cluster, &it.action));
     let left =
@@ -103,7 +103,7 @@ pub(crate) fn counterexample(
     candidates.into_iter().find_map(|(environment, clients, moves)| {
         let cluster = Cluster { environment, clients, ..cluster.clone() };
         let path = path(&cluster, moves, goal)?;
-        let mut trace = describe_path(&cluster, &path, Then::Found, goal.property)?;
+        let mut trace = describe_path(&cluster, &path, Then::Found, goal.property);
         if let Some(first) = cluster.first_wrong(&path) {
             trace.story.moments[first.number - 1].headline += " (the first wrong step)";
         }

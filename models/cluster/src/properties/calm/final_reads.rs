@@ -78,7 +78,7 @@ fn check_without_each_replica<P: Protocol>(
     let (now, mut checked) = (u64::from(view.ticks_passed()), vec![Vec::new()]);
     for absent in calm.side.iter() {
         let mut calm = Calm { side: calm.side.without(absent), ..calm.clone() };
-        if !(calm.rules.suffice)(&calm.run.view(), calm.side) {
+        if !(calm.rules.suffice)(&calm.view(), calm.side) {
             continue;
         }
         calm.run.cut(|from, to| (from == absent) != (to == absent));
@@ -116,10 +116,10 @@ impl<P: Protocol> Calm<'_, P> {
 
     /// A replica that has acknowledged a write after all replicas had caught up.
     fn recovered_server(&mut self) -> Option<ReplicaId> {
-        (self.rules.suffice)(&self.run.view(), self.side).then_some(())?;
+        (self.rules.suffice)(&self.view(), self.side).then_some(())?;
         self.succeed_anywhere(&barrier()).ok()?;
         recovery(self).ok()?;
-        (self.rules.has_recovered)(&self.run.view()).then_some(())?;
+        (self.rules.has_recovered)(&self.view()).then_some(())?;
         // Replicas that hold the same data may still have to learn that from each other before they
         // show it.
         self.run.repeat();

@@ -108,7 +108,11 @@ impl<'a, P: Protocol> Probe<'a, P> {
     /// Lets the replicas of `side` run without the others. If that takes a timeout, there is one
     /// result for each replica that may time out first.
     pub(crate) fn settle(&self, side: ReplicaSet) -> impl Iterator<Item = Calm<'a, P>> {
-        let start = Calm::without(self.view, self.rules, self.survivors().difference(side));
+        let absent = self.survivors().difference(side);
+        let mut start = Calm::without(self.view, self.rules, absent);
+        // A probe starts from any state, and a search does not show it the notices in flight.
+        start.run.repeat_notices();
+        let start = start.restarted(self.view, absent);
         let mut firsts = side.iter();
         let settled = move |next| Calm { next, ..start.clone() }.settled();
         std::iter::successors(Some(settled(firsts.next().unwrap_or(ReplicaId(0)))), move |last| {
@@ -179,10 +183,6 @@ impl<'a, P: Protocol> Probe<'a, P> {
 }
 
 impl<P: Protocol> Calm<'_, P> {
-    pub(crate) const fn view(&self) -> View<'_, P> {
-        self.run.view()
-    }
-
     pub(crate) fn fails(&self, why: String) -> Result<(), String> {
         self.concluded(Err(why))
     }

@@ -79,7 +79,7 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Conflicts";
         without(Safeguard::FirstCommitterWins, defaults(3)), QUIET.with_down(&[2]), TWO_COUNT;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds DECISIONS_AGREE;
-        violated QUIET_MEANS_COUNTED 14;
+        violated QUIET_MEANS_COUNTED 15;
 
     "certified-on-datagrams" [B05]
         "Does certification work if messages are lost and duplicated?"

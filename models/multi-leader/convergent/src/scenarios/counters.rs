@@ -1,5 +1,8 @@
 //! Scenarios about counters: whether each increment is counted exactly once.
 
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Ask, Crash, Directive, Stage};
+
 use super::*;
 use crate::Propagation;
 
@@ -14,6 +17,20 @@ pub(super) const fn by_states(counter: CounterRule) -> Convergent {
 /// A disk returns to an older copy. Messages from before do not arrive after those that follow the
 /// restart.
 const FORGETFUL: Environment = CALM.with_older_copies(1).in_order();
+
+/// The other replica has an addition that the backup of its author lacks. The author has been
+/// restored from that backup.
+const RESTORED: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(0),
+            Stage::Succeed(Ask::Add("n", 1), 0),
+            Stage::Crash(0, Crash::Forgetful),
+        ]),
+        0,
+    ),
+    add("n", 1, 0),
+])];
 
 const TWICE_AT_ONE: &[Client] = &[client(&[add("n", 1, 0), add("n", 1, 0)])];
 
@@ -124,7 +141,14 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         Convergent::keeping_all(2), FORGETFUL, TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds NAMES_ARE_UNIQUE, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
-            QUIET_MEANS_COUNTED, QUIET_MEANS_AGREED;
+            QUIET_MEANS_AGREED;
+        violated QUIET_MEANS_COUNTED 14;
+
+    "counter-recovers-what-another-replica-has"
+        "Does a counter that was restored from a backup include a later addition that another replica had received?"
+        Convergent::keeping_all(2), CALM.in_order(), RESTORED;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds QUIET_MEANS_COUNTED;
 
     "two-of-three-recover-together"
         "Do three replicas agree on a counter if two of them are restored from backups at the same time?"
@@ -134,10 +158,10 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
 
     "counter-trusts-an-older-copy"
         "Is it safe for a replica that was restored from a backup to accept updates at once?"
-        without(Safeguard::LostUpdatesRecovered, Convergent::keeping_all(2)), FORGETFUL,
-        TWICE_AT_ONE;
+        without(Safeguard::LostUpdatesRecovered, Convergent::keeping_all(2)), CALM.in_order(),
+        RESTORED;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NAMES_ARE_UNIQUE 9, QUIET_MEANS_COUNTED 9;
+        violated NAMES_ARE_UNIQUE 5, QUIET_MEANS_COUNTED 7;
 
     "addition-is-answered-again"
         "Does a client get an answer if it retries an addition because the first answer was lost?"

@@ -14,6 +14,9 @@ const TWO_CLAIMS: &[Client] =
 const CLAIMED_AGAIN: &[Client] =
     &[client(&[add("n", 2, 0), add("n", -2, 0)]), client(&[add("n", -1, 1), add("n", -1, 1)])];
 
+/// A stock of one, and a client that then wants it at the other replica, twice.
+const CLAIMED_ELSEWHERE: &[Client] = &[client(&[add("n", 1, 0), add("n", -1, 1), add("n", -1, 1)])];
+
 /// A stock of two, and a client that takes one after the other at a replica without rights. The
 /// replica may refuse each once, and receive a right meanwhile.
 const ONE_BY_ONE: &[Client] = &[client(&[
@@ -84,10 +87,17 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Stocks";
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
 
     "rights-move-through-crashes" [B32]
-        "Is a stock counted correctly if escrow rights move while a process and a machine crash?"
+        "Is a stock counted correctly without gossip if escrow rights move while a process and a machine crash?"
         limited(Limit::Escrow), CALM.with_crashes(1).with_unclean_crashes(1), CLAIMED_AGAIN;
         reached A_GIVEN_RIGHT_IS_USED, ALL_AGREE_AT_REST;
-        holds STEPS_ARE_PROVED, STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
+        holds STEPS_ARE_PROVED, STOCK_IS_NEVER_OVERDRAWN;
+        violated QUIET_MEANS_COUNTED 16;
+
+    "gossip-brings-rights-after-a-crash" [B32]
+        "Is a stock counted correctly if a crash loses a message about escrow rights, and replicas gossip?"
+        limited(Limit::Escrow), CALM.with_unclean_crashes(1).repeating(), CLAIMED_ELSEWHERE;
+        reached A_GIVEN_RIGHT_IS_USED, ALL_AGREE_AT_REST;
+        holds STOCK_IS_NEVER_OVERDRAWN, QUIET_MEANS_COUNTED;
 
     "rights-nobody-has" [B31]
         "Is a stock overdrawn if replicas give away escrow rights that they do not have?"

@@ -1,6 +1,9 @@
 //! Scenarios in which every key stays at its first home region, the one that the key's hash
 //! selects.
 
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Ask, Crash, Directive, Stage};
+
 use super::*;
 
 /// A request that may be retried once, at any region.
@@ -8,6 +11,23 @@ const ASKED_AGAIN: Environment = ONCE.with_retries(1);
 
 const WRITE_TWICE_AND_READ: &[Client] =
     &[client(&[write("x", "1", 1), write("x", "2", 1)]), client(&[read("x", 1)])];
+
+/// The other region has a write that the backup of its home lacks. The home has been restored from
+/// that backup.
+const RESTORED: &[Client] = &[
+    client(&[
+        call(
+            &Directive::Prepare(&[
+                Stage::Copy(1),
+                Stage::Succeed(Ask::Write("x", "1"), 1),
+                Stage::Crash(1, Crash::Forgetful),
+            ]),
+            0,
+        ),
+        write("x", "2", 1),
+    ]),
+    client(&[read("x", 1)]),
+];
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
     "updates-go-home" [B14]
@@ -118,14 +138,21 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
         "Are reads at the home linearizable if a home restored from a backup first recovers from the other regions?"
         reading(ReadRule::Home, 2), FORGETFUL, WRITE_TWICE_AND_READ;
         reached EVERY_CLIENT_IS_DONE, A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
-        holds LINEARIZABLE, EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
+        holds EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
+        violated LINEARIZABLE 14;
+
+    "home-recovers-what-another-region-has"
+        "Does a home that was restored from a backup show a later write that another region had received?"
+        reading(ReadRule::Home, 2), CALM.in_order(), RESTORED;
+        reached EVERY_CLIENT_IS_DONE, A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
+        holds LINEARIZABLE;
 
     "home-trusts-an-older-copy"
         "Is it safe for a home that was restored from a backup to accept updates at once?"
-        without(Safeguard::LostEntriesRecovered, reading(ReadRule::Home, 2)), FORGETFUL,
-        WRITE_TWICE_AND_READ;
+        without(Safeguard::LostEntriesRecovered, reading(ReadRule::Home, 2)), CALM.in_order(),
+        RESTORED;
         reached A_READ_FINDS_A_VALUE;
-        violated LINEARIZABLE 9, EQUAL_UPDATES_MEAN_EQUAL_STORES 9;
+        violated LINEARIZABLE 6, EQUAL_UPDATES_MEAN_EQUAL_STORES 5;
 
     "duplicates-arrive-at-the-home"
         "Does a home count each addition once if the network duplicates requests?"

@@ -95,7 +95,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_IS_FREE_AT_REST;
         holds ONE_PROMISE_A_KEY;
-        violated STEPS_ARE_PROVED 4, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 9, QUIET_MEANS_AGREED 13;
+        violated STEPS_ARE_PROVED 4, EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED 9, QUIET_MEANS_AGREED 12;
 
     "one-of-all-is-down"
         "Which operations complete while one replica is down?"

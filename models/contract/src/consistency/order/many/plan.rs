@@ -119,7 +119,9 @@ impl<'f, 'h> Plan<'f, 'h> {
                 Found::Exactly(content) => {
                     self.uses.entry((fact.register, content)).or_default().finders.push(index);
                 }
-                Found::Other(_) | Found::Counted(_) => self.is_plain[fact.register] = false,
+                Found::Other(_) | Found::AnyOf(_) | Found::Counted(_) => {
+                    self.is_plain[fact.register] = false
+                }
             }
             if let Some(content) = fact.result() {
                 self.uses.entry((fact.register, content)).or_default().sources.push(index);

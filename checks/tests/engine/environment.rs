@@ -1,0 +1,489 @@
+//! Tests the model of networks, disks, clocks and clients with buggy protocols.
+//!
+//! Holdfast's search and Stateright explore the same model, so their agreement says nothing about a
+//! behaviour that the model lacks. Here each behaviour has a bug that needs it. Every search has to
+//! find that bug, and none may find one without the behaviour or in the corrected protocol.
+
+use std::sync::Arc;
+
+use holdfast_check::explore::{End, Explorable, Merging, Reductions, Sought};
+use holdfast_models::cluster::NetworkKind::{AtMostOnce, Datagram, Fifo};
+use holdfast_models::cluster::script::{client, write};
+use holdfast_models::cluster::{
+    Client, Cluster, CrashPoints, Environment, NetworkKind, Property, View,
+};
+use holdfast_models::protocol::Purpose::{Progress, Suspicion};
+use holdfast_models::protocol::SyncPolicy::{BeforeRelease, Lazy};
+use holdfast_models::vocabulary::ReplicaId;
+
+use super::tiny::{Event, RECOVERING, Tiny, Turn};
+use crate::support::supervised::supervised;
+
+const CALM: Environment = Environment::CALM;
+/// Only the first replica fails.
+const FIRST: Environment = CALM.sparing(&[1]);
+const EVERY_NETWORK: &[NetworkKind] = &[Datagram, AtMostOnce, Fifo];
+
+const ONE_WRITE: &[Client] = &[client(&[write("x", "1", 0)])];
+const TWO_WRITERS: &[Client] = &[ONE_WRITE[0], ONE_WRITE[0]];
+const TWO_WRITES: &[Client] = &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+
+/// A protocol with a bug, and the property that the bug violates.
+#[derive(Clone, Copy)]
+struct Bug {
+    handler: fn(&mut Turn<'_>, Event),
+    has_notices: bool,
+    property: Property<Tiny>,
+    clients: &'static [Client],
+}
+
+impl Bug {
+    const fn new(property: Property<Tiny>, handler: fn(&mut Turn<'_>, Event)) -> Self {
+        Self { handler, has_notices: false, property, clients: ONE_WRITE }
+    }
+
+    const fn with(self, clients: &'static [Client]) -> Self {
+        Self { clients, ..self }
+    }
+
+    /// Asserts that the bug shows in `needed` and not in `control`, on each of `networks`.
+    #[track_caller]
+    fn needs(self, needed: Environment, control: Environment, networks: &[NetworkKind]) {
+        for &network in networks {
+            self.tells_apart(Environment { network, ..needed }, Environment { network, ..control });
+        }
+    }
+
+    #[track_caller]
+    fn tells_apart(self, needed: Environment, control: Environment) {
+        assert!(self.shows(true, needed), "the bug is missed in {needed:?}");
+        assert!(!self.shows(true, control), "the bug shows in the control {control:?}");
+        assert!(!self.shows(false, needed), "the correct protocol fails in {needed:?}");
+    }
+
+    /// Whether the property is violated. All searches have to agree, whatever they leave out.
+    #[track_caller]
+    fn shows(self, is_buggy: bool, environment: Environment) -> bool {
+        let Self { handler, has_notices, property, clients } = self;
+        let (protocol, properties) = (Tiny { handler, is_buggy, has_notices }, vec![property]);
+        let cluster = Cluster { protocol, environment, clients, properties, stop: Arc::default() };
+        let all = &Sought::Everything;
+        let mut searches =
+            [Reductions::None, Reductions::USUAL, Reductions::Merging(Merging::EAGER)]
+                .map(|it| supervised(|ticket| cluster.explore_with((all, it), 1, ticket, None)))
+                .to_vec();
+        if !property.is_liveness() {
+            searches.push(supervised(|ticket| cluster.explore_by_stateright(all, 1, ticket)));
+        }
+        let steps = searches[0].traces[0].as_ref().map(|it| it.steps());
+        for found in searches {
+            assert!(matches!(found.end, End::Exhausted), "{:?}", found.end);
+            assert_eq!(found.traces[0].as_ref().map(|it| it.steps()), steps, "{environment:?}");
+        }
+        if !property.is_liveness() {
+            // Walks end at the first violation.
+            let seeds = if steps.is_some() { 0..100_000 } else { 0..300 };
+            let walked = supervised(|ticket| cluster.walk(seeds, 30, &[0], ticket));
+            assert_eq!(walked.violated.len(), steps.iter().len(), "walks in {environment:?}");
+        }
+        steps.is_some()
+    }
+}
+
+const fn always(is_true: fn(&View<'_, Tiny>) -> bool) -> Property<Tiny> {
+    Property::invariant("always", "", is_true)
+}
+
+fn log<'a>(view: &View<'a, Tiny>, replica: u8) -> Option<&'a Vec<u8>> {
+    view.replica(ReplicaId(replica))
+}
+
+fn acknowledged(view: &View<'_, Tiny>) -> Vec<u8> {
+    let updates = view.history().acknowledged_updates();
+    updates.map(|(id, _)| (10 * id.session + id.index + 1) as u8).collect()
+}
+
+/// Some disk has each acknowledged write.
+const KEPT: Property<Tiny> = always(|view| {
+    let disks = || view.ids().filter_map(|id| view.disk(id).written.as_deref());
+    acknowledged(view).iter().all(|it| disks().any(|disk| disk.contains(it)))
+});
+
+/// The second log is a prefix of the first.
+const PREFIX: Property<Tiny> = always(|view| {
+    log(view, 0).zip(log(view, 1)).is_none_or(|(first, second)| first.starts_with(second))
+});
+
+fn agree(view: &View<'_, Tiny>) -> bool {
+    log(view, 0) == log(view, 1)
+}
+
+const AGREE: Property<Tiny> = Property::eventually("agree", "", agree);
+
+/// The first replica syncs each write and answers it. Returns the write if it is new.
+fn store(turn: &mut Turn<'_>, event: Event) -> Option<u8> {
+    let Event::Write(write) = event else { return None };
+    let is_new = turn.add(write);
+    turn.save(BeforeRelease);
+    turn.answer(write);
+    is_new.then_some(write)
+}
+
+/// The second replica adds what arrives.
+fn follow(turn: &mut Turn<'_>, event: Event) {
+    if let Event::Message(write) = event {
+        turn.add(write);
+        turn.save(BeforeRelease);
+    }
+}
+
+#[test]
+fn a_crash_loses_memory() {
+    let remembered = always(|view| {
+        log(view, 0).is_none_or(|log| acknowledged(view).iter().all(|it| log.contains(it)))
+    });
+    let never_saves = Bug::new(remembered, |turn, event| match event {
+        Event::Write(write) if turn.is_buggy => _ = (turn.add(write), turn.answer(write)),
+        _ => _ = store(turn, event),
+    });
+    never_saves.needs(CALM.with_crashes(1), CALM, EVERY_NETWORK);
+}
+
+#[test]
+fn a_power_failure_loses_what_is_not_synced() {
+    let never_syncs = Bug::new(KEPT, |turn, event| {
+        if store(turn, event).is_some() && turn.is_buggy {
+            turn.save(Lazy);
+        }
+    });
+    never_syncs.needs(CALM.with_unclean_crashes(1), CALM.with_crashes(1), EVERY_NETWORK);
+}
+
+#[test]
+fn a_disk_shows_what_is_unsynced_even_after_the_last_power_failure() {
+    let is_synced = always(|view| {
+        let disk = view.disk(ReplicaId(0)).synced.as_deref();
+        acknowledged(view).iter().all(|it| disk.is_some_and(|disk| disk.contains(it)))
+    });
+    let syncs_until_it_restarts = Bug::new(is_synced, |turn, event| {
+        if event == (Event::Start { is_restart: true }) {
+            turn.add(0);
+        } else if store(turn, event).is_some() && turn.is_buggy && turn.log.contains(&0) {
+            turn.save(Lazy);
+        }
+    });
+    syncs_until_it_restarts.needs(FIRST.with_unclean_crashes(1), CALM, EVERY_NETWORK);
+}
+
+#[test]
+fn the_notice_of_a_sync_can_follow_later_writes() {
+    let takes_any_notice = Bug::new(KEPT, |turn, event| match event {
+        Event::Write(write) if turn.add(write) => turn.save(Lazy),
+        Event::Synced(count) => {
+            let count = if turn.is_buggy { turn.log.len() } else { count.into() };
+            turn.log.clone().into_iter().take(count).for_each(|it| turn.answer(it));
+        }
+        _ => {}
+    });
+    let bug = Bug { has_notices: true, ..takes_any_notice.with(TWO_WRITERS) };
+    bug.needs(FIRST.with_unclean_crashes(1), FIRST.with_crashes(1), EVERY_NETWORK);
+}
+
+#[test]
+fn notices_arrive_once_and_in_order_and_not_after_a_restart() {
+    // The log has each write, 100 plus the count of each notice, and 200 for a restart.
+    let ascend = always(|view| {
+        let marks = log(view, 0).into_iter().flatten().filter(|it| **it >= 100);
+        marks.is_sorted_by(|earlier, later| earlier < later)
+    });
+    let counts = Bug::new(ascend, |turn, event| match event {
+        Event::Start { is_restart: true } => turn.log.push(200),
+        Event::Write(write) if !turn.log.contains(&200) && turn.add(write) => turn.save(Lazy),
+        Event::Synced(count) => turn.log.push(100 + count),
+        _ => {}
+    });
+    let counts = Bug { has_notices: true, ..counts.with(TWO_WRITERS) };
+    for &network in EVERY_NETWORK {
+        let faults = FIRST.with_unclean_crashes(1).with_losses(1);
+        assert!(!counts.shows(false, Environment { network, ..faults }), "{network:?}");
+    }
+}
+
+#[test]
+fn a_lazy_write_gets_its_notice_although_a_later_write_asks_for_a_sync() {
+    let waits = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |turn, event| match event {
+        Event::Write(1) if turn.add(1) => turn.save(Lazy),
+        Event::Write(11) => _ = store(turn, event),
+        Event::Synced(_) => turn.answer(1),
+        _ => {}
+    });
+    let waits = Bug { has_notices: true, ..waits.with(TWO_WRITERS) };
+    for &network in EVERY_NETWORK {
+        assert!(!waits.shows(false, Environment { network, ..CALM }), "{network:?}");
+    }
+}
+
+#[test]
+fn a_crash_can_interrupt_a_save() {
+    let is_whole = always(|view| log(view, 0).is_none_or(|log| log.len() % 2 == 0));
+    let trusts_half_a_record = Bug::new(is_whole, |turn, event| match event {
+        Event::Start { .. } if !turn.is_buggy => turn.log.truncate(turn.log.len() / 2 * 2),
+        Event::Write(write) if turn.log.is_empty() => {
+            turn.log.extend([write; 2]);
+            turn.save(BeforeRelease);
+        }
+        _ => {}
+    });
+    let crash = FIRST.with_crashes(1);
+    let inside = Environment { crash_points: CrashPoints::BetweenEffects, ..crash };
+    trusts_half_a_record.needs(inside, crash, EVERY_NETWORK);
+}
+
+#[test]
+fn a_disk_can_be_emptied_restored_or_lost_with_its_machine() {
+    let answers_too_early = Bug::new(KEPT, |turn, event| match event {
+        _ if turn.is_buggy => _ = store(turn, event),
+        Event::Write(write) => turn.send(write),
+        Event::Message(write) => _ = (follow(turn, event), turn.answer(write)),
+        _ => {}
+    });
+    for fault in
+        [FIRST.with_amnesias(1), FIRST.with_older_copies(1), FIRST.with_permanent_crashes(1)]
+    {
+        answers_too_early.needs(fault, FIRST.with_unclean_crashes(1), EVERY_NETWORK);
+    }
+}
+
+#[test]
+fn a_backup_can_have_what_was_written_lazily() {
+    // The second write undoes the first, which a recovery has to do again.
+    let is_undone = always(|view| {
+        acknowledged(view).len() < 2 || log(view, 0).is_none_or(|it| !it.contains(&1))
+    });
+    let trusts_its_backup = Bug::new(is_undone, |turn, event| match event {
+        Event::Start { .. } if !turn.is_buggy && turn.log.contains(&RECOVERING) => {
+            *turn.log = vec![2]
+        }
+        Event::Write(write) if turn.log.iter().all(|it| *it < write) => {
+            *turn.log = vec![write];
+            turn.save(Lazy);
+            turn.answer(write);
+        }
+        _ => {}
+    });
+    let (bug, restore) = (trusts_its_backup.with(TWO_WRITES), FIRST.with_older_copies(1));
+    bug.needs(restore, FIRST.with_crashes(1), EVERY_NETWORK);
+}
+
+#[test]
+fn a_restored_disk_can_look_complete() {
+    let knows = always(|view| {
+        let is_kept = |log: &Vec<u8>| acknowledged(view).iter().all(|it| log.contains(it));
+        log(view, 0).is_none_or(|log| is_kept(log) || log.contains(&RECOVERING))
+    });
+    let waits_to_be_told = Bug::new(knows, |turn, event| {
+        if event == (Event::Start { is_restart: true }) && !turn.is_buggy {
+            turn.add(RECOVERING);
+        }
+        store(turn, event);
+    });
+    let restore = FIRST.with_older_copies(1);
+    waits_to_be_told.needs(restore.unnoticed(), restore, EVERY_NETWORK);
+}
+
+/// Ships the writes of one client, which are numbered from 1. The buggy follower appends whatever
+/// arrives.
+const APPENDS_BLINDLY: Bug = Bug::new(PREFIX, |turn, event| match event {
+    Event::Message(write)
+        if turn.is_buggy && turn.log.len() < 3 || usize::from(write) == turn.log.len() + 1 =>
+    {
+        turn.log.push(write);
+    }
+    _ => store(turn, event).into_iter().for_each(|write| turn.send(write)),
+});
+
+#[test]
+fn datagrams_are_duplicated() {
+    APPENDS_BLINDLY.tells_apart(CALM, CALM.arriving_once());
+}
+
+#[test]
+fn messages_are_reordered() {
+    APPENDS_BLINDLY.with(TWO_WRITES).tells_apart(CALM.arriving_once(), CALM.in_order());
+}
+
+#[test]
+fn a_loss_or_a_crash_of_either_end_leaves_a_gap_on_an_ordered_link() {
+    let receiver = CALM.sparing(&[0]).with_crashes(1);
+    for fault in
+        [CALM.with_losses(1), FIRST.with_crashes(1), FIRST.with_unclean_crashes(1), receiver]
+    {
+        APPENDS_BLINDLY.with(TWO_WRITES).needs(fault, CALM, &[Fifo]);
+    }
+}
+
+#[test]
+fn a_crash_loses_any_suffix_of_an_ordered_link_and_nothing_else() {
+    // After a restart, the buggy sender repeats only its last message.
+    let repeats_one = Bug::new(PREFIX, |turn, event| match event {
+        Event::Start { .. } if turn.is_first => {
+            let skipped = if turn.is_buggy { turn.log.len().saturating_sub(1) } else { 0 };
+            turn.log.clone().into_iter().skip(skipped).for_each(|it| turn.send(it));
+        }
+        Event::Message(_) => follow(turn, event),
+        _ => store(turn, event).into_iter().for_each(|write| turn.send(write)),
+    });
+    repeats_one.with(TWO_WRITES).needs(FIRST.with_crashes(1), CALM, &[Fifo]);
+}
+
+#[test]
+fn a_crash_loses_messages_for_good() {
+    let at_rest = always(|view| agree(view) || !view.is_quiescent());
+    let in_a_step =
+        Property::transition("rests", "", |_, after| agree(after) || !after.is_quiescent());
+    for property in [AGREE, at_rest] {
+        let never_repeats = Bug::new(property, never_repeats_after_a_restart);
+        never_repeats.needs(FIRST.with_crashes(1), CALM, EVERY_NETWORK);
+    }
+    let bug = Bug::new(in_a_step, never_repeats_after_a_restart);
+    let cluster = |environment| Cluster {
+        protocol: Tiny { handler: bug.handler, is_buggy: true, has_notices: false },
+        environment,
+        clients: ONE_WRITE,
+        properties: vec![in_a_step],
+        stop: Arc::default(),
+    };
+    for (environment, is_violated) in [(FIRST.with_crashes(1), true), (CALM, false)] {
+        let found =
+            supervised(|ticket| cluster(environment).explore(&Sought::Everything, 1, ticket));
+        assert_eq!(found.traces[0].is_some(), is_violated);
+    }
+}
+
+fn never_repeats_after_a_restart(turn: &mut Turn<'_>, event: Event) {
+    match event {
+        Event::Start { .. } if turn.is_first && !turn.is_buggy => {
+            turn.log.clone().into_iter().for_each(|it| turn.send(it));
+        }
+        Event::Message(_) => follow(turn, event),
+        _ => store(turn, event).into_iter().for_each(|write| turn.send(write)),
+    }
+}
+
+#[test]
+fn a_crash_loses_replies() {
+    let is_answered = Property::eventually("is-answered", "", |view| {
+        log(view, 0).is_some_and(|log| log.len() == acknowledged(view).len())
+    });
+    let answers_once = Bug::new(is_answered, |turn, event| match event {
+        Event::Start { .. } if !turn.is_buggy => {
+            turn.log.clone().into_iter().for_each(|it| turn.answer(it));
+        }
+        Event::Write(write) if turn.log.contains(&write) => {}
+        _ => _ = store(turn, event),
+    });
+    answers_once.needs(FIRST.with_crashes(1), CALM, EVERY_NETWORK);
+}
+
+/// Sends each write, and retransmits it when a timer fires. `arms` says after which events.
+fn retransmit(turn: &mut Turn<'_>, event: Event, arms: bool) {
+    follow(turn, event);
+    if store(turn, event).is_some() || event == Event::Timeout(Progress) {
+        turn.log.clone().into_iter().for_each(|it| turn.send(it));
+    }
+    if turn.is_first && !turn.log.is_empty() && (arms || !turn.is_buggy) {
+        turn.arm(Progress);
+    }
+}
+
+#[test]
+fn the_network_loses_messages_for_good() {
+    let never_retransmits = Bug::new(AGREE, |turn, event| retransmit(turn, event, false));
+    never_retransmits.needs(CALM.repeating().with_losses(1), CALM.repeating(), &[Datagram]);
+    // A lost request leaves both logs empty.
+    let unanswered = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |turn, it| _ = store(turn, it));
+    for &network in EVERY_NETWORK {
+        let shows = |faults| unanswered.shows(true, Environment { network, ..faults });
+        assert!(shows(CALM.with_losses(1)) && !shows(CALM), "{network:?}");
+    }
+}
+
+#[test]
+fn a_timer_fires_once_and_a_crash_cancels_it() {
+    let arms_once = Bug::new(AGREE, |turn, event| {
+        let is_new = matches!(event, Event::Write(write) if !turn.log.contains(&write));
+        retransmit(turn, event, is_new);
+    });
+    let repeating = FIRST.repeating();
+    arms_once.needs(repeating.with_losses(2), repeating, &[Datagram]);
+    let not_at_start = Bug::new(AGREE, |turn, event| {
+        let is_repeated = matches!(event, Event::Write(write) if turn.log.contains(&write));
+        retransmit(turn, event, !is_repeated && !matches!(event, Event::Start { .. }));
+    });
+    not_at_start.needs(repeating.with_crashes(1), repeating.with_losses(2), &[Datagram]);
+}
+
+#[test]
+fn a_link_can_stay_cut_and_a_replica_down() {
+    let waits_for_all = Bug::new(Property::EVERY_REQUEST_IS_ANSWERED, |turn, event| match event {
+        Event::Write(write) if turn.is_buggy => turn.send(write),
+        Event::Message(write) => turn.answer(write),
+        _ => _ = store(turn, event),
+    });
+    for fault in [CALM.cutting(&[(0, 1)]), CALM.with_down(&[1])] {
+        waits_for_all.needs(fault, CALM.cutting(&[(1, 0)]), EVERY_NETWORK);
+    }
+}
+
+#[test]
+fn a_client_can_retry() {
+    let once = always(|view| log(view, 0).is_none_or(|log| log.len() <= 1));
+    let executes_retries = Bug::new(once, |turn, event| match event {
+        Event::Write(write) if turn.is_buggy => turn.log.push(write),
+        _ => _ = store(turn, event),
+    });
+    executes_retries.needs(CALM.with_retries(1), CALM, &[AtMostOnce, Fifo]);
+}
+
+#[test]
+fn a_request_can_arrive_after_its_client_has_gone_on() {
+    let in_order = always(|view| log(view, 0).is_none_or(|log| log.is_sorted()));
+    let executes_old_requests = Bug::new(in_order, |turn, event| match event {
+        Event::Write(write) if !turn.is_buggy && turn.log.last() > Some(&write) => {}
+        _ => _ = store(turn, event),
+    });
+    executes_old_requests.with(TWO_WRITES).needs(
+        CALM.with_give_ups(1),
+        CALM,
+        &[Datagram, AtMostOnce],
+    );
+}
+
+/// At most one replica has an empty log, which stands for leading.
+const ONE_LEADER: Property<Tiny> = always(|view| view.running().any(|(_, log)| !log.is_empty()));
+
+#[test]
+fn a_running_replica_can_be_suspected() {
+    let takes_over_at_once = Bug::new(ONE_LEADER, |turn, event| match event {
+        Event::Start { .. } if !turn.is_first => _ = (turn.add(1), turn.arm(Suspicion)),
+        Event::Timeout(_) if turn.is_buggy => turn.log.clear(),
+        _ => {}
+    });
+    takes_over_at_once.needs(CALM.with_suspicions(1), CALM.with_repeats(1), EVERY_NETWORK);
+}
+
+#[test]
+fn clocks_advance_differ_and_jump() {
+    // The first replica's lease ends at tick 1. The second takes over then, or a tick later.
+    let is_exclusive = always(|view| {
+        view.clock(ReplicaId(0)).0 >= 1 || log(view, 1).is_none_or(|log| log.is_empty())
+    });
+    let has_no_margin = Bug::new(is_exclusive, |turn, event| match event {
+        Event::Timeout(_) if turn.now >= if turn.is_buggy { 1 } else { 2 } => _ = turn.add(1),
+        _ => turn.arm(Progress),
+    });
+    let ticking = CALM.with_repeats(1).with_ticks(2);
+    for fault in [ticking.with_skew(1), ticking.with_clock_jumps(1)] {
+        has_no_margin.with(&[]).needs(fault, ticking, EVERY_NETWORK);
+    }
+}
