@@ -152,7 +152,7 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let package = folder.path().join("suggested");
