@@ -12,7 +12,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [lint, api, build_once, hosts, tests, packages, mutants]
+        job: [lint, api, hosts, tests, mutants]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [tests, whole, nodes, policies, seeds, processes, downgrade, release, oracles, walks, faults, servers]
+        job: [tests, whole, build_once, packages, nodes, policies, seeds, processes, downgrade, release, oracles, walks, faults, servers]
     steps:
       - uses: actions/checkout@v4
         with:

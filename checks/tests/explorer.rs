@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use holdfast_check::catalog::{Entry, entries, families, find};
 use holdfast_check::report::known_for;
-use holdfast_models::cluster::Verdict;
+use holdfast_models::cluster::{Verdict, preparation};
 use serde_json::Value;
 
 use crate::support::binary::{check, command};
@@ -58,7 +58,8 @@ fn a_counterexample_of_each_protocol_is_shown_on_both_pages() {
             }
             _ => None,
         };
-        let all = family.sections.iter().flat_map(|section| &section.entries);
+        // After a preparation, a short counterexample may leave no step to choose.
+        let all = family.entries().filter(|it| preparation(it.clients).is_empty());
         let (_, scenario, property) = all.filter_map(counterexample).min().expect(family.name);
         browser.assert_counterexample(&served(scenario), property);
     }

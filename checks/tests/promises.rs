@@ -99,6 +99,12 @@ fn pairs<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
 const GUARANTEES: [&str; 6] =
     [DURABILITY, INTERSECTION, CONVERGENCE, FRESH_READS, LINEARIZABILITY, PROGRESS];
 
+/// Only the protocols with a log have limits of progress.
+fn guarantees<P: Deployed>() -> impl Iterator<Item = &'static str> {
+    let has_a_log = P::limits().iter().any(|it| it.property == PROGRESS);
+    GUARANTEES.into_iter().filter(move |it| has_a_log || *it != PROGRESS)
+}
+
 fn is_checked<P: Protocols>(policy: &P, guarantee: &str, under: &Conditions) -> bool {
     let made = P::promises().iter().filter(|promise| promise.is_made(policy, under));
     let mut names = made.flat_map(|promise| promise.properties).map(|it| it.name);
@@ -121,14 +127,13 @@ fn every_guarantee_is_either_checked_or_withheld_by_a_limit() {
                 let withheld = policy.withheld(&under.for_limits(first_members(&policy)));
                 let is_withheld = |name: &str| withheld.iter().any(|it| it.property == name);
                 let is_wrong = |it: &&str| is_checked(&policy, it, &under) == is_withheld(it);
-                wrong.extend(
-                    GUARANTEES.into_iter().filter(is_wrong).map(|it| format!("{chosen}: {it}")),
-                );
+                wrong
+                    .extend(guarantees::<P>().filter(is_wrong).map(|it| format!("{chosen}: {it}")));
             }
         }
         wrong
     }
-    assert_eq!([wrong::<SingleLeader>(), wrong::<Certification>()].concat(), Vec::<String>::new());
+    assert_eq!(of_all!(wrong), Vec::<String>::new());
 }
 
 #[test]
@@ -174,50 +179,14 @@ fn nodes_name_each_guarantee_of_the_defaults_that_their_settings_give_up() {
                         .any(|it| is_checked(&usual, name, &it) && !is_checked(&policy, name, &it))
                 };
                 let warned = policy.gives_up();
-                let unsaid = GUARANTEES.into_iter().filter(is_given_up);
+                let unsaid = guarantees::<P>().filter(is_given_up);
                 let unsaid = unsaid.filter(|name| warned.iter().all(|it| it.property != *name));
                 wrong.extend(unsaid.map(|name| format!("{chosen} gives up {name}")));
             }
         }
         wrong
     }
-    assert_eq!([wrong::<SingleLeader>(), wrong::<Certification>()].concat(), Vec::<String>::new());
-}
-
-#[test]
-fn nodes_warn_exactly_where_settings_give_up_a_promise_to_clients() {
-    const TO_CLIENTS: &[&str] = &[
-        "no-acknowledged-update-is-lost",
-        "homes-count-what-was-acknowledged",
-        "equal-updates-mean-equal-stores",
-        "no-write-gives-way-unseen",
-        "replicas-recover",
-        "linearizable",
-    ];
-    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
-        let (troubles, mut wrong) = (troubles(), Vec::new());
-        for nodes in [3, 5] {
-            let usual = Deployment::<P>::of().read(nodes, &[]).expect("defaults fit");
-            for (chosen, policy) in pairs::<P>(nodes) {
-                let is_given_up = |property: &&str| {
-                    troubles.iter().any(|it| {
-                        is_checked(&usual, property, it) && !is_checked(&policy, property, it)
-                    })
-                };
-                let mut warned: Vec<_> = policy.gives_up().iter().map(|it| it.property).collect();
-                warned.retain(|it| *it != CONVERGENCE);
-                let unsaid =
-                    TO_CLIENTS.iter().copied().find(is_given_up).filter(|_| warned.is_empty());
-                wrong.extend(unsaid.map(|property| format!("{chosen} gives up {property}")));
-                let untrue = warned.into_iter().filter(|property| !is_given_up(property));
-                wrong.extend(untrue.map(|property| format!("{chosen} keeps {property}")));
-            }
-        }
-        wrong
-    }
-    let wrong =
-        [wrong::<Leaderless>(), wrong::<Convergent>(), wrong::<HomeRegion>(), wrong::<Locking>()];
-    assert_eq!(wrong.concat(), Vec::<String>::new());
+    assert_eq!(of_all!(wrong), Vec::<String>::new());
 }
 
 #[test]

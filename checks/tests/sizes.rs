@@ -123,7 +123,9 @@ fn every_constant_of_a_state_machine_is_classified() {
         let (name, kind) = line.split_once("const ")?.1.split_once(": ")?;
         (!name.starts_with("fn ") && kind.starts_with(['u', 'i'])).then_some(name)
     });
-    let known = [&limits[..], &values_of_settings, &estimates_of_bytes, &encodings].concat();
+    let generations = ["LAST", "RANDOM_BITS", "STRIDE"];
+    let known =
+        [&limits[..], &values_of_settings, &estimates_of_bytes, &encodings, &generations].concat();
     assert_eq!(
         BTreeSet::from_iter(found),
         BTreeSet::from_iter(known),

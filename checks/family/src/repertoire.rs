@@ -15,6 +15,8 @@ pub struct Repertoire<P> {
     /// The values to try for settings that are not enumerations. A setting that is not listed is
     /// tried with 1 and 2.
     pub values: Vec<(&'static str, &'static [&'static str])>,
+    /// Settings that every other random run has, because real clusters often do.
+    pub frequent: &'static [(&'static str, &'static str)],
     /// Features without which a setting, or one of its values, has no effect. For a setting that is
     /// not listed, the planner looks for such an event.
     pub needs: Vec<(&'static str, &'static [&'static str])>,
@@ -53,6 +55,7 @@ impl<P> Repertoire<P> {
             replicas,
             events: events.to_vec(),
             values: Vec::new(),
+            frequent: &[],
             needs: Vec::new(),
             weight: 4,
             has_small_quick_tier: false,

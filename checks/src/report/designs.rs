@@ -8,7 +8,10 @@ use super::{Tone, columns, styled};
 use crate::designs::{Answer, COLUMNS, Cell, Designs, ROUND_TRIPS, Row};
 
 pub(crate) const LEGEND: [(&str, &str); 3] = [
-    ("proved", "follows from a theorem about an abstraction of the code, for any cluster size."),
+    (
+        "proved",
+        "follows from a theorem about an abstraction of the code, for any cluster size. For ABD, it covers plain reads and writes that are executed once.",
+    ),
     ("holds", "true in every reachable state, with 3 copies and up to 3 requests."),
     ("no", "a limit of the design, not a bug. The first column names one cause."),
 ];

@@ -178,7 +178,7 @@ impl<'a> Findings<'a> {
         self.stateright.iter().flat_map(|it| &it.disagreements).cloned()
     }
 
-    /// The theorems of a user's protocol that have no refinement mapping, as a sentence.
+    /// The theorems that have no refinement mapping, as a sentence.
     pub(crate) fn untied(&self) -> Option<String> {
         theorems::not_tied(self.theorems.iter().filter(|it| it.is_untied).map(|it| it.theorem.name))
     }

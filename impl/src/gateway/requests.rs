@@ -16,6 +16,7 @@ use holdfast_models::vocabulary::{
     Context, Epoch, Operation, ReplicaId, Reply, Request, RequestId, Reserved, Token,
 };
 
+use super::Config;
 use super::admission::Admission;
 use super::clients::ClientIds;
 use super::counters::{Counter, Counters};
@@ -54,6 +55,8 @@ pub(super) struct Requests {
     me: ReplicaId,
     deadline: Duration,
     coordination: Coordination,
+    /// See [`Attempts::retrying_aborts`].
+    retries_aborts: bool,
     /// The longest value that may be written.
     longest_value: usize,
     submitter: Submitter,
@@ -107,16 +110,20 @@ struct Pending {
 impl Requests {
     pub(super) fn new(
         me: ReplicaId,
-        (deadline, coordination, longest_value): (Duration, Coordination, usize),
+        config: &Config,
         submitter: Submitter,
         mailbox: Arc<Mailbox>,
         counters: Arc<Counters>,
     ) -> Self {
+        let coordination = config.service.coordination;
         Self {
             me,
-            deadline,
+            deadline: config.deadline,
             coordination,
-            longest_value,
+            // The protocols with transactions have a log, whose leader answers `Indeterminate` only
+            // after a timeout. Locking does so after an abort, and recognizes the next attempt.
+            retries_aborts: coordination == Coordination::Leader && !config.transacts,
+            longest_value: config.longest_value,
             submitter,
             mailbox,
             counters,
@@ -257,7 +264,8 @@ impl Requests {
         let Wanted { owner, operation, seen, terms, .. } = wanted;
         let id = self.slots[at].numbers.take().expect("a free place has a number left");
         let is_update = operation.is_update();
-        let attempts = Attempts::new(is_update, self.coordination, self.me, now, deadline);
+        let attempts = Attempts::new(is_update, self.coordination, self.me, now, deadline)
+            .retrying_aborts(self.retries_aborts);
         let request = Request { id, token: seen, operation, terms };
         let epoch = self.epoch;
         // The operation may have waited for a client id.

@@ -103,13 +103,12 @@ impl<S: Read + Write> Server<S> {
     ) -> Result<Self, GatewayError> {
         let mailbox = Mailbox::new(wake, &submitter);
         let me = submitter.status().replica;
-        let (deadline, coordination) = (config.deadline, config.service.coordination);
-        let longest = config.longest_value;
+        let coordination = config.service.coordination;
         let shared = || (submitter.clone(), Arc::clone(&mailbox), Arc::clone(&counters));
         let (to, letters, counts) = shared();
         let native = Native::new(me, native, (coordination, &config), to, letters, counts);
         let (to, letters, counts) = shared();
-        let requests = Requests::new(me, (deadline, coordination, longest), to, letters, counts);
+        let requests = Requests::new(me, &config, to, letters, counts);
         let work = Work::new(config, submitter, mailbox, counters, native, requests, port)?;
         Ok(Self {
             is_stopping,

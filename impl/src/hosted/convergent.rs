@@ -211,7 +211,7 @@ impl Hosted for Convergent {
             keys: observer.shown,
             cells: durable.cells.len(),
             erased: observer.erased,
-            tombstones: durable.removed.len(),
+            tombstones: durable.tombstones(),
             delivered: reached(&durable.delivered),
             seen: reached(&durable.seen),
             early: replica.waiting.len(),

@@ -104,7 +104,8 @@ impl Hosted for HomeRegion {
             let is_possible = match change {
                 Change::Put { .. } | Change::Keep(_) => true,
                 Change::Move { to, latest, answered } => {
-                    let clients = usize::from(self.replicas) * CLIENTS_OF_A_REPLICA as usize;
+                    // Two further rows hold the generations of recoveries.
+                    let clients = usize::from(self.replicas) * CLIENTS_OF_A_REPLICA as usize + 2;
                     let could_be_there = |(stamp, _): &(Stamp, _)| {
                         exists(stamp.home) && could_be(stamp.epoch) && stamp.time <= *time
                     };

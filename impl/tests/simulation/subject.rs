@@ -341,7 +341,7 @@ impl Subject for Convergent {
     }
 
     fn converges(&self) -> bool {
-        self.gives_up().iter().all(|it| it.property != "equal-updates-mean-equal-stores")
+        self.keeps(holdfast_models::settings::limits::CONVERGENCE, &Faults::default())
     }
 
     fn shows(replica: &Self::Replica, key: &str, value: &str) -> bool {

@@ -90,9 +90,7 @@ pub(crate) fn judged(
     let lax: BTreeSet<_> = lax.filter_map(|(_, record)| record.operation.key()).collect();
     let is_judged = |record: &Record| record.operation.key().is_some_and(|key| !lax.contains(key));
     let usual = parts(history, |id, record, part| {
-        // A `take` that finds no value writes nothing back.
-        let is_repaired = !record.changed_nothing() && Terms::of(plan, id).are_usual();
-        is_judged(record) && (part.operation.is_update() || is_repaired)
+        is_judged(record) && (part.operation.is_update() || Terms::of(plan, id).are_usual())
     });
     let mut all = vec![(usual, promised.to_vec())];
     for quorum in 1..=plan.policy.copies {

@@ -7,21 +7,56 @@ use crate::proof::coverage::choose_quorums;
 use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{
     Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, Membership, PartialWrite,
-    Safeguards, TieBreak, Timer, Versions, WriteBack,
+    Safeguards, TieBreak, Timer, Versions,
 };
 use holdfast_cluster::answers::{Consistency, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::settings::limits::{
+    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY,
+};
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, Terms};
+
+const UNLESS_LIMITED: &str = "where no limit applies";
 
 /// All promises of leaderless replication.
 pub const PROMISES: &[Promise<Leaderless>] = &[
     Promise::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
-        "where the conditions for `linearizable` are met",
+        "where no addition can be executed twice or bypass Paxos, and no stored write is reported as failed. Unless reads are \
+         linearizable, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
+    ),
+    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(DURABILITY, under) && policy.supports_all(under)
+    })
+    .in_random_runs(),
+    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(INTERSECTION, under) && policy.supports_all(under)
+    })
+    .in_random_runs(),
+    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(CONVERGENCE, under)
+    })
+    .in_random_runs(),
+    Promise::new(
+        &[EVERY_REPLICA_SERVES],
+        "where no disk loses synced data undetected, and no replica of a key is lost",
+        |policy, under| {
+            policy.remembers(under) && (under.lost() == 0 || policy.copies == policy.replicas)
+        },
+    )
+    .in_random_runs(),
+    Promise::new(
+        &[Property::guarantee(Guarantee::Regular)],
+        "where no limit applies, and every update is a plain write or deletion",
+        |policy, under| {
+            policy.keeps(FRESH_READS, under)
+                && !policy.keeps(LINEARIZABILITY, under)
+                && !under.asks(reads_first)
+        },
     ),
     Promise::new(
         &[MAKES_PROGRESS],
@@ -39,7 +74,8 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         |policy, under| {
             policy.orders_stored_writes(under)
                 && under.lost() + usize::from(under.faults().forgets)
-                    < policy.fewest_copies(under).into()
+                    < policy.with_smallest_quorums(under).fewest_copies().into()
+                && (under.fences_forgotten_messages() || policy.copies == policy.replicas)
         },
     ),
     Promise::new(
@@ -53,7 +89,7 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
         |policy, under| {
             policy.orders_stored_writes(under)
                 && policy.write_quorum + policy.read_quorum > policy.copies
-                && policy.fewest_copies(under) >= policy.write_quorum
+                && policy.with_smallest_quorums(under).write_quorum >= policy.write_quorum
                 && policy.agreement == Agreement::Nothing
                 && under.disks_remember()
                 && under.lost() == 0
@@ -61,9 +97,11 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where later writes get later versions, w + r > n, reads write back, read-modify-write operations use Paxos, and fewer disks \
-         lose synced data than store an acknowledged write",
-        Leaderless::is_linearizable,
+        "where no limit applies, and read-modify-write operations use Paxos",
+        |policy, under| {
+            policy.keeps(LINEARIZABILITY, under)
+                && (policy.agreement != Agreement::Nothing || !under.asks(reads_first))
+        },
     ),
     Promise::new(
         &[EQUAL_VERSIONS_ARE_EQUAL, VERSIONS_NEVER_DECREASE, PROMISES_NEVER_DECREASE],
@@ -143,29 +181,68 @@ impl Specified for Leaderless {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
     fn reference(&self, under: &Conditions) -> Option<Reference> {
-        self.is_linearizable(under).then(|| Reference::new(Consistency::LINEARIZABLE))
+        let linearizable = Reference::new(Consistency::LINEARIZABLE);
+        if self.keeps(LINEARIZABILITY, under) && self.supports_all(under) {
+            let has_paxos = self.agreement != Agreement::Nothing;
+            return Some(if has_paxos {
+                linearizable
+            } else {
+                linearizable.with_takes_in_two_steps()
+            });
+        }
+        let adds_twice = under.for_limits_of(self).repeated_requests
+            && under.asks(|it| matches!(it, Operation::Add { .. }));
+        let is_honest = self.partial == PartialWrite::Indeterminate;
+        (self.remembers(under) && self.supports_all(under) && is_honest && !adds_twice)
+            .then(|| under.lossy())
     }
 }
 
 impl Leaderless {
+    /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under)
+            && self.with_smallest_quorums(under).guarantees(guarantee, &under.for_limits_of(self))
+    }
+
+    /// Whether all safeguards are on, the replicas of each key are fixed, and no acknowledgement
+    /// from before a recovery arrives after it, where that matters. Nodes drop such a message. A
+    /// coordinator that stores the key would pass its own copy on to the recovering replica.
+    fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
+        // Such a coordinator forgets a ballot that no other disk has, while its proposal is late.
+        let promises_alone = self.agreement != Agreement::Nothing
+            && self.with_smallest_quorums(under).read_quorum == 1;
+        self.safeguards == Safeguards::ALL
+            && (under.fences_forgotten_messages()
+                || self.copies == self.replicas && !promises_alone)
+            && !under.changes_members()
+    }
+
+    /// Whether nodes accept each request. Only Paxos can add, or compare and set.
+    fn supports_all(&self, under: &Conditions) -> bool {
+        let needs_paxos = |it: &Operation| reads_first(it) && !matches!(it, Operation::Take { .. });
+        self.agreement != Agreement::Nothing || !under.asks(needs_paxos)
+    }
+
     fn remembers(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL && under.notices_forgetting()
     }
 
-    /// The smallest write quorum and the smallest read quorum of any request.
-    fn smallest_quorums(&self, under: &Conditions) -> (u8, u8) {
+    /// These settings with the smallest write quorum and the smallest read quorum of any request.
+    fn with_smallest_quorums(&self, under: &Conditions) -> Self {
         let smallest = |configured: u8, chosen: fn(Terms) -> Option<u8>| {
             under.terms().map(|it| chosen(it).unwrap_or(configured)).min().unwrap_or(configured)
         };
-        (
-            smallest(self.write_quorum, |it| it.write_quorum),
-            smallest(self.read_quorum, |it| it.read_quorum),
-        )
+        Self {
+            write_quorum: smallest(self.write_quorum, |it| it.write_quorum),
+            read_quorum: smallest(self.read_quorum, |it| it.read_quorum),
+            ..*self
+        }
     }
 
     fn intersects(&self, under: &Conditions) -> bool {
-        let (write, read) = self.smallest_quorums(under);
-        write + read > self.copies
+        let Self { write_quorum, read_quorum, .. } = self.with_smallest_quorums(under);
+        write_quorum + read_quorum > self.copies
     }
 
     /// Whether all replicas order any two versions alike, and none forgets a deletion.
@@ -179,16 +256,13 @@ impl Leaderless {
     /// Whether a write that begins after another one was acknowledged gets a later version. One
     /// that bypasses the agreement does not.
     fn orders_writes(&self, under: &Conditions) -> bool {
-        // A coordinator that restarts takes a late copy of a request for a new one.
-        let happens_once =
-            under.faults().retries == 0 && !(under.repeats_requests() && under.restarts());
         self.orders_alike(under)
             && self.versions == Versions::Query
             && self.ties == TieBreak::Author
             && self.intersects(under)
             && matches!(self.fallback, Fallback::Nobody | Fallback::KeepsHints)
             && self.agreement != Agreement::Conditional
-            && happens_once
+            && !under.for_limits_of(self).repeated_requests
     }
 
     /// The same for every write that some replica has stored. A write that was reported as failed
@@ -196,30 +270,13 @@ impl Leaderless {
     fn orders_stored_writes(&self, under: &Conditions) -> bool {
         self.orders_writes(under) && self.partial != PartialWrite::Failed
     }
+}
 
-    /// The number of replicas that have stored an update when it is acknowledged.
-    fn fewest_copies(&self, under: &Conditions) -> u8 {
-        let (write, _) = self.smallest_quorums(under);
-        match self.agreement {
-            Agreement::Nothing => write,
-            Agreement::Conditional | Agreement::Everything => write.min(self.copies / 2 + 1),
-        }
-    }
-
-    fn is_linearizable(&self, under: &Conditions) -> bool {
-        let modifies = |it: &Operation| {
-            it.is_update() && !matches!(it, Operation::Write { .. } | Operation::Delete { .. })
-        };
-        let is_atomic = match self.agreement {
-            Agreement::Nothing => !under.asks(modifies),
-            Agreement::Conditional | Agreement::Everything => true,
-        };
-        self.orders_writes(under)
-            && self.write_back == WriteBack::WriteQuorum
-            && self.partial == PartialWrite::Indeterminate
-            && is_atomic
-            && under.faults().forgets < self.fewest_copies(under)
-    }
+/// Whether `operation` changes a key in a way that depends on its value.
+fn reads_first(operation: &Operation) -> bool {
+    operation.register().is_some()
+        && operation.is_update()
+        && !matches!(operation, Operation::Write { .. } | Operation::Delete { .. })
 }
 
 const fn is_deletion(operation: &Operation) -> bool {

@@ -7,6 +7,7 @@ use crate::model::{Freshness, Reference, Verdict, WrongAnswer};
 use crate::ttl::{NEVER, Timing};
 
 /// A request with its answer.
+#[derive(Clone)]
 pub(crate) struct Call<'a> {
     pub(crate) id: OperationId,
     pub(crate) operation: &'a Operation,
@@ -88,6 +89,32 @@ pub(crate) fn calls<'a>(history: &'a History, reference: &Reference) -> Vec<Call
     }
     calls.sort_by_key(|it| (it.returned, it.position));
     calls
+}
+
+/// For each call, the read and the deletion that it consists of if it has taken a value.
+pub(crate) fn steps_of_takes(calls: &[Call<'_>]) -> Vec<Option<[Operation; 2]>> {
+    let steps = |call: &Call<'_>| match (call.operation, call.outcome) {
+        (Operation::Take { key }, Some(Outcome::Found(Some(_)))) => {
+            Some([Operation::Read { key: key.clone() }, Operation::Delete { key: key.clone() }])
+        }
+        (_, _) => None,
+    };
+    calls.iter().map(steps).collect()
+}
+
+/// Replaces each call by its two `steps`, if it has any.
+pub(crate) fn split<'a>(
+    calls: Vec<Call<'a>>,
+    steps: &'a [Option<[Operation; 2]>],
+) -> Vec<Call<'a>> {
+    let parts = |(call, steps): (Call<'a>, &'a Option<[Operation; 2]>)| match steps {
+        Some([read, delete]) => vec![
+            Call { operation: read, ..call.clone() },
+            Call { operation: delete, outcome: Some(&Outcome::Done), ..call },
+        ],
+        None => vec![call],
+    };
+    calls.into_iter().zip(steps).flat_map(parts).collect()
 }
 
 /// A cluster may refuse any request, which then must have no effect. Only a refusal that describes

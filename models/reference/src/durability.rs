@@ -133,8 +133,18 @@ pub fn missing_sibling<'a>(
     history.acknowledged_updates().map(|(_, it)| it).filter(|it| is_of_key(it)).find(|write| {
         let Operation::Write { value, .. } = &write.operation else { return false };
         let shows = |it: &Outcome| values(it).contains(value);
-        let sees =
-            |it: &Record| it == *write || !it.told.is_empty() || it.outcome().is_some_and(shows);
+        // A replica cannot know whether its answer to a read has arrived.
+        let may_have_read = |it: &Record| {
+            is_of_key(it)
+                && !it.operation.is_update()
+                && it.outcome().is_none_or(|it| *it == Outcome::Indeterminate)
+        };
+        let sees = |it: &Record| {
+            it == *write
+                || !it.told.is_empty()
+                || it.outcome().is_some_and(shows)
+                || may_have_read(it)
+        };
         let mut others = history
             .operations()
             .filter(|(_, it)| it != write && it.operation.is_update() && is_of_key(it))

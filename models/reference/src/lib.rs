@@ -63,7 +63,12 @@ impl Reference {
         history: &History,
         replica_of: &dyn Fn(OperationId) -> Option<ReplicaId>,
     ) -> Verdict {
+        let steps;
         let mut calls = call::calls(history, self);
+        if self.takes_in_two_steps {
+            steps = call::steps_of_takes(&calls);
+            calls = call::split(calls, &steps);
+        }
         let (reads, updates) = match self.consistency {
             Consistency::Serializable(reads) => (reads, None),
             Consistency::SnapshotIsolation(all) => (all, Some(all)),

@@ -38,6 +38,9 @@ fn seen(call: &Call<'_>) -> Vec<(Key, Option<Value>)> {
         (Operation::Read { key } | Operation::Take { key }, Some(Outcome::Found(value))) => {
             one(key, value.clone())
         }
+        (Operation::Read { key } | Operation::Take { key }, Some(Outcome::Siblings(values))) => {
+            values.iter().map(|it| (key.clone(), Some(it.clone()))).collect()
+        }
         (Operation::Add { key, .. }, Some(Outcome::Counted(sum))) => one(key, Some((*sum).into())),
         (Operation::CompareAndSet { key, expected, .. }, Some(Outcome::Swapped(true))) => {
             one(key, expected.clone())

@@ -62,6 +62,7 @@ pub struct Reference {
     pub(crate) has_one_leader: bool,
     pub(crate) has_dirty_reads: bool,
     pub(crate) certifies_single_keys: bool,
+    pub(crate) takes_in_two_steps: bool,
     pub(crate) recovered: Option<(Phase, u64)>,
 }
 
@@ -76,6 +77,7 @@ impl Reference {
             has_one_leader: false,
             has_dirty_reads: false,
             certifies_single_keys: false,
+            takes_in_two_steps: false,
             recovered: None,
         }
     }
@@ -98,6 +100,13 @@ impl Reference {
     #[must_use]
     pub const fn with_atomic_updates(self) -> Self {
         Self { certifies_single_keys: true, ..self }
+    }
+
+    /// States that a `Take` is a read and a separate deletion. Two concurrent ones may then both
+    /// return the value.
+    #[must_use]
+    pub const fn with_takes_in_two_steps(self) -> Self {
+        Self { takes_in_two_steps: true, ..self }
     }
 
     /// Sets by how much the slowest and the fastest wall clock are ahead of the history's time.

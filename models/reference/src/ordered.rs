@@ -17,7 +17,7 @@ use crate::store::{Store, Writes, execute, keys};
 
 /// The search is exponential in the number of updates without an answer, so it gives up after this
 /// many detours.
-const MOST_DETOURS: usize = 20_000;
+const MOST_DETOURS: usize = 300_000;
 
 /// A call, with the constraints on its place in the order.
 struct Constrained<'a> {

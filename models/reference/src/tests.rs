@@ -177,7 +177,7 @@ fn an_increment_keeps_the_ttl_and_a_write_removes_it() {
 
 #[test]
 fn too_many_unanswered_updates_leave_a_history_undecided() {
-    let mut calls = Vec::from_iter((0..16).map(|bit| add(0, 1 << bit, Indeterminate)));
+    let mut calls = Vec::from_iter((0..20).map(|bit| add(0, 1 << bit, Indeterminate)));
     calls.push(read(1, 0, Some("-1")));
     assert_eq!(ATOMIC.check(&history(&calls)), Verdict::Undecided);
 }

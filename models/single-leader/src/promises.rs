@@ -242,11 +242,7 @@ impl Specified for SingleLeader {
 #[doc(hidden)]
 #[must_use]
 pub fn lossy(under: &Conditions) -> Reference {
-    Reference::new(if under.repeats_requests() {
-        Consistency::LossyWithRetries
-    } else {
-        Consistency::Lossy
-    })
+    under.lossy()
 }
 
 impl SingleLeader {

@@ -65,7 +65,7 @@ fn an_update_is_kept_for_a_replica_that_may_have_forgotten_it() {
 }
 
 #[test]
-fn only_the_waiting_updates_of_a_replica_in_doubt_are_dropped() {
+fn waiting_updates_are_dropped_when_a_replica_recovers() {
     let second = |me| {
         let mut replica = Bench::start(THREE, me);
         replica.write(me.into(), 1);
@@ -74,8 +74,9 @@ fn only_the_waiting_updates_of_a_replica_in_doubt_are_dropped() {
     let (mut one, doubted, other) = (Bench::start(THREE, 1), second(0), second(2));
     one.hear(0, &[&doubted]);
     one.hear(2, &[&other]);
+    assert_eq!(one.waiting.len(), 2);
     one.receive(0, Message::Recover { nonce: NONCE, told: None });
-    assert_eq!(Vec::from_iter(one.waiting.keys()), [&other.dot]);
+    assert!(one.waiting.is_empty(), "the other update may depend on an id that is reused");
 }
 
 #[test]
@@ -98,7 +99,8 @@ fn a_duplicate_of_a_state_does_not_say_that_its_sender_has_the_shared_one() {
     let states = network.in_flight.clone();
     network.in_flight.extend(states);
     network.deliver_if(|_, to, _| to == 0);
-    assert_eq!(network.replicas[0].durable.doubt, Some(NONCE));
+    let recovery = network.replicas[0].recovery;
+    assert!(recovery.is_sharing && recovery.answered.is_empty());
 }
 
 #[test]
@@ -118,8 +120,8 @@ fn an_update_that_moves_on_between_two_answers_is_recovered_although_a_second_di
     network.deliver_if(|from, to, _| from != 0 && to != 0);
     network.forget(1, &Durable::default(), NONCE);
     network.in_flight.clear();
-    for _ in 0..2 {
-        network.fire(0, Timer::Gossip);
+    for id in [0, 1, 0, 1, 0] {
+        network.fire(id, Timer::Gossip);
         network.deliver_if(|_, _, message| !matches!(message, Message::Have(_)));
     }
     assert_eq!(made(&network.replicas[0].ask(1, 2, add(1))).dot.counter, 2, "no name is reused");

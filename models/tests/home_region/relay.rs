@@ -43,7 +43,7 @@ fn a_relay_that_lacks_entries_of_its_sender_gets_no_state_back() {
     let mut network = half_sent();
     let told = Some(Durable::default().told());
     let answer = network.replicas[1].receive(2, Message::Recover { nonce: RELAY, told });
-    assert_eq!(answer.send, [(ReplicaId(2), Message::Recovered { nonce: RELAY, told: None })]);
+    assert_eq!(answer.send, []);
 }
 
 #[test]

@@ -32,12 +32,12 @@ fn an_answer_is_obsolete_once_it_is_counted_or_not_needed() {
 }
 
 #[test]
-fn an_acknowledgement_is_obsolete_once_it_is_counted_or_not_needed() {
+fn an_acknowledgement_is_obsolete_only_once_its_request_is_answered() {
     let mut bench = Bench::start(quorums(3, 3, 3), 0);
     bench.ask(1, 1, write("1"));
     assert!(!is_obsolete(&bench, 1, &stored()));
     bench.receive(1, stored());
-    assert!(is_obsolete(&bench, 1, &stored()));
+    assert!(!is_obsolete(&bench, 1, &stored()), "a recovery may discount the first copy");
     bench.receive(2, stored());
     assert!(is_obsolete(&bench, 2, &stored()));
 }

@@ -56,8 +56,9 @@ static TRACES: LazyLock<BTreeMap<(&str, &str), Vec<usize>>> = LazyLock::new(|| {
 /// messages come again at the end, on a network that makes copies: which of the two has fewer
 /// states depends on the configuration.
 pub fn ways(family: &Family, properties: &[&'static str]) -> Vec<Way> {
-    // The table of designs only repeats violations that other scenarios show.
-    let entries = family.entries().filter(|entry| entry.section != DESIGNS);
+    // The table of designs only repeats violations that other scenarios show. The counterexamples
+    // of limits do so too, or need clients that misbehave, for example by mixing data types.
+    let entries = family.entries().filter(|entry| ![DESIGNS, "Limits"].contains(&entry.section));
     let mut found: Vec<_> = entries.flat_map(|entry| steps_of(entry, properties)).collect();
     found.sort_by_key(|(steps, _)| *steps);
     let ways: Vec<_> = found.into_iter().map(|(_, way)| way).collect();

@@ -73,7 +73,7 @@ const TIME_FOR_A_RECIPE: Duration = Duration::from_secs(30);
 const TIME_FOR_DECIDING: Duration = Duration::from_secs(6);
 
 /// The caveat on a *yes* where replicas do not agree on updates.
-const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions and compare-and-set, are \
+const IN_STEPS: &str = "This is about reads and writes. Updates that read first, such as additions, compare-and-set and DEL, are \
                         not atomic: two clients can take the same value.";
 
 /// A configuration put together from flags.

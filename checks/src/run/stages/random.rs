@@ -46,6 +46,8 @@ impl RandomResult {
         // A run that is not deterministic may fail without leaving a counterexample.
         crate::outcome::status(&self.failed).max(if self.failures() > 0 {
             Status::Differs
+        } else if self.undecided > 0 {
+            Status::Truncated
         } else {
             Status::Fine
         })

@@ -12,7 +12,7 @@ use holdfast_prove::theorem::{Proof, Theorem};
 use crate::catalog::Family;
 use crate::explore::interrupt;
 use crate::outcome::locate::Locate;
-use crate::run::plan::{Owner, Plan};
+use crate::run::plan::Plan;
 use crate::verdict::Status;
 
 /// The number of open obligations of one theorem that are listed.
@@ -26,7 +26,7 @@ pub(crate) struct TheoremResult {
     /// The result, or `None` if the run ended before the proof began.
     pub(crate) proof: Option<Arc<Proof>>,
     pub(crate) time: Duration,
-    /// Whether it belongs to a user's protocol, and has no refinement mapping.
+    /// Whether it has no refinement mapping.
     pub(crate) is_untied: bool,
 }
 
@@ -118,8 +118,8 @@ pub(crate) fn relied_on(plan: &Plan<'_>) -> Vec<TheoremResult> {
 
 /// Proves the `theorems`. After Ctrl-C, the rest stay undecided.
 pub(crate) fn run(plan: &Plan<'_>, theorems: &mut [TheoremResult]) {
-    let own = plan.covered().into_iter().filter(|_| plan.owner == Owner::User);
-    let untied = Vec::from_iter(own.flat_map(|it| untied(it, it.theorems)));
+    let relied_on = Vec::from_iter(theorems.iter().map(|it| it.theorem));
+    let untied = Vec::from_iter(plan.covered().into_iter().flat_map(|it| untied(it, &relied_on)));
     let advance = counting("", theorems.len());
     for result in theorems.iter_mut().take_while(|_| !interrupt::is_raised()) {
         let begun = Instant::now();

@@ -59,6 +59,8 @@ pub struct Attempts {
     unanswered: u32,
     /// Whether a copy was sent over the network, which may still deliver it.
     exposed: bool,
+    /// Whether `Indeterminate` reports an abort, after which another attempt may succeed.
+    retries_aborts: bool,
 }
 
 impl Attempts {
@@ -82,7 +84,13 @@ impl Attempts {
             refusal: None,
             unanswered: 0,
             exposed: false,
+            retries_aborts: false,
         }
+    }
+
+    /// The same, where an `Indeterminate` answer counts as a lost one if `retries_aborts` is set.
+    pub(crate) const fn retrying_aborts(self, retries_aborts: bool) -> Self {
+        Self { retries_aborts, ..self }
     }
 
     /// The replica to ask.
@@ -131,6 +139,10 @@ impl Attempts {
     /// Handles the answer of replica `from`.
     pub fn on_answer(&mut self, from: ReplicaId, outcome: Outcome, now: Instant) -> Next {
         match outcome {
+            Outcome::Indeterminate if self.retries_aborts => {
+                self.exposed = true;
+                self.on_refusal(from, Refusal::Locked, now)
+            }
             Outcome::Indeterminate => Next::Finish(Err(Failure::Indeterminate)),
             Outcome::Refused(refusal) if self.is_final(refusal) => {
                 Next::Finish(Err(Failure::Refused(refusal)))

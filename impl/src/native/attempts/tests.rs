@@ -28,6 +28,18 @@ fn a_refusal_of_the_coordinator_is_final_after_any_number_of_retries() {
 }
 
 #[test]
+fn an_abort_that_a_recovery_could_undo_is_retried_and_stays_indeterminate() {
+    let (asked, now) = attempts(true);
+    let mut asked = asked.retrying_aborts(true);
+    asked.on_asked(Way::Within, now);
+    assert_eq!(asked.on_answer(ZERO, Outcome::Indeterminate, now), Next::Wait);
+    assert_eq!(asked.on_time(asked.due()), Next::Ask);
+    asked.on_asked(Way::Within, now);
+    assert_eq!(asked.on_answer(ZERO, Outcome::Refused(Refusal::Locked), now), Next::Wait);
+    assert_eq!(asked.on_time(now + SECOND), Next::Finish(Err(Failure::Indeterminate)));
+}
+
+#[test]
 fn a_full_or_doubting_coordinator_refuses_only_the_copy_that_it_got() {
     for refusal in [Refusal::Full, Refusal::Behind] {
         for (copies, expected) in [(1, Failure::Refused(refusal)), (2, Failure::Indeterminate)] {

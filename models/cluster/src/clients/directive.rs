@@ -13,8 +13,8 @@ use holdfast_contract::vocabulary::Operation;
 /// [`call`](crate::clients::script::call).
 ///
 /// ```text
-/// client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::Write("x", "0"), 0), Stage::RestartAll]), 0)])
-/// client(&[call(&Directive::Insist(Ask::AddReplica(3), 2), 0)])
+/// client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::Write("x", "0"), 0),
+/// Stage::RestartAll]), 0)]) client(&[call(&Directive::Insist(Ask::AddReplica(3), 2), 0)])
 /// ```
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
@@ -48,6 +48,9 @@ pub enum Stage {
     RestartAll,
     /// The disk of a replica is copied. The search may put the copy back.
     Copy(u8),
+    /// From now on, a disk that is replaced by its copy is kept, and may be put back in turn. It is
+    /// then a later backup, with data that the cluster has given up in the meantime.
+    KeepDisks,
     /// All clocks advance by so many ticks.
     Wait(u8),
     /// The armed timeouts of a replica fire whose `Debug` text contains this name.
@@ -119,7 +122,11 @@ impl Stage {
             | Self::TimeOut(id, _) => vec![id],
             Self::Delay(from, to) => vec![from, to],
             Self::Isolate(replicas) => replicas.to_vec(),
-            Self::Reconnect | Self::RestartAll | Self::Wait(_) | Self::StartClocks(_) => Vec::new(),
+            Self::Reconnect
+            | Self::RestartAll
+            | Self::KeepDisks
+            | Self::Wait(_)
+            | Self::StartClocks(_) => Vec::new(),
         }
     }
 }
@@ -146,6 +153,7 @@ impl fmt::Display for Stage {
             }
             Self::RestartAll => f.write_str("all replicas stop, and start again"),
             Self::Copy(replica) => write!(f, "the disk of replica {replica} is copied"),
+            Self::KeepDisks => f.write_str("disks that are replaced by their copies will be kept"),
             Self::Delay(from, to) => {
                 write!(f, "messages from replica {from} to replica {to} are delayed")
             }

@@ -35,6 +35,8 @@ pub(crate) struct FixedOrderRun<P: Protocol> {
     closes: bool,
     /// The terms of this run's requests.
     pub(crate) terms: Terms,
+    /// Their session token.
+    pub(crate) token: Token,
     /// The request that is awaited, and its answer.
     awaited: Option<(ClientId, RequestId, Option<Outcome>)>,
 }
@@ -68,6 +70,7 @@ impl<P: Protocol> FixedOrderRun<P> {
                 ..state
             },
             terms: Terms::default(),
+            token: Token::default(),
             awaited: None,
         }
     }
@@ -175,7 +178,7 @@ impl<P: Protocol> FixedOrderRun<P> {
         at: ReplicaId,
     ) -> Option<Outcome> {
         self.awaited = Some((client, id, None));
-        let request = Request { id, token: Token::default(), operation, terms: self.terms.clone() };
+        let request = Request { id, token: self.token, operation, terms: self.terms.clone() };
         let (from, to) = (Address::Client(client), Address::Replica(at));
         let envelope = Envelope { from, to, body: Body::Request(request) };
         self.cluster.send(&mut self.state, [Shared::new(envelope)]);

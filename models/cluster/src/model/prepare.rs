@@ -103,8 +103,8 @@ impl<P: Protocol> Preparing<P> {
             Stage::SetClock(replica, ticks) => {
                 run.state.place_mut(ReplicaId(replica)).set_by += i64::from(ticks);
             }
-            // The clocks follow these stages from the start.
-            Stage::StartClocks(_) | Stage::StepWallClock { .. } => {}
+            // The clocks and the disks follow these stages from the start.
+            Stage::KeepDisks | Stage::StartClocks(_) | Stage::StepWallClock { .. } => {}
             Stage::Wait(ticks) => run.wait(ticks.into()),
             Stage::TimeOut(replica, name) => {
                 for (at, timer) in run.armed(Purpose::Suspicion) {

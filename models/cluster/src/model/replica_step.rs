@@ -14,8 +14,8 @@ use crate::model::client_step::is_awaited;
 use crate::model::enabled::MOST_EFFECTS;
 use crate::model::handled::Begun;
 use crate::{
-    Address, Body, Cluster, Crash, CrashPoints, Disk, Envelope, NetworkKind, Place, Process,
-    Shared, State,
+    Address, Body, Cluster, Crash, CrashPoints, Disk, Envelope, FaultBudget, NetworkKind, Place,
+    Process, Shared, Stage, State, preparation,
 };
 use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
@@ -247,7 +247,14 @@ impl<P: Protocol> Cluster<P> {
     }
 
     fn stop(&self, state: &mut State<P>, replica: ReplicaId, crash: Crash) {
-        state.place_mut(replica).crash(crash);
+        let place = state.place_mut(replica);
+        // A copy pays for two restores, so the disk is kept only at every other one.
+        let is_kept = crash == Crash::Forgetful
+            && place.doubts.is_multiple_of(2)
+            && preparation(self.clients).contains(&Stage::KeepDisks);
+        let replaced = place.disk.synced.clone().filter(|_| is_kept);
+        place.crash(crash);
+        place.disk.copied = replaced.or(place.disk.copied.take());
         self.doubt(state, replica, crash);
         let closes = self.closes_connections(crash);
         state.network.forget(|it| it.to == Address::Replica(replica) && (closes || it.is_notice()));
@@ -263,7 +270,11 @@ impl<P: Protocol> Cluster<P> {
         let is_short = crash == Crash::Forgetful && !self.environment.unnoticed;
         let place = state.place_mut(replica);
         let Some(written) = &place.disk.written else { return };
-        if let Some(durable) = self.protocol.doubting(written, is_short, place.doubts + 1) {
+        // A node's nonce grows with the time of day, so it exceeds any count of its restarts.
+        let restarts =
+            Some(self.environment.faults.crashes).filter(|it| *it < FaultBudget::UNLIMITED);
+        let nonce = (place.doubts + 1) * (u64::from(restarts.unwrap_or(0)) + 1);
+        if let Some(durable) = self.protocol.doubting(written, is_short, nonce) {
             place.doubts += 1;
             place.disk.keep(Persist { durable, sync: SyncPolicy::BeforeRelease });
         }

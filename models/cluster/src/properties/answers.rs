@@ -42,6 +42,18 @@ impl<P: Specified> Property<P> {
     }
 }
 
+impl Conditions {
+    /// The reference for a protocol that may lose or undo updates: no value is invented.
+    #[must_use]
+    pub fn lossy(&self) -> Reference {
+        Reference::new(if self.repeats_requests() {
+            Consistency::LossyWithRetries
+        } else {
+            Consistency::Lossy
+        })
+    }
+}
+
 /// A scenario may check these properties where no model is guaranteed. It then gets the strictest
 /// one, instead of passing unchecked.
 fn reference<P: Specified>(view: &View<'_, P>) -> Reference {
@@ -53,8 +65,9 @@ fn reference<P: Specified>(view: &View<'_, P>) -> Reference {
 /// The history's time counts the ticks of all clocks since the preparation. So it says little about
 /// any one clock if clocks tick separately, or if the preparation may have taken time.
 fn with_wall_clocks(reference: Reference, under: &Conditions) -> Reference {
-    let takes_no_time =
-        |it: &Stage| matches!(it, Stage::StartClocks(_) | Stage::StepWallClock { .. });
+    let takes_no_time = |it: &Stage| {
+        matches!(it, Stage::KeepDisks | Stage::StartClocks(_) | Stage::StepWallClock { .. })
+    };
     let is_exact =
         under.environment.clock_skew == 0 && preparation(under.clients).iter().all(takes_no_time);
     let range = wall_clock_range(under.clients).filter(|_| is_exact);

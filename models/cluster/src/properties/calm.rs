@@ -10,6 +10,7 @@
 //! check therefore shows progress for these few schedules, but not for every fair schedule.
 
 mod final_reads;
+mod full_service;
 pub mod invariants;
 pub(super) mod probe;
 
@@ -78,6 +79,9 @@ pub const MAKES_PROGRESS: &str = "makes-progress";
 /// The name of [`Property::SURVIVORS_SERVE`].
 pub const SURVIVORS_SERVE: &str = "survivors-serve";
 
+/// The name of [`Property::EVERY_REPLICA_SERVES`].
+pub const EVERY_REPLICA_SERVES: &str = "every-replica-serves";
+
 /// The name of [`Property::REPLICAS_RECOVER`].
 pub const REPLICAS_RECOVER: &str = "replicas-recover";
 
@@ -90,6 +94,7 @@ impl<P: Protocol> Property<P> {
     pub fn needs_calm_period(&self) -> bool {
         [MAKES_PROGRESS, SURVIVORS_SERVE, REPLICAS_RECOVER, FINAL_READS_ARE_ALLOWED]
             .contains(&self.name)
+            || self.name == EVERY_REPLICA_SERVES
             || self.is_shared_invariant()
     }
 
@@ -113,6 +118,11 @@ impl<P: Recovering> Property<P> {
         pub const SURVIVORS_SERVE =
             invariant("survivors-serve", |view| !view.is_quiescent() || reach(view, Goal::Service).is_ok());
 
+        /// Once faults end and enough members run, every replica serves or redirects each kind of
+        /// request that the clients have sent, and the sessions that they have left.
+        pub const EVERY_REPLICA_SERVES =
+            invariant("every-replica-serves", |view| !view.is_quiescent() || reach(view, Goal::FullService).is_ok());
+
         /// Once faults end and enough members run, the replicas catch up with each other.
         pub const REPLICAS_RECOVER =
             invariant("replicas-recover", |view| !view.is_quiescent() || reach(view, Goal::Recovery).is_ok());
@@ -126,6 +136,7 @@ pub fn violation<P: Recovering>(property: &str, view: &View<'_, P>) -> Option<Vi
     let what = match property {
         MAKES_PROGRESS => format!("No progress: {}", reach(view, Goal::Progress).err()?),
         SURVIVORS_SERVE => format!("No progress: {}", reach(view, Goal::Service).err()?),
+        EVERY_REPLICA_SERVES => format!("No service: {}", reach(view, Goal::FullService).err()?),
         REPLICAS_RECOVER => format!("No recovery: {}", reach(view, Goal::Recovery).err()?),
         _ => return None,
     };
@@ -203,6 +214,7 @@ impl<P: Protocol> Cluster<P> {
                 calm.serves_whoever_times_out_first(|calm| calm.serve(&[]))
             }
             Goal::Recovery => recovery(&mut calm()),
+            Goal::FullService => full_service::check(view, calm()),
             Goal::FinalReads(reference) => final_reads::check(view, calm(), reference),
             Goal::Probe(check) => invariants::check(view, rules, check),
         }

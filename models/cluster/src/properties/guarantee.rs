@@ -7,7 +7,7 @@ use crate::{
 };
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::settings::limits::Faults;
-use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet, Terms, Timed};
+use holdfast_contract::vocabulary::{Edit, Operation, ReplicaId, ReplicaSet, Terms, Timed};
 use holdfast_reference::is_special;
 
 /// Properties that are promised under one condition. A violation under it is a defect; any other is
@@ -120,6 +120,7 @@ impl Conditions {
                 Stage::Wait(ticks) => more(&mut faults.ticks, ticks),
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
                 Stage::Reconnect
+                | Stage::KeepDisks
                 | Stage::Delay(..)
                 | Stage::StartClocks(_)
                 | Stage::StepWallClock { .. } => {}
@@ -131,6 +132,9 @@ impl Conditions {
             (Step::Next(..) | Step::Tell(_) | Step::HearFrom(_), _) => None,
         };
         operations.extend(clients.iter().flat_map(|client| client.script).filter_map(request));
+        if preparation(clients).contains(&Stage::KeepDisks) {
+            faults.forgets = faults.forgets.saturating_mul(2);
+        }
         environment.faults = faults;
         Self { environment, operations, clients, missing }
     }
@@ -152,6 +156,13 @@ impl Conditions {
         faults.restored_disks = usize::from(budget.forgets) + usize::from(budget.amnesias);
         faults.undetected_losses = !self.notices_forgetting();
         faults.lost_machines = self.lost();
+        faults.repeated_requests =
+            self.retries_elsewhere() || self.repeats_requests() && self.restarts();
+        faults.repeated_edits = self.retries_elsewhere()
+            && self.asks(|it| matches!(it, Operation::Add { .. } | Operation::Edit { .. }));
+        faults.deletions =
+            self.asks(|it| matches!(it, Operation::Delete { .. } | Operation::Take { .. }));
+        faults.mixed_types = self.mixes_types();
         let is_hit = |id: &ReplicaId| {
             preparation(self.clients).iter().any(|stage| match *stage {
                 Stage::Crash(it, _) | Stage::Copy(it) => it == id.0,
@@ -173,6 +184,36 @@ impl Conditions {
         }
         faults.fewest_members = self.fewest_members(members);
         faults
+    }
+
+    /// The faults as the limits of a protocol see them, if all its replicas are members.
+    #[must_use]
+    pub fn for_limits_of(&self, protocol: &impl Protocol) -> Faults {
+        let members = ReplicaSet::first(protocol.replicas());
+        let mut faults = self.for_limits(members);
+        faults.spared = faults.spared.intersection(members);
+        faults
+    }
+
+    fn mixes_types(&self) -> bool {
+        let data_type = |it: &Operation| match it {
+            Operation::Add { .. } => 1,
+            Operation::Edit { edit: Edit::Include(_) | Edit::Exclude(_), .. } => 2,
+            Operation::Edit { .. } => 3,
+            _ => 0,
+        };
+        let updates = || self.operations.iter().filter(|it| it.is_update());
+        updates()
+            .any(|one| updates().any(|it| it.key() == one.key() && data_type(it) != data_type(one)))
+    }
+
+    /// Whether the disk of every replica may lose data, and one may then return to a later backup.
+    #[must_use]
+    pub fn may_reorder_all_backups(&self, protocol: &impl Protocol) -> bool {
+        let faults = self.for_limits_of(protocol);
+        preparation(self.clients).contains(&Stage::KeepDisks)
+            && faults.restored_disks > protocol.replicas().into()
+            && faults.spared.is_empty()
     }
 
     /// Whether a replica may restart.

@@ -8,7 +8,7 @@ use std::sync::atomic::Ordering;
 use crate::erased::{Erased, KeptPlace, Places};
 use crate::inspection::notes;
 use crate::model::handled::{Handled, Trial};
-use crate::{Client, Cluster, Disk, Environment, FaultBudget, Place, State, Step};
+use crate::{Client, ClientState, Cluster, Disk, Environment, FaultBudget, Place, State, Step};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Terms, Timestamp};
@@ -335,6 +335,12 @@ impl<'a, P: Protocol> View<'a, P> {
         self.reads.look(|seen| seen.clients = true);
         let clients = self.clients().iter().zip(untyped!(self, |own| &own.state.clients));
         clients.flat_map(|(client, at)| &client.script[at.next..])
+    }
+
+    /// The states of the clients.
+    pub(crate) fn client_states(&self) -> &'a [ClientState] {
+        self.reads.look(|seen| seen.clients = true);
+        untyped!(self, |own| &own.state.clients)
     }
 
     /// The ticks that have passed since the preparation, if their budget is limited.

@@ -75,6 +75,15 @@ pub struct Faults {
     pub restored_disks: usize,
     /// Whether such a loss may go undetected.
     pub undetected_losses: bool,
+    /// Whether a request may be executed twice, because it reaches a second replica, or a replica
+    /// that has restarted since.
+    pub repeated_requests: bool,
+    /// Whether a client may send one addition, or one edit of a set or a text, to several replicas.
+    pub repeated_edits: bool,
+    /// Whether clients may delete keys.
+    pub deletions: bool,
+    /// Whether clients may update one key as a register, a counter, a set or a text in turn.
+    pub mixed_types: bool,
     /// How many machines may be lost for good.
     pub lost_machines: usize,
     /// The participants that never crash.
@@ -118,6 +127,30 @@ impl Faults {
         Self { timeouts: true, restarts: true, fewest_members: members.len(), ..Self::default() }
     }
 
+    /// What operators expect a cluster to survive, one at a time: a power failure, a lost machine
+    /// and a restored disk.
+    #[must_use]
+    pub fn usual() -> [Self; 3] {
+        let common = Self { timeouts: true, deletions: true, ..Self::default() };
+        [
+            Self { restarts: true, power_failures: true, ..common },
+            Self { lost_machines: 1, ..common },
+            Self { restarts: true, power_failures: true, restored_disks: 1, ..common },
+        ]
+    }
+
+    /// The same faults, except that no machine is lost.
+    #[must_use]
+    pub const fn without_lost_machines(&self) -> Self {
+        Self { lost_machines: 0, ..*self }
+    }
+
+    /// How many disks may lose synced data, or be lost with their machine.
+    #[must_use]
+    pub const fn lost_disks(&self) -> usize {
+        self.restored_disks + self.lost_machines
+    }
+
     /// The same faults, after which the replicas in `down` stay down.
     #[must_use]
     pub const fn leaving(self, down: ReplicaSet, members: ReplicaSet) -> Self {
@@ -130,6 +163,20 @@ impl Faults {
     pub const fn change_members(&self) -> bool {
         !self.added.union(self.removed).is_empty()
     }
+}
+
+/// What `limits` withhold from `settings` under `faults`. A limit that names no setting is put down
+/// to the first one that does, since it is then a consequence of that limit.
+pub fn withheld<C: 'static>(
+    limits: impl IntoIterator<Item = &'static Limit<C>>,
+    settings: &C,
+    faults: &Faults,
+) -> Vec<GivenUp> {
+    let applying = limits.into_iter().filter(|it| (it.applies)(settings, faults));
+    let mut all = Vec::from_iter(applying.flat_map(Limit::given_up));
+    let cause = all.iter().map(|it| it.setting).find(|it| !it.is_empty()).unwrap_or_default();
+    all.iter_mut().filter(|it| it.setting.is_empty()).for_each(|it| it.setting = cause);
+    all
 }
 
 /// The first reason for each guarantee that `withheld` names for the `chosen` settings, and not for

@@ -270,12 +270,12 @@ fn counts_homes(pending: &Pending, homes: impl Fn(&Key) -> ReplicaSet) -> bool {
     match &pending.stage {
         // Stand-ins may be asked too.
         Stage::Asking { .. } => true,
-        Stage::Storing { holders, hinted, wanted, .. } => {
+        Stage::Storing { holders, wanted, .. } => {
             let named = match wanted {
                 Wanted::Homes(_) => ReplicaSet::EMPTY,
                 Wanted::All(named) => *named,
             };
-            [*holders, *hinted, named].iter().all(|counted| counted.is_subset(homes))
+            [*holders, named].iter().all(|counted| counted.is_subset(homes))
         }
         Stage::Preparing { promises, .. } => promises.keys().all(|id| homes.contains(*id)),
         Stage::Accepting { accepted, .. } => accepted.is_subset(homes),

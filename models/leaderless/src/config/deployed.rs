@@ -1,11 +1,9 @@
 //! Defines how real leaderless nodes are configured: their defaults, the settings that they refuse,
 //! and the settings that give up a guarantee.
 
-use super::designs;
-use crate::{
-    Agreement, AntiEntropy, Deletion, Fallback, Leaderless, PartialWrite, Patience, TieBreak,
-    Versions, WriteBack,
-};
+use super::{designs, limits};
+use crate::{AntiEntropy, Leaderless, Patience, Versions};
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up, withheld};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 impl Deployed for Leaderless {
@@ -54,38 +52,17 @@ impl Deployed for Leaderless {
         Self { versions, patience, batch: self.batch.min(2), ..self }
     }
 
+    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
+        withheld(limits::all(), self, faults)
+    }
+
+    fn limits() -> Vec<GivenUp> {
+        limits::all().flat_map(Limit::given_up).collect()
+    }
+
     fn gives_up(&self) -> Vec<GivenUp> {
-        let is_clocked = !matches!(self.versions, Versions::Query | Versions::Siblings);
-        let losses = [
-            (self.write_quorum == 1 && self.replicas > 1, "w", "only-copy-never-returns"),
-            (is_clocked, "versions", "skewed-clocks"),
-            (self.ties != TieBreak::Author, "ties", "latest-arrival-wins"),
-            (
-                self.agreement == Agreement::Conditional,
-                "agreement",
-                "plain-writes-beside-agreement",
-            ),
-            (self.partial == PartialWrite::Failed, "partial", "partial-write-is-called-failed"),
-        ];
-        let stale_reads = [
-            (self.write_quorum + self.read_quorum <= self.copies, "r", "one-of-three"),
-            (self.fallback == Fallback::CountsForWrites, "fallback", "hints-count-for-writes"),
-            (self.fallback == Fallback::CountsForReads, "fallback", "stand-ins-count-for-reads"),
-            (self.deletion == Deletion::Erased, "deletion", "deletion-leaves-no-tombstone"),
-            (self.deletion != Deletion::Tombstone, "deletion", "late-write-after-the-tombstone"),
-            (self.write_back != WriteBack::WriteQuorum, "write-back", "query-without-write-back"),
-            (self.versions == Versions::Siblings, "versions", "session-moves-on"),
-        ];
-        let lost = GivenUp::first("no-acknowledged-update-is-lost", &losses);
-        let is_unrepaired = self.anti_entropy == AntiEntropy::Off && self.copies > 1;
-        let divergence = [(is_unrepaired, "anti-entropy", "lost-write-is-not-repaired")];
-        [
-            lost,
-            GivenUp::first("linearizable", &stale_reads),
-            GivenUp::first("replicas-converge", &divergence),
-        ]
-        .into_iter()
-        .flatten()
-        .collect()
+        // Anti-entropy is off by default, which deserves a warning, too.
+        let usual = Self { anti_entropy: AntiEntropy::Ranges, ..Self::of_nodes(self.replicas) };
+        newly_given_up((self, &usual), &Faults::usual(), Self::withheld)
     }
 }

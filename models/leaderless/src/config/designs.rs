@@ -30,8 +30,13 @@ pub(crate) const PARTIAL_QUORUMS: Design<Leaderless> = Design::new(
 pub(crate) const SLOPPY_QUORUMS: Design<Leaderless> = Design::new(
     "sloppy-quorums",
     "sloppy quorums",
-    "With n = 3, w = 2 and r = 2, a write first asks a read quorum for the latest version. After \
-     a timeout, a fourth replica keeps a hint that counts toward w. Handoff and anti-entropy \
-     repair the copies.",
-    Leaderless { replicas: 4, fallback: Fallback::CountsForWrites, ..STRICT_QUORUMS.settings },
+    "With n = 3, w = 2 and r = 2, concurrent writes become siblings, as in Dynamo. After a timeout, \
+     a fourth replica keeps a hint that counts toward w. Handoff and anti-entropy repair the \
+     copies.",
+    Leaderless {
+        replicas: 4,
+        fallback: Fallback::CountsForWrites,
+        versions: Versions::Siblings,
+        ..STRICT_QUORUMS.settings
+    },
 );

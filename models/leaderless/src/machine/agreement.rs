@@ -33,11 +33,16 @@ impl Turn<'_> {
     ///    coordinator is itself a replica of the key, it promises the ballot, too, and counts its
     ///    own promise. Arm `Resend` and `Deadline`, and check whether enough replicas have promised
     ///    (rule 6.3).
+    /// 4. With r = 1, a coordinator that is not a replica of the key also records the ballot in
+    ///    `promised[key]`. If the only replica that promises it loses its disk, the recovery finds
+    ///    the ballot here.
     pub(crate) fn prepare(&mut self, author: Author, operation: Operation, key: &Key) {
         let ballot = self.next_ballot(author, key);
         let mut promises = BTreeMap::new();
         if self.is_home(key) {
             promises.insert(self.me, self.held(key));
+            self.promise(key, ballot);
+        } else if self.policy.read_quorum == 1 {
             self.promise(key, ballot);
         }
         let tag = self.tag(author);

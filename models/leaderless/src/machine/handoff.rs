@@ -26,9 +26,9 @@ impl Turn<'_> {
     /// 2. Send hints for each overdue request that is in its store phase and waits for w replicas.
     ///    A replica of the key is *missing* if it is in neither `holders` nor `hinted`. Pair the
     ///    missing replicas, in order of id, with the key's fallback replicas, in the order of the
-    ///    preference list. Send `Keep` to each paired fallback replica, and name the missing
-    ///    replica as `owner`. If the coordinator is itself that fallback replica, it keeps the hint
-    ///    directly.
+    ///    preference list, but with those in `hinted` last. Send `Keep` to each paired fallback
+    ///    replica, and name the missing replica as `owner`. If the coordinator is itself that
+    ///    fallback replica, it keeps the hint directly.
     /// 3. For each entry of `owed` that has waited for the fallback timeout, send hints as in
     ///    step 2. Then remove the entry, so that its hints are sent only once.
     /// 4. If `pending` or `owed` is not empty, arm `Fallback` again.
@@ -37,8 +37,8 @@ impl Turn<'_> {
     /// - `fallback keeps-hints`: every request also arms the timer `Fallback`, which starts hinted
     ///   handoff (rule 4.3).
     /// - `fallback counts-for-writes`: hinted handoff works as with `keeps-hints`. In addition, the
-    ///   coordinator counts a replica toward the write quorum w if a fallback replica keeps a hint
-    ///   for it (rule 2.6). This is a sloppy quorum.
+    ///   coordinator counts the key's replicas in `hinted` toward the write quorum w (rule 2.6).
+    ///   This is a sloppy quorum.
     /// - `fallback counts-for-reads`: hinted handoff works as with `keeps-hints`. In addition, if a
     ///   request is still in its query phase after the fallback timeout, the coordinator sends
     ///   `Ask` to the fallback replicas (rule 4.3). They answer with their hints, and these answers
@@ -52,8 +52,8 @@ impl Turn<'_> {
             match stage {
                 Stage::Storing { register, holders, hinted, wanted: Wanted::Homes(_), .. } => {
                     let missing = self.homes(&key).difference(holders.union(*hinted));
-                    let register = register.clone();
-                    self.turn_to_fallbacks(author, &key, &register, missing);
+                    let (register, hinted) = (register.clone(), *hinted);
+                    self.turn_to_fallbacks(author, &key, &register, missing, hinted);
                 }
                 Stage::Asking { .. } if self.policy.reads_from_stand_ins() => {
                     self.ask_fallbacks(author, &key);
@@ -113,7 +113,8 @@ impl Turn<'_> {
         let given = self.policy.patience.map_or(0, |patience| patience.fallback);
         for (author, owed) in std::mem::take(&mut self.replica.owed) {
             if self.is_due(owed.since, given) {
-                self.turn_to_fallbacks(author, &owed.key, &owed.register, owed.homes);
+                let Owed { key, register, homes, .. } = &owed;
+                self.turn_to_fallbacks(author, key, register, *homes, ReplicaSet::EMPTY);
             } else {
                 self.replica.owed.insert(author, owed);
             }
@@ -126,13 +127,15 @@ impl Turn<'_> {
         key: &Key,
         register: &Register,
         missing: ReplicaSet,
+        hinted: ReplicaSet,
     ) {
         let tag = self.tag(author);
-        let fallbacks: Vec<_> = self.policy.fallbacks(key).collect();
+        let mut fallbacks: Vec<_> = self.policy.fallbacks(key).collect();
+        fallbacks.sort_by_key(|it| hinted.contains(*it));
         for (owner, stand_in) in missing.iter().zip(fallbacks) {
             if stand_in == self.me {
                 self.keep(owner, key, register);
-                self.count_as_kept(tag, owner, &register.versions());
+                self.on_kept(self.me, tag, owner, &register.versions());
             } else {
                 let (key, register) = (key.clone(), register.clone());
                 self.send(stand_in, Message::Keep { tag, owner, key, register });
@@ -192,15 +195,21 @@ impl Turn<'_> {
 
     /// Handles a fallback replica's confirmation that it keeps the update for `owner`.
     ///
-    /// # Rule 4.5: On message `Kept`, while the request is `Storing` the versions that the message names
-    /// 1. Add `m.owner` to the request's set `hinted`. Reply to the client if the write quorum is
-    ///    now complete (rule 2.6).
-    pub(crate) fn on_kept(&mut self, tag: Tag, owner: ReplicaId, versions: &[Version]) {
-        self.count_as_kept(tag, owner, versions);
-    }
-
-    fn count_as_kept(&mut self, tag: Tag, owner: ReplicaId, versions: &[Version]) {
-        let Some(Pending { stage: Stage::Storing { register, hinted, .. }, .. }) =
+    /// # Rule 4.5: On message `Kept`, while the request is `Storing` the versions that the message
+    /// names
+    /// 1. If a replica is in both `hinted` and `holders`, clear `hinted`. This frees the fallback
+    ///    replica that has stood in for it.
+    /// 2. Add `m.owner` and the sender to the request's set `hinted`, unless it has one of them. So
+    ///    each replica of the key in `hinted` has a fallback disk of its own. Reply to the client
+    ///    if the write quorum is now complete (rule 2.6).
+    pub(crate) fn on_kept(
+        &mut self,
+        from: ReplicaId,
+        tag: Tag,
+        owner: ReplicaId,
+        versions: &[Version],
+    ) {
+        let Some(Pending { stage: Stage::Storing { register, holders, hinted, .. }, .. }) =
             self.pending_for(tag)
         else {
             // ignored: this confirmation is late, because the request is no longer in its store
@@ -208,7 +217,12 @@ impl Turn<'_> {
             return;
         };
         if register.versions() == versions && owner.0 < ReplicaSet::CAPACITY {
-            *hinted = hinted.with(owner);
+            if !hinted.intersection(*holders).is_empty() {
+                *hinted = ReplicaSet::EMPTY;
+            }
+            if !hinted.contains(owner) && !hinted.contains(from) {
+                *hinted = hinted.with(owner).with(from);
+            }
             self.conclude(tag.author);
         }
     }
@@ -249,6 +263,14 @@ impl Turn<'_> {
         hints.map(|(hint, register)| (hint.clone(), register.clone())).collect()
     }
 
+    /// The hints that this replica keeps of `key`, for any owner.
+    pub(crate) fn hints_of(&self, key: &Key) -> Vec<(Hint, Register)> {
+        let hints = &self.replica.durable.hints;
+        let owners = ReplicaSet::first(if hints.is_empty() { 0 } else { self.policy.replicas });
+        let each = owners.iter().map(|owner| Hint { owner, key: key.clone() });
+        each.filter_map(|hint| Some((hint.clone(), hints.get(&hint)?.clone()))).collect()
+    }
+
     /// Returns the replica to deliver `hint` to. This is the replica that the hint is meant for,
     /// unless a model-checking scenario has switched that rule off to show why it is needed.
     fn receiver(&self, hint: &Hint) -> ReplicaId {
@@ -283,11 +305,10 @@ impl Turn<'_> {
     ///    persist. A hint with other versions has changed in the meantime, and still has to be
     ///    delivered.
     pub(crate) fn on_handed_over(&mut self, from: ReplicaId, key: &Key, versions: &[Version]) {
-        for (hint, register) in self.hints() {
-            let is_meant = hint.key == *key && self.receiver(&hint) == from;
+        for (hint, register) in self.hints_of(key) {
             // If the hint has changed since it was sent, keep it: its owner does not have the newer
             // version yet.
-            if is_meant && register.versions() == versions {
+            if self.receiver(&hint) == from && register.versions() == versions {
                 self.drop_hint(&hint);
             }
         }

@@ -2,9 +2,10 @@
 //! backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the
 //! recovering state `doubt`.
 //!
-//! A replica with such a disk may have lost updates that it acknowledged, and Paxos ballots that it
-//! promised. While it recovers, it stores new updates, but answers no queries. The recovery has two
-//! steps:
+//! The recovery keeps this invariant: a replica that answers queries has every acknowledged update
+//! and every Paxos ballot that it was counted for, or later ones. It holds while fewer disks lose
+//! data than store an update. A recovering replica stores new updates, but answers no queries until
+//! it has taken two steps:
 //!
 //! 1. Every other replica stops counting the recovering replica's earlier acknowledgements. From
 //!    then on, every acknowledged update is also stored on another replica, unless the write quorum
@@ -66,13 +67,13 @@ impl Turn<'_> {
     ///    that have stored, promised or accepted. Also stop counting the request's hints (clear
     ///    `hinted`), because any of them may have been on the sender's disk. An `Answer` from the
     ///    sender still counts, because it was correct when it was sent.
-    /// 2. Answer `Disregarded` with the same nonce.
+    /// 2. If the sender is a replica of the key of a request in its store phase, resend it `Store`.
+    /// 3. Answer `Disregarded` with the same nonce.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for Pending { stage, .. } in self.replica.pending.values_mut() {
             match stage {
                 Stage::Storing { holders, hinted, .. } => {
-                    // Stop counting all hints. `hinted` does not record where each hint is kept, so
-                    // any of them may have been on the lost disk.
+                    // `hinted` does not record for whom the sender has kept a hint.
                     (*holders, *hinted) = (holders.without(from), ReplicaSet::EMPTY);
                 }
                 Stage::Preparing { promises, .. } => drop(promises.remove(&from)),
@@ -85,7 +86,20 @@ impl Turn<'_> {
         for reaping in self.replica.reaping.values_mut() {
             reaping.holders = reaping.holders.without(from);
         }
+        self.store_again(from);
         self.send(from, Message::Disregarded(nonce));
+    }
+
+    /// Gives a recovering replica the updates that are being stored. They are on no disk that it
+    /// copies if their coordinator is not a replica of the key.
+    fn store_again(&mut self, to: ReplicaId) {
+        for (author, Pending { operation, stage, .. }) in self.replica.pending.clone() {
+            if let (Some(key), Stage::Storing { register, .. }) = (operation.key().cloned(), stage)
+                && self.homes(&key).contains(to)
+            {
+                self.send(to, Message::Store { tag: self.tag(author), key, register });
+            }
+        }
     }
 
     /// # Rule 3.3: On message `Disregarded`, with the nonce of the current recovery
@@ -128,7 +142,8 @@ impl Turn<'_> {
     ///    have sent a batch.
     /// 2. Let `end` be the smallest `last` of the batches, or the end of the key space if every
     ///    `last` is empty. *Hold* each received register up to and including the key `end`, but
-    ///    skip keys that this replica is not a replica of. Clear `recovery.pieces`.
+    ///    skip keys that this replica is not a replica of. With siblings, raise `issued[key]` for
+    ///    those keys to this replica's latest dot in the register. Clear `recovery.pieces`.
     /// 3. If every `last` is empty, the recovery is complete: clear `doubt`, and persist. Otherwise
     ///    set `recovery.after := end`, and *recover*.
     pub(crate) fn on_recovered(
@@ -158,6 +173,8 @@ impl Turn<'_> {
         for (key, register) in &registers {
             if self.is_home(key) {
                 self.hold(key, register);
+            } else {
+                self.replica.durable.recall_dots(key, register.seen.latest(self.me));
             }
         }
         if last.is_some() {
@@ -168,5 +185,14 @@ impl Turn<'_> {
         }
         self.persist();
         self.recover();
+    }
+}
+
+impl Durable {
+    /// Records that this replica has issued the dots of `key` up to `latest`.
+    fn recall_dots(&mut self, key: &Key, latest: u64) {
+        if self.issued.get(key).copied().unwrap_or_default() < latest {
+            self.issued.insert(key.clone(), latest);
+        }
     }
 }

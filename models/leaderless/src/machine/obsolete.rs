@@ -4,7 +4,7 @@
 use crate::{
     Deletion, Leaderless, Message, Pending, Register, Replica, Safeguard, Stage, Tag, TieBreak,
 };
-use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
+use holdfast_contract::vocabulary::{Key, ReplicaId};
 
 /// Whether `receiver` will ignore `message` in every possible future. See
 /// [`holdfast_contract::protocol::Protocol::is_obsolete`].
@@ -29,40 +29,20 @@ pub(crate) fn is_obsolete(
         Message::Stored { tag, .. } => {
             policy.deletion != Deletion::ReapedEverywhere
                 && !receiver.owed.contains_key(&tag.author)
-                && is_past(policy, *tag, receiver, |stage| match stage {
-                    Stage::Storing { holders, .. } => holders.contains(from),
-                    Stage::Asking { .. }
-                    | Stage::Preparing { .. }
-                    | Stage::Accepting { .. }
-                    | Stage::Gathering { .. }
-                    | Stage::Settling { .. } => false,
-                })
+                && is_past(policy, *tag, receiver, |_| false)
         }
-        Message::Kept { tag, owner, .. } => is_past(policy, *tag, receiver, |stage| match stage {
-            Stage::Storing { hinted, .. } => hinted.contains(*owner),
-            Stage::Asking { .. }
-            | Stage::Preparing { .. }
-            | Stage::Accepting { .. }
-            | Stage::Gathering { .. }
-            | Stage::Settling { .. } => false,
-        }),
-        Message::Promise { tag, ballot, .. } => {
-            is_past(policy, *tag, receiver, |stage| has_promised(stage, from, *ballot))
+        // `Disregard` can make a coordinator count these answers again.
+        Message::Kept { tag, .. }
+        | Message::Accepted { tag, .. }
+        | Message::Preempted { tag, .. } => is_past(policy, *tag, receiver, |_| false),
+        Message::Promise { tag, .. } => {
+            is_past(policy, *tag, receiver, |stage| matches!(stage, Stage::Accepting { .. }))
         }
-        Message::Accepted { tag, .. } => is_past(policy, *tag, receiver, |stage| match stage {
-            Stage::Accepting { accepted, .. } => accepted.contains(from),
-            Stage::Asking { .. }
-            | Stage::Storing { .. }
-            | Stage::Preparing { .. }
-            | Stage::Gathering { .. }
-            | Stage::Settling { .. } => false,
-        }),
         Message::Gathered { tag, .. } => is_past(policy, *tag, receiver, has_gathered),
         Message::Settled { tag, last } => {
             is_past(policy, *tag, receiver, |stage| has_settled(stage, from, last))
         }
         Message::Outdated { homes } => !receiver.durable.is_news(policy, *homes),
-        Message::Preempted { tag, .. } => is_past(policy, *tag, receiver, |_| false),
         Message::Repair { key, register } => is_known(policy, key, register, receiver),
         Message::Disregarded(nonce) | Message::Recovered { nonce, .. } => {
             receiver.durable.doubt != Some(*nonce)
@@ -96,21 +76,6 @@ fn is_past(
             policy.has(Safeguard::DuplicatesRecognised)
                 && answered.is_some_and(|reply| reply.request >= tag.author.request)
         }
-    }
-}
-
-/// Whether replica `from`'s Paxos promise for `ballot` has already been counted, or is no longer
-/// needed.
-fn has_promised(stage: &Stage, from: ReplicaId, ballot: Version) -> bool {
-    match stage {
-        Stage::Preparing { promises, ballot: own } => {
-            *own == ballot && promises.contains_key(&from)
-        }
-        Stage::Accepting { .. } => true,
-        Stage::Asking { .. }
-        | Stage::Storing { .. }
-        | Stage::Gathering { .. }
-        | Stage::Settling { .. } => false,
     }
 }
 

@@ -58,7 +58,8 @@ impl Turn<'_> {
     ///    already written the update. *Store* `found` unchanged, so that the update does not get a
     ///    second version. The outcome is `Done`. For `Take` it is `Indeterminate`, because the
     ///    value that was taken is no longer known.
-    /// 4. If the request is a `Take` and `found` has no value, reply at once with an empty `Found`.
+    /// 4. If the request is a `Take` and `found` has no value, continue as for a read. Only a few
+    ///    replicas may have the tombstone, and the value must not return after this reply.
     /// 5. Otherwise *store* a new version. `Write` stores its value, and `Delete` and `Take` store
     ///    a tombstone. The outcome is `Done`, except that `Take` returns `Found` with the value of
     ///    `found`. The new version has `time := found.time + 1`, where an empty register has the
@@ -103,10 +104,16 @@ impl Turn<'_> {
             .collect();
         let (operation, key) = (operation.clone(), key.clone());
         self.observe(&found);
-        if operation.is_update() {
-            self.update(author, operation, &key, &found);
-        } else {
-            self.answer(author, operation, &key, found, behind);
+        let wanted = Wanted::Homes(self.write_quorum(author));
+        if let Some(outcome) = self.earlier_outcome(author, &operation, &found) {
+            return self.store(author, operation, found, wanted, outcome);
+        }
+        match self.change(&operation, &found) {
+            Change::Keep(outcome) => self.answer(author, operation, (found, behind), outcome),
+            Change::Put(value, outcome) => {
+                let register = self.written(author, &key, value, &found);
+                self.store(author, operation, register, wanted, outcome);
+            }
         }
     }
 
@@ -115,23 +122,6 @@ impl Turn<'_> {
     pub(crate) fn merged(&self, registers: &BTreeMap<ReplicaId, Register>) -> Register {
         let nothing = Register::default();
         registers.values().fold(nothing, |all, register| self.policy.merge(&all, register))
-    }
-
-    /// Continues an update after its query phase, in which `found` was the newest value and
-    /// version.
-    fn update(&mut self, author: Author, operation: Operation, key: &Key, found: &Register) {
-        let wanted = Wanted::Homes(self.write_quorum(author));
-        if let Some(outcome) = self.earlier_outcome(author, &operation, found) {
-            self.store(author, operation, found.clone(), wanted, outcome);
-            return;
-        }
-        match self.change(&operation, found) {
-            Change::Keep(outcome) => self.finish(author, outcome),
-            Change::Put(value, outcome) => {
-                let register = self.written(author, key, value, found);
-                self.store(author, operation, register, wanted, outcome);
-            }
-        }
     }
 
     /// The outcome of a repeated update, if `found` shows that an earlier attempt has already
@@ -218,7 +208,7 @@ impl Turn<'_> {
 }
 
 /// The reply to a read that finds `register`.
-pub(crate) fn shown(register: &Register) -> Outcome {
+fn shown(register: &Register) -> Outcome {
     let mut values = register.values();
     if values.len() > 1 { Outcome::Siblings(values) } else { Outcome::Found(values.pop()) }
 }

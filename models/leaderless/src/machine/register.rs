@@ -46,10 +46,12 @@ impl Register {
 
     /// Merges two copies of a key, and keeps concurrent versions as siblings. A version is dropped
     /// if the other copy has seen it, according to its causal context, but no longer stores it. In
-    /// that case a later update has replaced the version (Preguiça et al. 2010).
+    /// that case a later update has replaced the version (Preguiça et al. 2010). If a coordinator
+    /// has lost its disk and given one dot to two updates, neither replaces the other.
     fn union(&self, other: &Self) -> Self {
         let stays = |cell: &&Cell, there: &Self| {
-            there.cells.contains(cell) || !there.seen.contains(cell.version.dot())
+            let dot = cell.version.dot();
+            there.cells.iter().any(|it| it.version.dot() == dot) || !there.seen.contains(dot)
         };
         let own = self.cells.iter().filter(|cell| stays(cell, other));
         let theirs = other.cells.iter().filter(|cell| stays(cell, self));
@@ -106,12 +108,12 @@ impl Turn<'_> {
     /// Returns this replica's value and version of `key`. If it stores none, it merges the hints
     /// that it keeps for `key` and returns the result. Without hints, the result is empty.
     pub(crate) fn held(&self, key: &Key) -> Register {
-        let durable = &self.replica.durable;
-        if let Some(register) = durable.registers.get(key) {
+        if let Some(register) = self.replica.durable.registers.get(key) {
             return register.clone();
         }
-        let hints = durable.hints.iter().filter(|(hint, _)| hint.key == *key);
-        hints.fold(Register::default(), |all, (_, kept)| self.policy.merge(&all, kept))
+        self.hints_of(key)
+            .iter()
+            .fold(Register::default(), |all, (_, kept)| self.policy.merge(&all, kept))
     }
 
     /// Merges `register` into this replica's register for `key`, and persists any change.
@@ -128,9 +130,9 @@ impl Turn<'_> {
     ///   arrives later wins.
     /// - `versions siblings`: a replica merges an incoming copy of a key with its own copy, instead
     ///   of keeping only the newer one (rule 1.2). It drops a value from one copy only if the other
-    ///   copy has replaced that value. A copy has replaced a value if it no longer contains the
-    ///   value, but has the value's dot in its causal context `seen`. The new `seen` is the union
-    ///   of both contexts.
+    ///   copy has replaced that value. A copy has replaced a value if it has the value's dot in its
+    ///   causal context `seen`, but contains no value with that dot. The new `seen` is the union of
+    ///   both contexts.
     /// - `deletion erased`: a replica keeps no tombstones. If an incoming tombstone wins over the
     ///   stored value (rule 1.2), the replica removes the value and stores nothing in its place.
     pub(crate) fn hold(&mut self, key: &Key, register: &Register) {

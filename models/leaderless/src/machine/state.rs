@@ -167,7 +167,8 @@ pub enum Stage {
         register: Register,
         /// The replicas of the key that have stored the value.
         holders: ReplicaSet,
-        /// The replicas of the key for which a fallback replica keeps the value as a hint.
+        /// The fallback replicas that keep the value as a hint, and the replicas of the key for
+        /// which they keep it.
         hinted: ReplicaSet,
         /// How many replicas, or which ones, must store the value.
         wanted: Wanted,

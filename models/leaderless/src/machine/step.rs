@@ -160,7 +160,7 @@ impl Turn<'_> {
             Message::Keep { tag, owner, key, register } => {
                 self.on_keep(from, tag, owner, &key, &register);
             }
-            Message::Kept { tag, owner, versions } => self.on_kept(tag, owner, &versions),
+            Message::Kept { tag, owner, versions } => self.on_kept(from, tag, owner, &versions),
             Message::HandOver { key, register } => self.on_hand_over(from, &key, &register),
             Message::HandedOver { key, versions } => self.on_handed_over(from, &key, &versions),
             Message::Reap { key, version } => self.on_reap(&key, version),

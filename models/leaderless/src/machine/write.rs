@@ -105,7 +105,8 @@ impl Turn<'_> {
 
     /// Handles a replica's acknowledgement in the store phase.
     ///
-    /// # Core rule 2.6: On message `Stored`, while the request is `Storing` the versions that the message names
+    /// # Core rule 2.6: On message `Stored`, while the request is `Storing` the versions that the
+    /// message names
     /// 1. Add the sender to the request's `holders`.
     /// 2. Once `holders` has w replicas, reply to the client with the outcome that was chosen when
     ///    the store phase began. Remove the request from `pending`, and save the reply in
@@ -140,14 +141,18 @@ impl Turn<'_> {
             return;
         };
         let Stage::Storing { register, holders, hinted, wanted, outcome } = stage else { return };
+        let homes = operation.key().map(|key| self.homes(key)).unwrap_or_default();
+        let stood_in_for = hinted.intersection(homes);
         let is_stored = match wanted {
             Wanted::All(homes) => homes.is_subset(*holders),
             Wanted::Homes(count) => {
                 let counted = match self.policy.fallback {
-                    Fallback::CountsForWrites => holders.union(*hinted),
-                    Fallback::Nobody | Fallback::KeepsHints | Fallback::CountsForReads => *holders,
+                    Fallback::CountsForWrites => holders.union(stood_in_for).len(),
+                    Fallback::Nobody | Fallback::KeepsHints | Fallback::CountsForReads => {
+                        holders.len()
+                    }
                 };
-                counted.len() >= usize::from(*count)
+                counted >= usize::from(*count)
             }
         };
         if !is_stored {
@@ -158,7 +163,7 @@ impl Turn<'_> {
             return;
         }
         let (operation, register, outcome) = (operation.clone(), register.clone(), outcome.clone());
-        let (holders, stood_in_for) = (*holders, *hinted);
+        let holders = *holders;
         if operation.is_update()
             && let Some(key) = operation.key()
         {

@@ -1,15 +1,14 @@
 //! Implements write-back, or read repair: a read sends the newest value that it has found to
 //! replicas that may be stale.
 
-use super::read::shown;
 use super::step::Turn;
 use crate::{Message, Register, Wanted, WriteBack};
-use holdfast_contract::vocabulary::{Author, Key, Operation, ReplicaSet};
+use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, ReplicaSet};
 
 impl Turn<'_> {
-    /// Continues a read after its query phase: writes the newest value, `found`, back as the
-    /// configuration demands, and replies. `behind` lists the stale replicas, whose answers
-    /// differed from `found`.
+    /// Continues a read, or an update that changes nothing, after its query phase. It writes the
+    /// newest value, `found`, back as the configuration demands, and replies with `outcome`.
+    /// `behind` lists the stale replicas, whose answers differed from `found`.
     ///
     /// # Other settings
     /// - `write-back nobody`: the coordinator replies to a read as soon as the query phase ends
@@ -26,11 +25,10 @@ impl Turn<'_> {
         &mut self,
         author: Author,
         operation: Operation,
-        key: &Key,
-        found: Register,
-        behind: ReplicaSet,
+        (found, behind): (Register, ReplicaSet),
+        outcome: Outcome,
     ) {
-        let outcome = shown(&found);
+        let Some(key) = &operation.key().cloned() else { return };
         if self.policy.keeps_siblings() {
             self.show(author, key, &found.seen);
         }

@@ -149,7 +149,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM,
             NO_ACKNOWLEDGED_UPDATE_IS_LOST;
-        violated QUORUMS_INTERSECT 8, READ_QUORUMS_MEET_WRITE_QUORUMS 8;
+        violated QUORUMS_INTERSECT 5, READ_QUORUMS_MEET_WRITE_QUORUMS 6;
 
     "design-sloppy-quorums-skew"
         "Does the later of two writes survive clock skew if a hint counts toward w?"
@@ -167,7 +167,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
         "Does the later of two writes survive ties and a timeout if a hint counts toward w?"
         SLOPPY_QUORUMS.settings, A_TIMEOUT_AT_0, TWO_WRITERS_REVERSED;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 16;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "design-sloppy-quorums-convergence"
         "Do replicas converge after a lost message if a hint counts toward w?"
@@ -179,11 +179,11 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Well-known designs
         "Does every read return the last acknowledged write if a hint counts toward w?"
         SLOPPY_QUORUMS.settings, TWO_TIMEOUTS, READ_BACK;
         reached A_READ_FINDS_A_VALUE;
-        violated REGULAR 13;
+        violated REGULAR 11;
 
     "design-sloppy-quorums-skewed-read"
         "Does replica 0 return the later of two writes despite clock skew if a hint counts toward w?"
         SLOPPY_QUORUMS.settings, CLOCK_SKEW, TWO_WRITERS_AND_A_READ;
-        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_SIBLINGS;
         holds REGULAR;
 };

@@ -6,6 +6,8 @@
 //! once, unless the scenario uses a datagram network, which may also duplicate messages.
 
 mod designs;
+mod limits;
+mod recoveries;
 mod availability;
 mod ballots;
 mod clocks;
@@ -54,6 +56,8 @@ pub static SECTIONS: &[Section<Leaderless>] = &[
     membership::SECTION,
     availability::SECTION,
     refinement::SECTION,
+    recoveries::SECTION,
+    limits::SECTION,
     designs::SECTION,
 ];
 

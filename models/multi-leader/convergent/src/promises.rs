@@ -5,23 +5,39 @@ use crate::check::predicates::Moment;
 use crate::check::properties::*;
 use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{
-    Clock, Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule,
-    Safeguards, SetRule, TextRule, Ties, Timer, Topology,
+    Clock, Convergent, Delivery, Limit, RegisterRule, Safeguards, TextRule, Timer, Topology,
 };
 use holdfast_cluster::answers::{Consistency, Overwrites, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Session, expect_that};
+use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, INTERSECTION};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
+
+const UNLESS_LIMITED: &str = "where no limit applies";
 
 /// All guarantees of convergent replication.
 pub const PROMISES: &[Promise<Convergent>] = &[
     Promise::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
-        "where merging does not depend on the order of arrival, each request goes to only one replica and is no compare-and-set, and no disk is \
-         destroyed or loses synced data",
+        "where merging does not depend on the order of arrival, and no request is a compare-and-set, or an addition that goes to several replicas. \
+         After a lost disk or a retry at another replica, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
+    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(DURABILITY, under) && !compares(under)
+    })
+    .in_random_runs(),
+    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(INTERSECTION, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(CONVERGENCE, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[EVERY_REPLICA_SERVES], "where merging does not depend on the order of arrival, and no replica that relays updates is lost", Convergent::recovers)
+        .in_random_runs(),
     Promise::new(
         &[MAKES_PROGRESS],
         "where no disk loses synced data undetected",
@@ -30,9 +46,7 @@ pub const PROMISES: &[Promise<Convergent>] = &[
     Promise::new(
         &[REPLICAS_RECOVER],
         "where merging does not depend on the order of arrival, and no replica that relays updates is lost",
-        |policy, under| {
-            policy.merges(under) && (under.lost() == 0 || policy.topology == Topology::AllToAll)
-        },
+        Convergent::recovers,
     ),
     Promise::new(
         &[EQUAL_UPDATES_MEAN_EQUAL_STORES, ELEMENTS_STAND_IN_ONE_ORDER],
@@ -87,8 +101,8 @@ pub const PROMISES: &[Promise<Convergent>] = &[
     ),
     Promise::new(
         &[NAMES_ARE_UNIQUE, NOTHING_APPLIED_IS_FORGOTTEN],
-        "where no disk loses synced data",
-        |policy, under| policy.remembers(under) && under.disks_remember(),
+        "where no disk loses synced data undetected",
+        Convergent::remembers,
     ),
     Promise::new(
         &[STEPS_ARE_PROVED],
@@ -123,6 +137,11 @@ pub const PROMISES: &[Promise<Convergent>] = &[
     .in_random_runs(),
 ];
 
+/// Nodes refuse such requests.
+fn compares(under: &Conditions) -> bool {
+    under.asks(|it| matches!(it, Operation::CompareAndSet { .. }))
+}
+
 fn has_contexts(under: &Conditions) -> bool {
     under.terms().any(|it| it.context.is_some())
 }
@@ -148,40 +167,39 @@ impl Specified for Convergent {
         };
         let keeps_updates =
             under.disks_remember() && under.lost() == 0 && !under.retries_elsewhere();
-        let compares = under.asks(|it| matches!(it, Operation::CompareAndSet { .. }));
-        (self.merges(under) && keeps_updates && !compares)
-            .then(|| Reference::new(Consistency::Convergent(overwrites)))
+        let adds_twice =
+            under.retries_elsewhere() && under.asks(|it| matches!(it, Operation::Add { .. }));
+        let merging = Reference::new(Consistency::Convergent(overwrites));
+        (self.merges(under) && !compares(under) && !adds_twice)
+            .then(|| if keeps_updates { merging } else { under.lossy() })
     }
 }
 
 impl Convergent {
-    fn remembers(&self, under: &Conditions) -> bool {
-        self.safeguards == Safeguards::ALL
-            && (under.disks_remember()
-                || under.notices_forgetting()
-                    && under.fences_forgotten_messages()
-                    && self.can_recover())
+    /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
     }
 
-    /// Whether replicas that have the same updates hold the same, in whichever order they arrived.
+    /// Whether all safeguards are on, and the model does nothing that nodes prevent. They drop the
+    /// messages that a recovery has overtaken, and the time of day orders their generations.
+    fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL
+            && under.fences_forgotten_messages()
+            && !under.may_reorder_all_backups(self)
+    }
+
+    fn remembers(&self, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under)
+            && (under.disks_remember() || under.notices_forgetting() && self.can_recover())
+    }
+
     fn merges(&self, under: &Conditions) -> bool {
-        let is_causal = self.delivery == Delivery::Causal;
-        let registers = match self.register {
-            RegisterRule::LastArrived
-            | RegisterRule::LastWriter { ties: Ties::LaterArrival, .. } => false,
-            RegisterRule::LastWriter { ties: Ties::HigherReplica, .. } => true,
-            // Three writes can each win over the next: see the scenario `only-the-winner-is-kept`.
-            RegisterRule::KeepWinner => is_causal && self.replicas < 3,
-            RegisterRule::HighestReplica | RegisterRule::KeepAll => is_causal,
-        };
-        let counters = match self.counter {
-            CounterRule::PerReplica => true,
-            CounterRule::Additions => self.propagation == Propagation::Events,
-            CounterRule::LargerTotal | CounterRule::SumOfTotals => false,
-        };
-        let sets = matches!(self.set, SetRule::Tombstones | SetRule::Context)
-            && self.collection != Collection::AfterAWhile;
-        self.remembers(under) && is_causal && registers && counters && sets
+        self.remembers(under) && self.merges_in_any_order()
+    }
+
+    fn recovers(&self, under: &Conditions) -> bool {
+        self.merges(under) && (under.lost() == 0 || self.topology == Topology::AllToAll)
     }
 }
 

@@ -10,17 +10,43 @@ use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, INTERSECTION, LINEARIZABILITY};
+use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
+
+const UNLESS_LIMITED: &str = "where no limit applies";
 
 /// All guarantees of home regions.
 pub const PROMISES: &[Promise<HomeRegion>] = &[
     Promise::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
-        "where each key has one home",
+        "where no disk loses synced data undetected, and no addition is repeated after a takeover. Where a write can be lost, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
+    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(DURABILITY, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(INTERSECTION, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(CONVERGENCE, under)
+    })
+    .in_random_runs(),
     Promise::new(
-        &[MAKES_PROGRESS, REPLICAS_RECOVER, EQUAL_UPDATES_MEAN_EQUAL_STORES],
+        &[EVERY_REPLICA_SERVES],
+        "where no disk loses synced data undetected",
+        HomeRegion::remembers,
+    )
+    .in_random_runs(),
+    Promise::new(
+        &[
+            MAKES_PROGRESS,
+            REPLICAS_RECOVER,
+            EQUAL_UPDATES_MEAN_EQUAL_STORES,
+            NOTHING_APPLIED_IS_FORGOTTEN,
+        ],
         "where no disk loses synced data undetected",
         HomeRegion::remembers,
     ),
@@ -30,19 +56,23 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
             ONE_HOME_PER_EPOCH,
             HOMES_HAVE_THE_LATEST,
             THE_LATEST_HOME_HAS_THE_LATEST,
-            HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED,
             COUNTERS_SHOW_NO_MORE_THAN_ASKED,
         ],
+        "where no region takes over keys from a silent region, and no disk loses synced data undetected",
+        |policy, under| policy.remembers(under) && !policy.takes_over(&under.for_limits_of(policy)),
+    ),
+    Promise::new(
+        &[HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED],
         "where no region takes over keys from a silent region, and no disk is destroyed or loses synced data",
         HomeRegion::keeps_homes,
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable)],
-        "where each key has one home, and reads are served by that home",
-        |policy, under| policy.keeps_homes(under) && policy.read == ReadRule::Home,
+        UNLESS_LIMITED,
+        |policy, under| policy.keeps(LINEARIZABILITY, under),
     ),
     Promise::new(
-        &[SNAPSHOTS_ARE_COMPLETE, WHAT_SOMEBODY_LACKS_IS_KEPT, NOTHING_APPLIED_IS_FORGOTTEN],
+        &[SNAPSHOTS_ARE_COMPLETE, WHAT_SOMEBODY_LACKS_IS_KEPT],
         "where no disk is destroyed or loses synced data",
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
@@ -87,15 +117,34 @@ impl Specified for HomeRegion {
             }
             ReadRule::Copy | ReadRule::Snapshot => Freshness::Any,
         };
-        self.keeps_homes(under).then(|| Reference::new(Consistency::Serializable(reads)))
+        if self.keeps_homes(under) {
+            return Some(Reference::new(Consistency::Serializable(reads)));
+        }
+        let adds_twice = self.takes_over(&under.for_limits_of(self))
+            && under.repeats_requests()
+            && under.asks(|it| matches!(it, Operation::Add { .. }));
+        (self.remembers(under) && !adds_twice).then(|| under.lossy())
     }
 }
 
 impl HomeRegion {
-    fn remembers(&self, under: &Conditions) -> bool {
+    /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
+    }
+
+    /// Whether all safeguards are on, and the model does nothing that nodes prevent. They drop the
+    /// messages that a recovery has overtaken, and the time of day orders their generations.
+    fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
-            && under.notices_forgetting()
             && under.fences_forgotten_messages()
+            && !under.may_reorder_all_backups(self)
+    }
+
+    fn remembers(&self, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under)
+            && under.notices_forgetting()
+            && (self.replicas > 1 || under.disks_remember())
     }
 
     /// A single region keeps no entries, by which its steps would be known.
@@ -104,10 +153,7 @@ impl HomeRegion {
     }
 
     fn keeps_homes(&self, under: &Conditions) -> bool {
-        self.remembers(under)
-            && under.disks_remember()
-            && under.lost() == 0
-            && (self.disaster == Disaster::Wait || under.faults().suspicions == 0)
+        self.keeps(DURABILITY, under)
     }
 }
 

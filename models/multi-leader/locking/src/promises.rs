@@ -10,22 +10,40 @@ use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
 use holdfast_cluster::{Conditions, FaultBudget, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, INTERSECTION, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+
+const UNLESS_LIMITED: &str = "where no limit applies";
 
 /// All guarantees of locking.
 pub const PROMISES: &[Promise<Locking>] = &[
     Promise::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
-        "where no disk loses synced data undetected, and one disk loses none",
+        "where no disk loses synced data undetected. If all disks lose data, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
+    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(DURABILITY, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(INTERSECTION, under)
+    })
+    .in_random_runs(),
+    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
+        policy.keeps(CONVERGENCE, under)
+    })
+    .in_random_runs(),
+    Promise::new(
+        &[EVERY_REPLICA_SERVES],
+        "where deadlocks are prevented or time out, and no disk loses synced data undetected",
+        Locking::makes_progress,
+    )
+    .in_random_runs(),
     Promise::new(
         &[MAKES_PROGRESS, REPLICAS_RECOVER],
         "where deadlocks are prevented or time out, and no disk loses synced data undetected",
-        |policy, under| {
-            policy.remembers(under)
-                && (policy.conflict != Conflict::Wait || policy.life != LockLife::UntilReleased)
-        },
+        Locking::makes_progress,
     ),
     // A restored disk may still be prepared for a finished transaction, and so may a replica that
     // an abort has not reached.
@@ -54,8 +72,8 @@ pub const PROMISES: &[Promise<Locking>] = &[
     ),
     Promise::new(
         &[Property::guarantee(Guarantee::Linearizable), READERS_HAVE_WHAT_WAS_ACKNOWLEDGED],
-        "where reads respect locks, no disk loses synced data undetected, and one disk loses none",
-        |policy, under| policy.keeps_a_copy(under) && policy.read == ReadRule::Respectful,
+        UNLESS_LIMITED,
+        |policy, under| policy.keeps(LINEARIZABILITY, under),
     ),
     Promise::new(
         &[ONLY_THE_OLDER_WAIT],
@@ -104,20 +122,36 @@ impl Specified for Locking {
             ReadRule::Respectful => Freshness::Latest,
             ReadRule::Heedless => Freshness::Any,
         };
-        self.keeps_a_copy(under).then(|| Reference::new(Consistency::Serializable(reads)))
+        let ordered = Reference::new(Consistency::Serializable(reads));
+        self.remembers(under)
+            .then(|| if self.keeps_a_copy(under) { ordered } else { under.lossy() })
     }
 }
 
 impl Locking {
+    /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
+    }
+
     fn keeps_a_copy(&self, under: &Conditions) -> bool {
-        self.remembers(under) && under.faults().forgets < self.replicas
+        self.remembers(under)
+            && !self.loses_writes(&under.for_limits_of(self).without_lost_machines())
+    }
+
+    fn makes_progress(&self, under: &Conditions) -> bool {
+        self.remembers(under)
+            && (self.conflict != Conflict::Wait || self.life != LockLife::UntilReleased)
     }
 
     fn remembers(&self, under: &Conditions) -> bool {
-        // Of two replicas, the one that a recovery copies from has applied what the coordinator has
-        // committed.
-        let is_fenced = under.fences_forgotten_messages() || self.replicas < 3;
-        self.safeguards == Safeguards::ALL && under.notices_forgetting() && is_fenced
+        self.runs_as_on_nodes(under) && under.notices_forgetting()
+    }
+
+    /// Whether all safeguards are on, and no message from before a recovery arrives after it. Nodes
+    /// drop such a message. The scenario `abort-is-overtaken-by-a-recovery` shows why.
+    fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL && under.fences_forgotten_messages()
     }
 }
 

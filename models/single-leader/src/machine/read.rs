@@ -5,19 +5,31 @@ use super::turn::Leading;
 use super::turn::Turn;
 use crate::{Leader, Message, PendingRead, Progress, ReadRule, Safeguard};
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Clocks, Epoch, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply,
-    Request, RequestId, StateMachine, Timestamp, Token,
+    Author, ClientId, Clocks, Epoch, LogEntry, LogPosition, Operation, Outcome, Refusal, ReplicaId,
+    ReplicaSet, Reply, Request, RequestId, StateMachine, Timestamp, Token,
 };
 
 impl Turn<'_> {
     /// Handles a client's read at a follower or candidate. Part of rule 4.1.
     pub(crate) fn on_read(&mut self, client: ClientId, request: &Request) {
         let has_a_copy = self.replica.members.contains(self.me) && !self.keeps_no_data();
-        if self.policy.reads_anywhere() && has_a_copy {
+        if self.policy.reads_anywhere() && has_a_copy && !self.may_be_left_out() {
             self.read_locally(client, request);
         } else {
             self.redirect(client, request.id);
         }
+    }
+
+    /// Whether a leader may acknowledge writes without this replica, although it waits for all.
+    ///
+    /// # Other settings
+    /// - `ack all`: a follower answers no read from its own copy until it knows that the entry
+    ///   which adds it is committed. A new leader may lack that entry, and would not wait for it.
+    fn may_be_left_out(&self) -> bool {
+        let (log, committed) = (&self.replica.durable.log, self.replica.commit_position);
+        let later = (committed.0 + 1..=log.last_position().0).map(LogPosition);
+        let adds_me = |it: &LogEntry| it.command.members_after(ReplicaSet::EMPTY).contains(self.me);
+        self.policy.waits_for_all() && later.filter_map(|at| log.get(at)).any(adds_me)
     }
 
     /// Handles a leader's question whether it still leads. The answer is yes if this replica can

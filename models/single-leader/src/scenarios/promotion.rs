@@ -2,7 +2,7 @@
 //! where an election is cut short, and after a restore that no recovery follows.
 
 use super::in_sync::{controlled, in_sync};
-use super::membership::remove;
+use super::membership::{add_replica, remove};
 use super::*;
 use crate::config::designs::SYNCHRONOUS;
 use crate::{Eviction, Rejoin};
@@ -206,4 +206,51 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         in_sync(2, 2), controlled(2).with_older_copies(1).with_suspicions(1).suspected_by(&[2]).in_order(), ONE_WRITE;
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST, MAKES_PROGRESS, REPLICAS_RECOVER;
+
+    "removal-commits-an-earlier-write"
+        "Does a write survive if it waits for a follower that is then removed, and that takes over?"
+        SYNCHRONOUS.settings, suspicions(2).suspected_by(&[1, 2]).in_order().cutting(&[(0, 2)]),
+        &[client(&[write("x", "1", 0)]), client(&[remove(2, 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "addition-is-undone"
+        "Are a new replica's reads fresh if a follower takes over without the entry that adds it?"
+        SingleLeader { members: ReplicaSet::first(2), ..SYNCHRONOUS.settings },
+        suspicions(1).suspected_by(&[1]).in_order(),
+        &[client(&[add_replica(2, 0)]), client(&[write("x", "1", 1), read("x", 2)])];
+        reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS, AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED, REGULAR;
+
+    "removed-follower-has-the-longest-log"
+        "Is a leader elected if the old one is lost after only the removed follower has heard of its removal?"
+        SingleLeader { election: Election::BestReachable, ..of_three(ASYNCHRONOUS) },
+        IN_ORDER.with_permanent_crashes(1).sparing(&[1, 2]), &[client(&[remove(2, 0)])];
+        reached MEMBERS_CHANGE;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "leaving-leader-has-the-longest-log"
+        "Is a leader elected if the old one restarts with its own removal, which nobody else has?"
+        SingleLeader { election: Election::Fenced, ..of_three(ALL) },
+        IN_ORDER.with_crashes(1).sparing(&[1, 2]), &[client(&[remove(0, 0)])];
+        reached MEMBERS_CHANGE;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "second-restore-goes-unnoticed"
+        "Does a pair serve again if its follower recovers from a backup, and then gets its earlier disk back unnoticed?"
+        SingleLeader { rejoin: Rejoin::Trusted, ..SingleLeader::majority(2) },
+        IN_ORDER.with_older_copies(1).unnoticed().sparing(&[0]),
+        &[client(&[
+            call(
+                &Directive::Prepare(&[
+                    Stage::KeepDisks,
+                    Stage::Copy(1),
+                    Stage::Succeed(Ask::Write("x", "1"), 0),
+                    Stage::Crash(1, Crash::Forgetful),
+                    Stage::Reconnect,
+                ]),
+                0,
+            ),
+        ])];
+        claims HEALS;
 };

@@ -511,7 +511,8 @@ fn proofs(report: &Report<'_>, out: &mut dyn Write) -> Result<(), Failure> {
     };
     let commands: Vec<_> =
         theorems.iter().map(|theorem| format!("{} prove {theorem}", program())).collect();
-    let mut said = format!("{what} is proved for these settings: {}.", commands.join(", "));
+    let mut said =
+        format!("{what} is proved for a model of these settings: {}.", commands.join(", "));
     said += &conditions(report, &theorems);
     let unproved = proved.iter().find_map(|it| remarks::unproved_size(report.configuration, it));
     if let Some(size) = unproved.filter(|_| report.words.product.is_none()) {

@@ -115,7 +115,7 @@ impl<P: Protocol> Calm<'_, P> {
     }
 
     /// A replica that has acknowledged a write after all replicas had caught up.
-    fn recovered_server(&mut self) -> Option<ReplicaId> {
+    pub(super) fn recovered_server(&mut self) -> Option<ReplicaId> {
         (self.rules.suffice)(&self.view(), self.side).then_some(())?;
         self.succeed_anywhere(&barrier()).ok()?;
         recovery(self).ok()?;

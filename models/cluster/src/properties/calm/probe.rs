@@ -125,12 +125,23 @@ impl<'a, P: Protocol> Probe<'a, P> {
     pub(crate) fn read(&self, calm: &Calm<'a, P>, key: &Key) -> Reads {
         let mut reads = Reads::Unanswered;
         for replica in calm.side.iter() {
-            let copy = (self.data.copy)(&calm.view(), replica, key);
-            let Some(copy) = copy.or(self.data.has_read_quorums.then(Vec::new)) else { continue };
+            let copy_at = |replica| (self.data.copy)(&calm.view(), replica, key);
+            let asked = match copy_at(replica) {
+                _ if self.data.has_read_quorums => calm.side,
+                Some(_) => ReplicaSet::EMPTY.with(replica),
+                None => continue,
+            };
+            let copies = Vec::from_iter(asked.iter().filter_map(copy_at));
             let answer = calm.answer(Operation::Read { key: key.clone() }, replica);
             let Some(answer) = answer.filter(is_success) else { continue };
             // A read cannot show a deletion that is kept as the sibling of a value.
-            let tombstone = copy.iter().find(|it| copy.len() > 1 && **it == Outcome::Found(None));
+            let may_be_sibling =
+                |it: &&Vec<_>| it.len() > 1 || self.data.keeps_siblings && copies.len() > 1;
+            let tombstone = copies
+                .iter()
+                .filter(may_be_sibling)
+                .flatten()
+                .find(|it| **it == Outcome::Found(None));
             let versions = Vec::from_iter([&answer].into_iter().chain(tombstone).cloned());
             if let Some(update) = self.missing(key, &versions) {
                 let absent = self.survivors().difference(calm.side);

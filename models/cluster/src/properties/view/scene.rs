@@ -43,6 +43,8 @@ pub(crate) enum Goal {
     /// Progress, however few replicas run.
     Service,
     Recovery,
+    /// Service for the clients' own requests and sessions, at every replica.
+    FullService,
     /// Reads of all keys, whose answers the reference allows.
     FinalReads(Reference),
     Probe(Check),

@@ -240,6 +240,24 @@ impl<'a> Step<'a> {
         staged.or(sent).or(self.is.register(key).filter(|_| is_new && is_own))
     }
 
+    /// The register with this `version` among those that the coordinator has for a request.
+    pub(super) fn register_with(
+        &self,
+        version: Option<Version>,
+        attempt: Attempt,
+        key: &Key,
+    ) -> Option<&'a Register> {
+        let mut all =
+            Vec::from_iter(self.storing(attempt, key).into_iter().chain(self.was.register(key)));
+        if let Some(Stage::Asking { answers }) = self.was.stage(attempt.author) {
+            all.extend(answers.values());
+        }
+        if let Some((_, Message::Answer { register, .. })) = self.heard {
+            all.push(register);
+        }
+        all.into_iter().find(|it| newest(it) == version)
+    }
+
     /// The new reply to a request, unless it says nothing: an unknown outcome, or a refused read.
     pub(super) fn result(&self, author: Author) -> Option<&'a Outcome> {
         let (_, reply) = self.replies.iter().find(|(to, _)| *to == author)?;

@@ -19,7 +19,7 @@ use std::sync::LazyLock;
 
 use holdfast_cluster::Handled;
 use holdfast_contract::vocabulary::{
-    Author, Key, Operation, Outcome, ReplicaId, ReplicaSet, Version,
+    Author, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Version,
 };
 use holdfast_prove::refinement::{Refinement, Side};
 
@@ -120,7 +120,7 @@ impl Actions<'_, '_> {
         let answers = self.ask(attempt);
         let found = answers.iter().flat_map(BTreeMap::values).copied().max().flatten();
         let (storing, outcome) = (step.storing(attempt, self.key), step.result(author));
-        let succeeds = outcome.is_some_and(|it| !operation.is_update() || has_effect(it));
+        let succeeds = outcome.is_some_and(|it| !is_refusal(it));
         let version = storing.map_or(found, newest);
         if let Some(answers) = answers.as_ref().filter(|_| storing.is_some() || succeeds) {
             let quorum = self.things.read_quorum(answers.keys().copied().collect());
@@ -139,10 +139,14 @@ impl Actions<'_, '_> {
         if let Some(quorum) = self.things.write_quorum(holders) {
             self.things.take("complete", &[thing, quorum]);
         }
-        if operation.is_update() {
+        if operation.is_update() && has_effect(outcome) {
             self.things.take("acknowledge", &[request, thing]);
         } else {
-            let value = self.things.value(outcome);
+            // An update that changes nothing has read the value that its answer depends on.
+            let read = step.register_with(version, attempt, self.key).and_then(Register::latest);
+            let read = Outcome::Found(read.and_then(|it| it.value.clone()));
+            let value =
+                self.things.value(if let Outcome::Found(_) = outcome { outcome } else { &read });
             self.things.take("return", &[request, thing, value]);
         }
     }
@@ -219,6 +223,11 @@ impl Actions<'_, '_> {
         }
         holders
     }
+}
+
+/// Whether a reply is a refusal that reveals nothing about the key's value.
+const fn is_refusal(outcome: &Outcome) -> bool {
+    matches!(outcome, Outcome::Refused(it) if !matches!(it, Refusal::NotANumber | Refusal::OutOfRange))
 }
 
 /// Whether the reply to an update says that it has taken effect.

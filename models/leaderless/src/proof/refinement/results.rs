@@ -38,6 +38,13 @@ pub(crate) fn are_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
                 Stage::Storing { register, outcome, .. }
                 | Stage::Accepting { register, outcome, .. },
             ) => (value_of(register), outcome.clone()),
+            // One timeout serves all requests, so this one may have found another one's new hint.
+            Some(Stage::Asking { .. })
+                if matches!(step.input, Some(Input::Timeout(_)))
+                    && was.durable.hints != is.durable.hints =>
+            {
+                continue;
+            }
             stage => {
                 let found = found(step, was, stage, key);
                 // It repeats what an earlier attempt has done.

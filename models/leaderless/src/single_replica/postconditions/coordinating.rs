@@ -181,7 +181,7 @@ impl Postconditions<'_> {
             Stage::Storing { hinted, wanted: Wanted::Homes(_), .. }
                 if self.policy.fallback == Fallback::CountsForWrites =>
             {
-                heard.union(*hinted)
+                heard.union(*hinted).intersection(homes)
             }
             _ => heard.intersection(homes),
         };

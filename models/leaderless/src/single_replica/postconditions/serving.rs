@@ -132,7 +132,8 @@ impl Postconditions<'_> {
         cells.dedup();
         if policy.keeps_siblings() {
             let replaces = |there: &Register, cell: &Cell| {
-                there.seen.contains(cell.version.dot()) && !there.cells.contains(cell)
+                let dot = cell.version.dot();
+                there.seen.contains(dot) && there.cells.iter().all(|it| it.version.dot() != dot)
             };
             cells.retain(|cell| !replaces(&was, cell) && !replaces(heard, cell));
         } else if let [older, newer] = cells[..] {

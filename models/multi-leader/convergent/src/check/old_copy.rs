@@ -93,10 +93,11 @@ impl Trial<'_> {
         };
         let mut replica =
             self.executing(me, &Durable { doubt: Some(1), ..Durable::default() }, &[]);
-        for has_state in [true, false] {
+        for has_state in [true, false, false] {
+            let nonce = replica.durable.doubt?;
             for &(from, peer) in &self.peers {
                 let message =
-                    Message::Recovered { nonce: 1, told: has_state.then(|| state_of(from, peer)) };
+                    Message::Recovered { nonce, told: has_state.then(|| state_of(from, peer)) };
                 self.step(me, &mut replica, Input::Message { from, message });
             }
         }

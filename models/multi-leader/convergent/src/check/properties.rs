@@ -8,12 +8,13 @@ use super::elements::{
     removes_knowingly, runs_backwards, runs_forwards, shown, surprises, texts,
 };
 use super::predicates::{
-    all_cells, applied_events, applied_writes, are_concurrent, delivered, events, given_out,
+    all_cells, applied_events, applied_writes, are_concurrent, cells, delivered, events, given_out,
     gives_way_knowingly, gives_way_shown, is_merge, shows_two_exceptions, swapped, total_of,
     writes_over,
 };
+use crate::machine::generation::Generation;
 use crate::{Convergent, Replica, SetRule};
-use holdfast_cluster::judging::{acknowledged_total, asked_at_most, keys};
+use holdfast_cluster::judging::{acknowledged_total, asked_at_most, durable_of, keys};
 use holdfast_cluster::{Property, common_properties, expect_that, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal};
 
@@ -22,7 +23,8 @@ common_properties! { for Convergent;
     EVERY_KEY_STAYS_WRITABLE SOME_KEY_STAYS_WRITABLE
 }
 common_properties! { for Convergent;
-    ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED DOUBTS_END QUIET_MEANS_AGREED
+    ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER
+    EVERY_REPLICA_SERVES EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED DOUBTS_END QUIET_MEANS_AGREED
     REPLICAS_AGREE_IN_THE_END
 }
 
@@ -35,12 +37,15 @@ pub const STEPS_ARE_PROVED: Property<Convergent> = Property {
 
 properties! { for Convergent;
 
-    /// Replicas that have applied the same updates hold the same.
+    /// Replicas that have applied the same updates hold the same. A disk does not count in the
+    /// first round of its recovery, which may discard it.
     pub const EQUAL_UPDATES_MEAN_EQUAL_STORES = invariant(
         "equal-updates-mean-equal-stores",
         |view| {
             view.every_two_running(|left, right| {
-                left.durable.delivered != right.durable.delivered
+                left.is_announcing()
+                    || right.is_announcing()
+                    || left.durable.delivered != right.durable.delivered
                     || left.durable.cells == right.durable.cells
             })
         }
@@ -109,11 +114,16 @@ properties! { for Convergent;
         })
     });
 
-    /// Every update has its own name.
+    /// Every update has its own name, and no replica's next name is in use.
     pub const NAMES_ARE_UNIQUE = invariant("names-are-unique", |view| {
-        let all = || view.running().flat_map(|(_, replica)| events(replica));
-        let kept = || all_cells(view).flat_map(|cell| cell.register.versions());
-        all().all(|event| all().all(|other| event.dot != other.dot || event == other))
+        let trusted = || view.running().filter(|(_, replica)| !replica.is_announcing());
+        let all = || trusted().flat_map(|(_, replica)| events(replica));
+        let kept = || trusted().flat_map(|(_, it)| cells(it)).flat_map(|it| it.register.versions());
+        let mut serving = view.running().filter(|(_, replica)| replica.durable.doubt.is_none());
+        let is_unused = |(id, own): (_, &Replica)| {
+            trusted().all(|(_, other)| other.durable.seen.latest(id) <= own.durable.taken)
+        };
+        serving.all(is_unused) && all().all(|event| all().all(|other| event.dot != other.dot || event == other))
             && kept().all(|one| kept().all(|other| one.dot != other.dot || one == other))
     });
 
@@ -189,10 +199,12 @@ properties! { for Convergent;
                     && cell.set.additions().all(is_applied)
                     && cell.text.elements().all(|element| element.name.time <= durable.time)
             });
+            let generations = Generation::BOTH.map(Generation::addition);
+            let mut removed = durable.removed.iter().filter(|(dot, _)| !generations.contains(dot));
             let removals_fit = match view.protocol().set {
-                SetRule::Elements | SetRule::Additions => durable.removed.is_empty(),
-                SetRule::Tombstones => durable.removed.iter().all(|(_, by)| is_applied(*by)),
-                SetRule::Context => durable.removed.iter().all(|(dot, _)| !is_applied(*dot)),
+                SetRule::Elements | SetRule::Additions => removed.next().is_none(),
+                SetRule::Tombstones => removed.all(|(_, by)| is_applied(*by)),
+                SetRule::Context => removed.all(|(dot, _)| !is_applied(*dot)),
             };
             expect_that(durable.taken <= durable.delivered.counter(id), "a replica has applied its own updates")
                 && expect_that(durable.delivered.is_subset(&durable.seen), "`seen` includes every applied update")
@@ -203,11 +215,15 @@ properties! { for Convergent;
         })
     });
 
-    /// A replica never loses an update that it has applied, not even in a crash.
+    /// A replica never loses an update that it has applied, not even in a crash, unless it then
+    /// recovers.
     pub const NOTHING_APPLIED_IS_FORGOTTEN = transition(
         "nothing-applied-is-forgotten",
         |before, after| {
-            before.ids().all(|id| delivered(before, id).is_subset(&delivered(after, id)))
+            before.ids().all(|id| {
+                durable_of(after, id).is_some_and(|it| it.doubt.is_some())
+                    || delivered(before, id).is_subset(&delivered(after, id))
+            })
         }
     );
 

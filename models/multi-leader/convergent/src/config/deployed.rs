@@ -1,11 +1,12 @@
 //! The default settings of convergent nodes, the combinations of settings that nodes refuse, and
 //! the guarantees that other settings give up.
 
-use super::designs;
+use super::{designs, limits};
 use crate::{
-    Collection, Convergent, CounterRule, Delivery, Limit, Propagation, RegisterRule, SetRule, Ties,
-    Topology,
+    Collection, Convergent, CounterRule, Delivery, Limit as Floor, Propagation, RegisterRule,
+    SetRule, Topology,
 };
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up, withheld};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 /// The default for the maximum number of updates in one message. It is large, so that a lagging
@@ -29,42 +30,17 @@ impl Deployed for Convergent {
         Self { batch: self.batch.min(2), ..self }
     }
 
+    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
+        withheld(limits::all(), self, faults)
+    }
+
+    fn limits() -> Vec<GivenUp> {
+        limits::all().flat_map(Limit::given_up).collect()
+    }
+
     fn gives_up(&self) -> Vec<GivenUp> {
-        let by_arrival =
-            matches!(self.register, RegisterRule::LastWriter { ties: Ties::LaterArrival, .. });
-        let adds_twice =
-            self.counter == CounterRule::Additions && self.propagation == Propagation::States;
-        let divergence = [
-            (self.register == RegisterRule::LastArrived, "register", "last-arrival-wins"),
-            (by_arrival, "register", "equal-timestamps-by-arrival"),
-            (self.counter == CounterRule::LargerTotal, "counter", "larger-total-wins"),
-            (self.counter == CounterRule::SumOfTotals || adds_twice, "counter", "totals-are-added"),
-            (self.set == SetRule::Elements, "set", "elements-removed"),
-            (self.set == SetRule::Additions, "set", "additions-removed-in-any-order"),
-            (
-                self.collection == Collection::AfterAWhile,
-                "collection",
-                "tombstones-dropped-after-a-while",
-            ),
-            (
-                self.collection == Collection::WhenAllHaveThem,
-                "collection",
-                "tombstones-dropped-before-late-messages",
-            ),
-            (self.delivery != Delivery::Causal, "delivery", "typed-on-as-it-arrives"),
-            (self.register == RegisterRule::KeepWinner, "register", "only-the-winner-is-kept"),
-        ];
-        let overwriting = [(self.register != RegisterRule::KeepAll, "register", "lamport-clock")];
-        let relaying = [
-            (self.topology == Topology::Ring, "topology", "broken-ring"),
-            (self.topology == Topology::Star, "topology", "star-without-its-hub"),
-        ];
-        let all = [
-            GivenUp::first("equal-updates-mean-equal-stores", &divergence),
-            GivenUp::first("no-write-gives-way-unseen", &overwriting),
-            GivenUp::first("replicas-recover", &relaying),
-        ];
-        all.into_iter().flatten().collect()
+        let usual = Self::of_nodes(self.replicas);
+        newly_given_up((self, &usual), &Faults::usual(), Self::withheld)
     }
 }
 
@@ -82,7 +58,7 @@ fn misfit(policy: &Convergent, chosen: &[&str]) -> Option<(&'static str, &'stati
              propagation=states",
         ),
         (
-            totals && policy.limit == Limit::Escrow,
+            totals && policy.limit == Floor::Escrow,
             "limit",
             "escrow needs the amounts of each replica, and this counter has totals only",
         ),

@@ -5,5 +5,6 @@ pub(crate) mod policy;
 pub mod spelling;
 mod settings;
 mod deployed;
+pub(crate) mod limits;
 pub(crate) mod designs;
 pub(crate) mod safeguard;

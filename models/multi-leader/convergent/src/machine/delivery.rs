@@ -35,9 +35,8 @@ impl Turn<'_> {
     ///   the next id. In a star, replica 0 sends to all others, and they send only to replica 0. A
     ///   replica forwards each event that is new to it, except to the sender and to the event's
     ///   origin. It sends `Have` to the replicas that send events to it. When it handles `Have`
-    ///   (rule 2.4), it considers only the replicas that it sends events to. If such a replica next
-    ///   needs an update that has arrived here within a state, it is sent this replica's state in a
-    ///   `Recover` with the nonce 0.
+    ///   (rule 2.4), it considers only the replicas that it sends events to. It applies
+    ///   step 5 of that rule even if it knows of no recovery.
     /// - `batch N`: the maximum number of events in one message. If N is 1 or 2, as in models, only
     ///   N events can wait.
     /// - `replicas N`: the number of replicas.

@@ -1,11 +1,12 @@
 //! Gossip (anti-entropy): each replica periodically reports which updates it has applied, and its
 //! peers send it the missing ones.
 
+use super::generation::Generation;
 use super::step::Turn;
 use crate::{Delivery, Durable, Event, Message, Propagation, Timer, Topology};
 use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 
-/// The nonce of a `Recover` that only passes on a state. No recovery has it.
+/// The nonce of a `Recover` that only passes on a state, or only asks for one. No recovery has it.
 pub(crate) const RELAY: u64 = 0;
 
 impl Turn<'_> {
@@ -22,6 +23,7 @@ impl Turn<'_> {
             self.persist();
         }
         match self.policy.propagation {
+            Propagation::Events | Propagation::States if self.replica.is_announcing() => {}
             Propagation::Events => {
                 let have = Message::Have(self.replica.durable.delivered.clone());
                 for source in self.sources().iter() {
@@ -56,6 +58,9 @@ impl Turn<'_> {
     /// 3. If any events were chosen, send them back in an `Events` message, sorted by dot.
     /// 4. Remove from `events` each event that is in `known` for every other replica. Persist if
     ///    any event was removed.
+    /// 5. After any recovery in the cluster, the sender's next update of some origin may be in
+    ///    `delivered` but not in `events`. In that case, first send it this replica's state in a
+    ///    `Recover` with the nonce 0.
     pub(crate) fn on_have(&mut self, from: ReplicaId, theirs: &Context) {
         if !self.policy.neighbours(self.me).contains(from) {
             // ignored: in this topology, the sender gets its updates from other replicas.
@@ -72,14 +77,15 @@ impl Turn<'_> {
         }
     }
 
-    /// An update that has arrived within a state leaves no event to forward. In a ring or a star,
-    /// no other replica sends it to the neighbour `to` either, so this replica passes on its state.
-    /// Part of rule 2.4.
+    /// An update that has arrived within the state of a recovery leaves no event to forward, so
+    /// this replica passes on its state. Recoveries of earlier releases have proposed no
+    /// generation, but a ring or a star depends on such relays. Part of rule 2.4.
     fn relay_state(&mut self, to: ReplicaId, known: &Context) {
         let durable = &self.replica.durable;
         let has_no_event =
             |dot| durable.delivered.contains(dot) && durable.events.get(&dot).is_none();
-        if self.policy.topology != Topology::AllToAll
+        let follows_a_recovery = Generation::Proposed.of(&durable.removed) > 0;
+        if (follows_a_recovery || self.policy.topology != Topology::AllToAll)
             && self.policy.can_recover()
             && self.policy.ids().map(|maker| known.next(maker)).any(has_no_event)
         {

@@ -9,11 +9,13 @@
 //!   replica --State-->  neighbour   the complete state, after each update and periodically
 //!
 //! Escrow
-//!   replica --Want-->   neighbour   "I lack the rights to decrement this counter, give me some of yours"
+//!   replica --Want-->   neighbour   "I lack the rights to decrement this counter, give me some of
+//!   yours"
 //!
 //! Recovery after a disk has lost data
-//!   recovering --Recover-->   others       phase 1: "send me your state"; phase 2: "here is the merged state"
-//!   others     --Recovered--> recovering   phase 1: the state; phase 2: an acknowledgement
+//!   recovering --Recover-->   others       round 1: "send me your state"; later: "here is the
+//!   merged state" others     --Recovered--> recovering   round 1: the state; later: an
+//!   acknowledgement
 //! ```
 
 use serde::{Deserialize, Serialize};
@@ -35,21 +37,22 @@ pub enum Message {
     State(Told),
     /// A request for escrow quota, which allows the sender to decrement a counter.
     Want(Want),
-    /// Sent by a recovering replica: in phase 1 to ask for the receiver's state, and in phase 2 to
-    /// share the merged state.
+    /// Sent by a recovering replica: in round 1 to ask for the receiver's state, and in later
+    /// rounds to share the merged state.
     Recover {
-        /// The nonce that identifies this recovery.
+        /// The nonce that identifies this round of a recovery.
         nonce: u64,
-        /// `None` when the sender asks for the receiver's state (phase 1), and the sender's merged
-        /// state when it shares that state (phase 2).
+        /// `None` when the sender asks for the receiver's state (round 1), and the sender's merged
+        /// state when it shares that state (rounds 2 and 3).
         told: Option<Told>,
     },
-    /// The answer to `Recover`: the sender's state in phase 1, and an acknowledgement in phase 2.
+    /// The answer to `Recover`: the sender's state in round 1, and an acknowledgement in later
+    /// rounds.
     Recovered {
         /// The nonce of the `Recover` message that this message answers.
         nonce: u64,
-        /// The sender's state. An acknowledgement of the merged state (phase 2) has `None`, unless
-        /// the recovering replica still lacks updates that it once created.
+        /// The sender's state. An acknowledgement of the merged state (rounds 2 and 3) has `None`,
+        /// unless the recovering replica still lacks updates that it once created.
         told: Option<Told>,
     },
 }

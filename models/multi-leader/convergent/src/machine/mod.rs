@@ -12,6 +12,7 @@ pub(crate) mod update;
 pub(crate) mod edit;
 pub(crate) mod escrow;
 pub(crate) mod delivery;
+pub(crate) mod generation;
 pub(crate) mod gossip;
 pub(crate) mod collection;
 pub(crate) mod lost_disk;

@@ -1,6 +1,7 @@
 //! Detects obsolete messages: those that can never again have an effect on their receiver. The
 //! model checker drops them from the network, so that it has fewer states to explore.
 
+use super::generation::Generation;
 use crate::{Convergent, Message, Propagation, Replica, Safeguard};
 
 /// Whether `message` can never again affect `receiver`. See
@@ -20,7 +21,12 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
             let are_known = answers.all(|(client, last)| {
                 receiver.durable.answered.get(client).is_some_and(|own| own.request >= last.request)
             });
-            policy.merge_is_idempotent() && told.delivered.is_subset(delivered) && are_known
+            let is_later =
+                |it: &Generation| it.of(&told.removed) > it.of(&receiver.durable.removed);
+            policy.merge_is_idempotent()
+                && told.delivered.is_subset(delivered)
+                && are_known
+                && !Generation::BOTH.iter().any(is_later)
         }
         (Message::Recovered { nonce, .. }, _) => receiver.durable.doubt != Some(*nonce),
         (Message::State(_), Propagation::Events)

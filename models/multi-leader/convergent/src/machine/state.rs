@@ -24,15 +24,14 @@ pub struct Replica {
     pub recovery: Recovery,
 }
 
-/// The progress of a replica that is recovering after its disk lost data. In the first phase it
-/// collects the states of all other replicas, and in the second phase it sends them the merged
-/// state.
+/// The progress of a replica through the three rounds of a recovery after its disk lost data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// Whether the second phase has begun: all other replicas have sent their states, and this
-    /// replica is sending them the merged state.
+    /// Whether the first round is over: all other replicas have sent their states, and this replica
+    /// is sending them the merged state.
     pub is_sharing: bool,
-    /// The replicas that have answered in the current phase.
+    /// The replicas that have answered in the current round. In the third round, the set also has
+    /// this replica itself.
     pub answered: ReplicaSet,
 }
 
@@ -58,7 +57,9 @@ pub struct Durable {
     pub cells: Map<Key, Cell>,
     /// The tombstones of set elements. Each maps the id of the update that added an element to the
     /// id of the update that removed it. Of several removals, the lowest id is kept. The setting
-    /// `set` decides which tombstones are kept.
+    /// `set` decides which tombstones are kept. After a recovery, two entries hold the generation
+    /// and the proposed generation: their keys are replica 0's dots 2⁴⁸ and 2⁴⁸ − 1, and their
+    /// values count down from its dot 2⁴⁸.
     pub removed: Map<Dot, Dot>,
     /// The client table: each client's last update request and its outcome, so that a retry is not
     /// executed twice.
@@ -66,8 +67,8 @@ pub struct Durable {
     /// Applied events that are kept for retransmission, because another replica may not have them
     /// yet.
     pub events: Map<Dot, Event>,
-    /// The nonce that identifies the current recovery. It is set only while this replica is
-    /// recovering from a possible loss of data.
+    /// The nonce that identifies the current round of a recovery. It is set only while this
+    /// replica is recovering from a possible loss of data.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }

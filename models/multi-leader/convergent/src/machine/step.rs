@@ -111,6 +111,9 @@ impl Turn<'_> {
             return;
         }
         match (message, self.policy.propagation) {
+            // ignored: the replica does not know yet whether it can keep its disk.
+            (Message::Events(_) | Message::Have(_) | Message::State(_), _)
+                if self.replica.is_announcing() => {}
             (Message::Events(events), Propagation::Events) => self.on_events(from, events),
             (Message::Have(theirs), Propagation::Events) => self.on_have(from, &theirs),
             (Message::State(told), Propagation::States) => self.on_state(from, &told),

@@ -114,13 +114,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         "Does a counter include every addition if a replica returns with an empty disk under its old id?"
         counting(CounterRule::PerReplica), ONCE.with_amnesias(1), TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NAMES_ARE_UNIQUE 8, QUIET_MEANS_COUNTED 10, NOTHING_APPLIED_IS_FORGOTTEN 3;
+        violated NAMES_ARE_UNIQUE 5, QUIET_MEANS_COUNTED 10, NOTHING_APPLIED_IS_FORGOTTEN 3;
 
     "counter-returns-to-an-older-copy"
         "Does a counter include every addition if a disk is restored from a backup?"
         counting(CounterRule::PerReplica), ONCE.with_older_copies(1), TWICE_AT_ONE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NAMES_ARE_UNIQUE 9, QUIET_MEANS_COUNTED 11, NOTHING_APPLIED_IS_FORGOTTEN 4;
+        violated NAMES_ARE_UNIQUE 6, QUIET_MEANS_COUNTED 11, NOTHING_APPLIED_IS_FORGOTTEN 4;
 
     "state-tells-whose-requests" [B25]
         "Does a replica recognise a retried request if it learned of the original only by merging another replica's state?"
@@ -142,7 +142,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds NAMES_ARE_UNIQUE, PARTS_FIT_TOGETHER, EQUAL_UPDATES_MEAN_EQUAL_STORES,
             QUIET_MEANS_AGREED;
-        violated QUIET_MEANS_COUNTED 14;
+        violated QUIET_MEANS_COUNTED 16;
 
     "counter-recovers-what-another-replica-has"
         "Does a counter that was restored from a backup include a later addition that another replica had received?"
@@ -161,7 +161,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Counters";
         without(Safeguard::LostUpdatesRecovered, Convergent::keeping_all(2)), CALM.in_order(),
         RESTORED;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NAMES_ARE_UNIQUE 5, QUIET_MEANS_COUNTED 7;
+        violated NAMES_ARE_UNIQUE 3, QUIET_MEANS_COUNTED 7;
 
     "addition-is-answered-again"
         "Does a client get an answer if it retries an addition because the first answer was lost?"

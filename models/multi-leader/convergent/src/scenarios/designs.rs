@@ -7,8 +7,6 @@ use holdfast_cluster::designs::{
     TWO_TIMEOUTS_AND_A_CRASH, TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
 };
 
-const REGULAR: Property<Convergent> = Property::guarantee(Guarantee::Regular);
-
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Well-known designs";
     "design-last-writer-wins-write"
         "Does a write survive a crash and two timeouts if the latest timestamp wins?"

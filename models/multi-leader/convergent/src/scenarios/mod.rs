@@ -6,6 +6,8 @@
 //! question is about, and uses the smallest cluster and workload that show the answer.
 
 mod designs;
+mod limits;
+mod recoveries;
 mod comparing;
 mod contexts;
 mod counters;
@@ -46,6 +48,8 @@ pub static SECTIONS: &[Section<Convergent>] = &[
     order::SECTION,
     reads::SECTION,
     old_copies::SECTION,
+    recoveries::SECTION,
+    limits::SECTION,
     designs::SECTION,
 ];
 
@@ -59,6 +63,7 @@ pub const LEFT_OUT: &[(&str, &str)] = &[
 ];
 
 const LINEARIZABLE: Property<Convergent> = Property::guarantee(Guarantee::Linearizable);
+const REGULAR: Property<Convergent> = Property::guarantee(Guarantee::Regular);
 
 /// Two replicas with last writer wins.
 const fn last_writer(clock: Clock, ties: Ties) -> Convergent {

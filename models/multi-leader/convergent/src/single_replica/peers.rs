@@ -7,6 +7,7 @@ use holdfast_contract::vocabulary::{
     Author, ClientId, Context, ReplicaId, ReplicaSet, Request, RequestId, Terms, Timestamp,
 };
 
+use crate::machine::generation::Generation;
 use crate::{
     Convergent, Delivery, Event, Limit, Message, Propagation, Replica, Told, Topology, Want,
 };
@@ -200,14 +201,23 @@ impl Cast {
 
     fn helpers(&self, replica: &Replica, sent: &mut Sent) {
         let Some(nonce) = replica.durable.doubt else { return };
-        for (from, of) in self
-            .next_after(replica.recovery.answered)
-            .flat_map(|from| (1..=nonce).map(move |it| (from, it)))
-        {
-            let has_shared = replica.recovery.is_sharing || of < nonce;
-            let answers =
-                self.past.iter().map(|(_, it)| Some(it.clone())).chain(has_shared.then_some(None));
-            sent.extend(answers.map(|told| (from, Message::Recovered { nonce: of, told })));
+        // One state is from a later generation than the first.
+        let mut later = self.past.first().map(|(_, it)| it.clone());
+        later.iter_mut().for_each(|it| Generation::Current.raise(&mut it.removed, 1));
+        let without_data = later.clone();
+        later.iter_mut().for_each(|it| Generation::Proposed.raise(&mut it.removed, 1));
+        for from in self.next_after(replica.recovery.answered.without(self.me)) {
+            let states = self
+                .past
+                .iter()
+                .map(|(_, it)| it)
+                .chain(&later)
+                .chain(&without_data)
+                .cloned()
+                .map(Some);
+            let answers = states.chain(replica.recovery.is_sharing.then_some(None));
+            sent.extend(answers.map(|told| (from, Message::Recovered { nonce, told })));
+            sent.push((from, Message::Recovered { nonce: nonce + 1, told: None }));
         }
     }
 }
@@ -226,12 +236,13 @@ impl Peers<Convergent> for Cast {
         (if may_ask { &self.clients } else { &none }).inputs(sent, last)
     }
 
-    /// Each copy of a total may be added again.
+    /// Each copy of a total may be added again, and each copy of an announcement starts a round.
     fn is_within_bounds(&self, replica: &Replica) -> bool {
-        replica
-            .durable
-            .cells
-            .iter()
-            .all(|(_, cell)| cell.counter.sums.values().all(|sum| sum.plus.max(sum.minus) <= 6))
+        Generation::Proposed.of(&replica.durable.removed) <= 200
+            && replica
+                .durable
+                .cells
+                .iter()
+                .all(|(_, cell)| cell.counter.sums.values().all(|sum| sum.plus.max(sum.minus) <= 6))
     }
 }

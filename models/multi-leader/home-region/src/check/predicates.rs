@@ -35,10 +35,12 @@ pub(crate) fn latest_home(view: &Moment<'_>, key: &Key) -> Option<Record> {
     latest.map(|(_, record)| record)
 }
 
-/// Whether no running region has a later version of `key` than `home`.
+/// Whether no running region has a later version of `key` than `home`. A disk does not count
+/// in the first round of its recovery.
 pub(crate) fn has_the_latest(view: &Moment<'_>, key: &Key, home: &Record) -> bool {
     let stamp = |record: &Record| record.latest().map(|(stamp, _)| *stamp);
-    view.running().all(|(_, replica)| stamp(&record(view, replica, key)) <= stamp(home))
+    let mut trusted = view.running().filter(|(_, replica)| !replica.is_announcing());
+    trusted.all(|(_, replica)| stamp(&record(view, replica, key)) <= stamp(home))
 }
 
 /// Whether a region that may take over has armed a silence timeout for every other region that it

@@ -15,7 +15,8 @@ common_properties! { for HomeRegion;
     EVERY_KEY_STAYS_WRITABLE SOME_KEY_STAYS_WRITABLE
 }
 common_properties! { for HomeRegion;
-    ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
+    ANSWERS_ARE_ALLOWED FINAL_READS_ARE_ALLOWED MAKES_PROGRESS REPLICAS_RECOVER
+    EVERY_REPLICA_SERVES EVERY_REQUEST_IS_ANSWERED DISKS_HOLD_WHAT_IS_APPLIED QUIET_MEANS_AGREED REPLICAS_AGREE_IN_THE_END
 }
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the
@@ -79,12 +80,16 @@ properties! { for HomeRegion;
         }
     );
 
-    /// Replicas that have applied the same updates hold the same.
+    /// Replicas that have applied the same updates hold the same. A disk does not count in the
+    /// first round of its recovery, which may discard it.
     pub const EQUAL_UPDATES_MEAN_EQUAL_STORES = invariant(
         "equal-updates-mean-equal-stores",
         |view| {
             view.every_two_running(|left, right| {
-                left.durable.applied != right.durable.applied || hold_the_same(left, right)
+                left.is_announcing()
+                    || right.is_announcing()
+                    || left.durable.applied != right.durable.applied
+                    || hold_the_same(left, right)
             })
         }
     );
@@ -161,11 +166,13 @@ properties! { for HomeRegion;
         })
     });
 
-    /// A replica never loses an update that it has applied, not even in a crash.
+    /// A replica never loses an update that it has applied, not even in a crash, unless it then
+    /// recovers.
     pub const NOTHING_APPLIED_IS_FORGOTTEN = transition(
         "nothing-applied-is-forgotten",
         |before, after| {
             before.ids().all(|id| match (durable_of(before, id), durable_of(after, id)) {
+                (_, Some(after)) if after.doubt.is_some() => true,
                 (Some(before), Some(after)) => {
                     before.applied.iter().all(|(maker, count)| *count <= after.applied(*maker))
                         && before.records.iter().all(|(key, record)| {

@@ -1,7 +1,8 @@
 //! The default settings of home-region nodes, and the guarantees that other settings give up.
 
-use super::designs;
-use crate::{Disaster, HomeRegion};
+use super::{designs, limits};
+use crate::HomeRegion;
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up, withheld};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 /// The default for the maximum number of log entries in one message. It is large, so that a lagging
@@ -25,9 +26,16 @@ impl Deployed for HomeRegion {
         Self { batch: self.batch.min(2), ..self }
     }
 
+    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
+        withheld(limits::all(), self, faults)
+    }
+
+    fn limits() -> Vec<GivenUp> {
+        limits::all().flat_map(Limit::given_up).collect()
+    }
+
     fn gives_up(&self) -> Vec<GivenUp> {
-        let causes =
-            [(self.disaster == Disaster::TakeOver, "disaster", "silent-home-was-not-gone")];
-        Vec::from_iter(GivenUp::first("homes-count-what-was-acknowledged", &causes))
+        let usual = Self::of_nodes(self.replicas);
+        newly_given_up((self, &usual), &Faults::usual(), Self::withheld)
     }
 }

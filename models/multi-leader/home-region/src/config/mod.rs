@@ -5,6 +5,7 @@ pub(crate) mod policy;
 pub mod spelling;
 mod settings;
 mod deployed;
+pub(crate) mod limits;
 pub(crate) mod designs;
 pub(crate) mod safeguard;
 pub(crate) mod placement;

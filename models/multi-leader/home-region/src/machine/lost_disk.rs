@@ -2,16 +2,32 @@
 //! a backup (Liskov & Cowling 2012, *Viewstamped Replication Revisited*, §4.3). The code calls the
 //! state of such a region `doubt`.
 //!
-//! The region cannot simply continue. It would reuse the numbers of log entries that it has lost.
-//! Also, the other regions have already discarded the entries that it once confirmed. So it serves
-//! neither reads nor updates until it has completed two phases. First it merges the states of all
-//! other regions. Then it sends them the merged state, because some of its lost entries may have
-//! reached only one of them.
+//! The recovery keeps this invariant: a number in a region's log names only one entry. A region
+//! that simply continued would reuse the numbers of lost entries that others may still have.
+//! So the region serves no clients until all others have answered it in three rounds:
+//!
+//! 1. It *announces* its loss, and merges their states. It discards its own disk if that is from an
+//!    earlier generation (see `generation.rs`). Until then, it exchanges no data in any other way.
+//! 2. It *proposes* a new generation, and sends them the merged state. A peer that is recovering
+//!    too answers only after its own announcement, which has flushed its old messages from the
+//!    network. So after this round, all that is in flight is also on its sender's disk.
+//! 3. It *confirms* the generation, and collects whatever of its own has arrived anywhere since.
+//!
+//! If another peer announces a loss in between, the second round begins again.
 
-use super::state::{Durable, Recovery};
+use super::generation::Generation;
+use super::state::{Durable, Recovery, Replica};
 use super::step::Turn;
 use crate::{HomeRegion, Message, RELAY, Safeguard, Told};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+
+/// The distance between proposed generations. It keeps the nonces of their rounds apart from each
+/// other, and from the small nonces with which models begin a recovery.
+const STRIDE: u64 = 100;
+
+/// The low bits of a node's nonce are random. The others grow with the time of day, which orders
+/// generations even if every disk has lost the latest one.
+const RANDOM_BITS: u32 = 16;
 
 impl HomeRegion {
     /// Decides at startup whether the region must recover lost data. Returns the durable state to
@@ -22,87 +38,175 @@ impl HomeRegion {
     }
 }
 
+impl Replica {
+    /// Whether it is in the first round of a recovery, in which its disk may hold entries that the
+    /// cluster has given up.
+    pub(crate) const fn is_announcing(&self) -> bool {
+        self.durable.doubt.is_some() && !self.recovery.is_sharing
+    }
+}
+
 impl Turn<'_> {
     /// If this region is recovering, sends `Recover` to the regions that have not answered yet.
     ///
     /// # Rule 3.1: Recover
     /// 1. If a region finds at startup that synced data is missing, and there are other regions, it
     ///    sets `doubt` to a new nonce and persists.
-    /// 2. Whenever the region starts with `doubt` set, begin phase 1: send all other regions
-    ///    `Recover` with the nonce and no state. As soon as all have answered, begin phase 2: send
-    ///    them `Recover` with the nonce and this region's state.
-    /// 3. While the region is recovering, each `Gossip` timeout begins by resending `Recover` to
-    ///    the regions that have not answered in the current phase.
+    /// 2. Whenever the region starts with `doubt` set, begin round 1: send all other regions
+    ///    `Recover` with the nonce and no state. In this round, drop `Entries` and `Have`. In
+    ///    rounds 2 and 3, `Recover` carries this region's state.
+    /// 3. While the region is recovering, each `Gossip` timeout resends `Recover` to the regions
+    ///    that have not answered in the current round. The region sends no `Have`, because it may
+    ///    still get back entries from before the time that this message would close.
     /// 4. While the region is recovering, refuse every request with `Behind`, including forwarded
     ///    requests.
     pub(crate) fn recover(&mut self) {
         let Some(nonce) = self.replica.durable.doubt else { return };
         let Recovery { is_sharing, answered } = self.replica.recovery;
         let told = is_sharing.then(|| self.replica.durable.told());
-        for other in self.policy.others(self.me).filter(|other| !answered.contains(*other)) {
+        for other in self.others().difference(answered).iter() {
             self.send(other, Message::Recover { nonce, told: told.clone() });
         }
     }
 
-    /// Handles a message from a region that is recovering, or that passes on the log entries of an
-    /// unresponsive third region.
+    fn others(&self) -> ReplicaSet {
+        ReplicaSet::first(self.policy.replicas).without(self.me)
+    }
+
+    /// Handles a message from a region that is recovering, or that passes on log entries within its
+    /// state.
     ///
     /// # Rule 3.2: On message `Recover`
-    /// 1. If the message contains a state, *merge* it.
-    /// 2. Answer `Recovered` with the message's nonce. Include this region's state in two cases:
-    ///    the message contains no state, or a recovering sender still lacks entries of its own log.
-    ///    The second case holds if the nonce is not 0, and `applied[sender]` is greater here than
-    ///    in the received state.
+    /// 1. If the message has no state, discard `known[sender]`, and answer `Recovered` with the
+    ///    message's nonce and this region's state. Unless this region is recovering too, add its
+    ///    `time` to `closed` in that state. In round 1 of its own recovery, the region sends only
+    ///    its generation. In a later round, it also *proposes* a generation again.
+    /// 2. If the message has a state, drop it in round 1 of a recovery. Otherwise *merge* it, and
+    ///    unless the nonce is 0, answer `Recovered`. Include this region's state if the received
+    ///    one lacks entries of the sender's log, or of this region's log while it is recovering.
+    ///    Also include it if the received `time` is below `closed[sender]`.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
-        if told.is_some_and(|told| self.merge(from, told)) {
+        match told {
+            None => self.on_announcement(from, nonce),
+            // ignored: the sender asks again.
+            Some(_) if self.replica.is_announcing() => {}
+            Some(told) => self.on_shared_state(from, nonce, told),
+        }
+    }
+
+    /// Part of rule 3.2.
+    fn on_announcement(&mut self, from: ReplicaId, nonce: u64) {
+        self.replica.known.remove(&from);
+        let durable = &self.replica.durable;
+        let mut told =
+            if self.replica.is_announcing() { durable.generation_only() } else { durable.told() };
+        if durable.doubt.is_none() {
+            told.closed.insert(self.me, durable.time);
+        }
+        self.send(from, Message::Recovered { nonce, told: Some(told) });
+        if self.replica.recovery.is_sharing {
+            self.propose();
+        }
+    }
+
+    /// Part of rule 3.2.
+    fn on_shared_state(&mut self, from: ReplicaId, nonce: u64, told: &Told) {
+        if self.merge(told) {
             self.persist();
         }
-        // Send our state again if we have entries of the recovering region's log that it still
-        // lacks. A third region may have sent us such entries after our first answer, and then lost
-        // them before it sent its own answer.
-        let made = |told: &Told| told.applied.get(&from).copied().unwrap_or_default();
-        let has_more = |told| nonce != RELAY && made(told) < self.replica.durable.applied(from);
-        let told = told.is_none_or(has_more).then(|| self.replica.durable.told());
-        self.send(from, Message::Recovered { nonce, told });
+        let durable = &self.replica.durable;
+        let lacks = |region| told.applied.get(&region) < durable.applied.get(&region);
+        // If a recovering region restarts in the sender's new generation, it discards its disk.
+        let has_more = lacks(from)
+            || durable.doubt.is_some() && lacks(self.me)
+            || Some(&told.time) < durable.closed.get(&from);
+        if nonce != RELAY {
+            self.send(from, Message::Recovered { nonce, told: has_more.then(|| durable.told()) });
+        }
     }
 
     /// Handles another region's answer to `Recover`.
     ///
     /// # Rule 3.3: On message `Recovered`, if its nonce equals `doubt`
-    /// 1. If the message contains a state, *merge* it.
-    /// 2. In phase 1, count the sender as having answered only if the message contains a state. In
-    ///    phase 2, count the sender only if the message contains no state.
-    /// 3. Once all other regions have answered in phase 2, the recovery is complete: clear `doubt`,
-    ///    and persist.
+    /// 1. In round 1, if the message has a state of a later generation, replace the durable state
+    ///    by an empty one with the same `doubt`, and forget who has answered. Drop the message
+    ///    instead if it has only that generation, because nothing would replace the discarded data.
+    /// 2. If the message contains a state, *merge* it.
+    /// 3. In round 1, count the sender as having answered only if the message contains a state. In
+    ///    the other rounds, count it only if the message contains none. Stop unless all other
+    ///    regions have answered.
+    /// 4. After round 1, *propose* a generation. After round 2, raise the generation to `doubt`,
+    ///    add 1 to `doubt`, and begin round 3, in which `recovery.answered` also has this region.
+    ///    After round 3, clear `doubt`. Persist in each case.
     pub(crate) fn on_recovered(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         if self.replica.durable.doubt != Some(nonce) {
-            // ignored: the answer does not belong to a recovery that is in progress.
+            // ignored: the answer belongs to a round that is no longer in progress.
             return;
         }
-        if told.is_some_and(|told| self.merge(from, told)) {
-            self.persist();
+        if let Some(told) = told {
+            let generation = Generation::Current.of(&told.answered);
+            if Generation::Current.of(&self.replica.durable.answered) < generation {
+                if Generation::Proposed.of(&told.answered) < generation {
+                    // ignored: the sender has no data to give yet, and is asked again.
+                    return;
+                }
+                self.discard_disk();
+            }
+            if self.merge(told) {
+                self.persist();
+            }
         }
-        let recovery = &mut self.replica.recovery;
+        let (others, recovery) = (self.others(), &mut self.replica.recovery);
         if recovery.is_sharing != told.is_none() {
-            // ignored: the answer does not fit the current phase. Phase 1 waits for states, and
-            // phase 2 for acknowledgements without a state.
+            // ignored: round 1 waits for states, and the others for acknowledgements without one.
             return;
         }
         recovery.answered = recovery.answered.with(from);
-        if recovery.answered != ReplicaSet::first(self.policy.replicas).without(self.me) {
-            return;
+        if others.is_subset(recovery.answered) {
+            self.end_round(nonce);
         }
-        if !self.replica.recovery.is_sharing {
-            self.replica.recovery = Recovery { is_sharing: true, answered: ReplicaSet::EMPTY };
-            return self.recover();
-        }
-        self.replica.recovery = Recovery::default();
-        self.replica.durable.doubt = None;
-        self.persist();
     }
 
-    /// Merges the state of region `from` into this region's state. Returns whether anything
-    /// changed.
+    fn discard_disk(&mut self) {
+        let durable = &self.replica.durable;
+        if self.replica.is_announcing() {
+            self.replica.durable = Durable { doubt: durable.doubt, ..Durable::default() };
+            self.replica.recovery = Recovery::default();
+        }
+    }
+
+    fn end_round(&mut self, nonce: u64) {
+        let Replica { durable, recovery, .. } = &mut *self.replica;
+        if !recovery.is_sharing {
+            return self.propose();
+        }
+        if recovery.answered.contains(self.me) {
+            *recovery = Recovery::default();
+            durable.doubt = None;
+        } else {
+            recovery.answered = ReplicaSet::EMPTY.with(self.me);
+            Generation::Current.raise(&mut durable.answered, nonce);
+            durable.doubt = Some(nonce.saturating_add(1));
+        }
+        self.persist();
+        self.recover();
+    }
+
+    /// # Rule 3.5: *Propose* a generation
+    /// 1. Take the greater of the proposed generation and `doubt / 2¹⁶`, and add 100. Make that
+    ///    number the proposed generation, and the new `doubt`. Persist, and begin round 2.
+    fn propose(&mut self) {
+        let durable = &mut self.replica.durable;
+        let time = durable.doubt.unwrap_or_default() >> RANDOM_BITS;
+        let number = Generation::Proposed.of(&durable.answered).max(time).saturating_add(STRIDE);
+        Generation::Proposed.raise(&mut durable.answered, number);
+        durable.doubt = Some(number);
+        self.replica.recovery = Recovery { is_sharing: true, answered: ReplicaSet::EMPTY };
+        self.persist();
+        self.recover();
+    }
+
+    /// Merges another region's state into this region's state. Returns whether anything changed.
     ///
     /// Each of the two states reflects a prefix of every region's log, so the merged state reflects
     /// the longer of the two prefixes.
@@ -111,16 +215,17 @@ impl Turn<'_> {
     /// 1. Keep the greater of the local and the received value for `time`, for each region in
     ///    `applied`, and for each other region in `closed`. In `answered`, keep the later request
     ///    of each client.
-    /// 2. Raise `closed[sender]` to the received `time`.
+    /// 2. Raise `time` to the received `closed` of this region, so that its future entries are
+    ///    later than any time that it has closed.
     /// 3. For each key whose received record differs from the local one, keep the greater pair
     ///    `(epoch, home)`. Add the received versions. Then drop old versions, as after applying an
     ///    entry (rule 2.2).
     /// 4. Persist if the durable state has changed.
-    fn merge(&mut self, from: ReplicaId, told: &Told) -> bool {
+    fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let Told { time, applied, closed, records, answered } = told;
         let durable = &mut self.replica.durable;
-        durable.time = durable.time.max(*time);
+        durable.time = durable.time.max(*time).max(closed.get(&self.me).copied().unwrap_or(0));
         for (region, count) in applied {
             let own = durable.applied.entry(*region).or_default();
             *own = (*own).max(*count);
@@ -131,7 +236,6 @@ impl Turn<'_> {
                 self.close(*region, *time);
             }
         }
-        self.close(from, *time);
         let kept_from = self.kept_from();
         for (key, theirs) in before.records.differing(records) {
             let mut record = self.replica.durable.record(self.policy, key);

@@ -3,17 +3,18 @@
 //! ```text
 //! Normal operation
 //!   region --Entries--> others   new log entries, or entries that the receiver is missing
-//!   region --Have-->    others   periodically: "I have applied this many of your entries, and created this many"
-//!   region --Forward--> home     a client's request that only the key's home may handle
-//!   home   --Answer-->  region   the reply, for the region to pass on to its client
+//!   region --Have-->    others   periodically: "I have applied this many of your entries, and
+//!   created this many" region --Forward--> home     a client's request that only the key's home
+//!   may handle home   --Answer-->  region   the reply, for the region to pass on to its client
 //!
 //! Recovery after a disk has lost data
-//!   recovering --Recover-->   others       phase 1: "send me your state"; phase 2: "here is the merged state"
-//!   others     --Recovered--> recovering   phase 1: the state; phase 2: an acknowledgement
+//!   recovering --Recover-->   others       round 1: "send me your state"; later: "here is the
+//!   merged state" others     --Recovered--> recovering   round 1: the state; later: an
+//!   acknowledgement
 //!
 //! Relay of a silent region's entries, which reuses the recovery messages with the nonce 0
-//!   region --Recovered 0--> others   "this region is silent, and I have applied this many of its entries"
-//!   others --Recover 0-->   region   "I have applied more of them, here is my state"
+//!   region --Recovered 0--> others   "this region is silent, and I have applied this many of its
+//!   entries" others --Recover 0-->   region   "I have applied more of them, here is my state"
 //! ```
 
 use std::collections::BTreeMap;
@@ -67,25 +68,26 @@ pub enum Message {
         /// The reply to pass on to the client.
         reply: Reply,
     },
-    /// Sent by a recovering region: in phase 1 to ask for the receiver's state, and in phase 2 to
-    /// share the merged state.
+    /// Sent by a recovering region: in round 1 to ask for the receiver's state, and in later rounds
+    /// to share the merged state.
     Recover {
-        /// The nonce that identifies this recovery, or `RELAY` if the message passes on the entries
-        /// of an unresponsive region.
+        /// The nonce that identifies this round of a recovery, or `RELAY` if the message passes on
+        /// the entries of an unresponsive region.
         nonce: u64,
-        /// The sender's state, or `None` if the sender is asking for the receiver's state (phase
+        /// The sender's state, or `None` if the sender is asking for the receiver's state (round
         /// 1).
         told: Option<Told>,
     },
-    /// The answer to `Recover`: the sender's state in phase 1, and an acknowledgement in phase 2.
+    /// The answer to `Recover`: the sender's state in round 1, and an acknowledgement in later
+    /// rounds.
     Recovered {
         /// The nonce of the `Recover` message that this message answers, or `RELAY` if the message
         /// asks for the log entries of an unresponsive region.
         nonce: u64,
-        /// The sender's state. An acknowledgement of the merged state (phase 2) has `None`, unless
-        /// the recovering region still lacks entries of its own log. In a request to relay an
-        /// unresponsive region's entries, it holds only the number of those entries that the sender
-        /// has applied.
+        /// The sender's state. An acknowledgement of the merged state (rounds 2 and 3) has `None`,
+        /// unless the recovering region still lacks entries of its own log. In a request to relay
+        /// an unresponsive region's entries, it holds only the number of those entries that the
+        /// sender has applied.
         told: Option<Told>,
     },
 }

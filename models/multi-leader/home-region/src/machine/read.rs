@@ -4,7 +4,7 @@
 
 use super::relocation::Role;
 use super::step::{Asked, Turn};
-use crate::ReadRule;
+use crate::{Disaster, ReadRule};
 use holdfast_contract::vocabulary::{Key, Outcome, Refusal};
 
 impl Turn<'_> {
@@ -13,14 +13,17 @@ impl Turn<'_> {
     ///
     /// # Core rule 1.2: On request to read
     /// 1. Refuse with `Behind` if this region is not the key's home, and the request's token is
-    ///    greater than the stable time. The client may have seen entries that have not arrived
-    ///    here.
+    ///    greater than `closed[home]`. The client may have seen a later entry than the key's next
+    ///    version, which has not arrived here. If the key has moved since, its new home's entries
+    ///    are later than the move, and so later than the token.
     /// 2. Answer `Found` with the value of the key's latest version, and with that version's time
     ///    as the token. If the key has no version, the token is 0.
     ///
     /// # Other settings
     /// - `read home`: only the key's home answers a read. Other regions forward it as they forward
     ///   an update, but a read never makes a region take over the key.
+    /// - `disaster take-over`: a read (rule 1.2) compares the token with the stable time, because
+    ///   any region may have taken the key over without an entry in the home's log.
     /// - `read snapshot`: every region, even the key's home, refuses a read if the request's token
     ///   is later than the region's stable time. Otherwise it answers with the version that the key
     ///   had at the stable time, and returns the stable time as the token. A region therefore keeps
@@ -48,12 +51,17 @@ impl Turn<'_> {
         }
     }
 
-    /// Answers a read from the local copy, provided that everything the client's session has seen
-    /// has arrived here. The key's home region needs no such check, because it always has the
-    /// latest version.
+    /// Answers a read from the local copy, provided that the key's versions have arrived here up to
+    /// the time that the client's session has seen. The key's home region needs no such check,
+    /// because it always has the latest version.
     fn read_copy(&mut self, key: &Key, asked: &Asked) {
-        let is_home = self.replica.durable.record(self.policy, key).home == self.me;
-        if is_home || !self.is_behind(asked) {
+        let durable = &self.replica.durable;
+        let home = durable.record(self.policy, key).home;
+        let complete = match self.policy.disaster {
+            Disaster::Wait => durable.closed.get(&home).copied().unwrap_or_default(),
+            Disaster::TakeOver => self.stable(),
+        };
+        if home == self.me || asked.request.token.0.0 <= complete {
             self.show_latest(key, asked);
         } else {
             self.answer(asked, Outcome::Refused(Refusal::Behind), 0);
@@ -61,10 +69,10 @@ impl Turn<'_> {
     }
 
     fn read_snapshot(&mut self, key: &Key, asked: &Asked) {
-        if self.is_behind(asked) {
+        let stable = self.stable();
+        if asked.request.token.0.0 > stable {
             return self.answer(asked, Outcome::Refused(Refusal::Behind), 0);
         }
-        let stable = self.stable();
         let record = self.replica.durable.record(self.policy, key);
         let found = record.at(stable).and_then(|(_, value)| value.clone());
         self.answer(asked, Outcome::Found(found), stable);
@@ -74,12 +82,6 @@ impl Turn<'_> {
         let record = self.replica.durable.record(self.policy, key);
         let time = record.latest().map_or(0, |(stamp, _)| stamp.time);
         self.answer(asked, Outcome::Found(record.value().cloned()), time);
-    }
-
-    /// Whether the request's session token is later than the time up to which this region has all
-    /// entries. If so, the client may have seen entries that have not arrived here.
-    fn is_behind(&self, asked: &Asked) -> bool {
-        asked.request.token.0.0 > self.stable()
     }
 
     pub(crate) fn stable(&self) -> u64 {

@@ -1,10 +1,11 @@
 //! Replicates logs between regions. Each region sends its own log to all others, which apply it in
 //! order and without gaps.
 
+use super::generation::Generation;
 use super::record::Stamp;
 use super::state::{Change, Entry};
 use super::step::Turn;
-use crate::{Message, ReadRule, Safeguard, Timer};
+use crate::{Message, RELAY, ReadRule, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, Key, ReplicaId};
 
 impl Turn<'_> {
@@ -141,7 +142,9 @@ impl Turn<'_> {
     fn send_progress(&mut self, to: ReplicaId) {
         let durable = &self.replica.durable;
         let (made, time) = (durable.applied(self.me), durable.time);
-        self.send(to, Message::Have { applied: durable.applied(to), made, time });
+        if durable.doubt.is_none() {
+            self.send(to, Message::Have { applied: durable.applied(to), made, time });
+        }
     }
 
     /// Handles another region's progress report, and sends that region the entries that it is
@@ -157,6 +160,9 @@ impl Turn<'_> {
     ///    `known`. Persist if `entries` or `closed` has changed.
     /// 4. If `entries` has entries with numbers above `m.applied`, send up to `batch` of them back
     ///    in `Entries`, oldest first.
+    /// 5. After any recovery in the cluster, the entry after `known[sender]` may be applied here
+    ///    but not in `entries`. In that case, first send this region's state in a `Recover` with
+    ///    the nonce 0.
     pub(crate) fn on_have(&mut self, from: ReplicaId, applied: u64, made: u64, time: u64) {
         if self.policy.relays() {
             self.effects.arm.push(Timer::Silence(from));
@@ -169,6 +175,7 @@ impl Turn<'_> {
         if self.drop_what_all_have() || is_later {
             self.persist();
         }
+        self.relay_own_entries(from);
         let lacking: Vec<_> = self
             .replica
             .durable
@@ -179,6 +186,19 @@ impl Turn<'_> {
             .collect();
         if !lacking.is_empty() {
             self.send(from, Message::Entries(lacking));
+        }
+    }
+
+    /// An entry that this region has got back within a state cannot be sent as an entry. Part of
+    /// rule 2.4.
+    fn relay_own_entries(&mut self, to: ReplicaId) {
+        let durable = &self.replica.durable;
+        let next = self.replica.known.get(&to).map_or(1, |known| known.saturating_add(1));
+        if Generation::Proposed.of(&durable.answered) > 0
+            && next <= durable.applied(self.me)
+            && durable.entries.get(&next).is_none()
+        {
+            self.send(to, Message::Recover { nonce: RELAY, told: Some(durable.told()) });
         }
     }
 

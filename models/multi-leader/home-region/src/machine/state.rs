@@ -24,15 +24,14 @@ pub struct Replica {
     pub recovery: Recovery,
 }
 
-/// The progress of a region that is recovering after its disk lost data. In the first phase it
-/// collects the states of all other regions, and in the second phase it sends them the merged
-/// state.
+/// The progress of a region through the three rounds of a recovery after its disk lost data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Recovery {
-    /// Whether the second phase has begun: all other regions have sent their states, and this
-    /// region is sending them the merged state.
+    /// Whether the first round is over: all other regions have sent their states, and this region
+    /// is sending them the merged state.
     pub is_sharing: bool,
-    /// The regions that have answered in the current phase.
+    /// The regions that have answered in the current round. In the third round, the set also has
+    /// this region itself.
     pub answered: ReplicaSet,
 }
 
@@ -50,13 +49,14 @@ pub struct Durable {
     /// The home region, the epoch and the versions of each key that has been written or moved.
     pub records: Map<Key, Record>,
     /// The client table: each client's last update request and its outcome, so that a retry is not
-    /// executed twice.
+    /// executed twice. After a recovery, the request numbers of the clients 2⁶⁴ − 1 and 2⁶⁴ − 2
+    /// hold the generation and the proposed generation.
     pub answered: Map<ClientId, Answered>,
     /// The entries of this region's own log that are kept for retransmission because another region
     /// may lack them, indexed by number.
     pub entries: Map<u64, Entry>,
-    /// The nonce that identifies the current recovery. It is set only while this region is
-    /// recovering from a possible loss of data.
+    /// The nonce that identifies the current round of a recovery. It is set only while this
+    /// region is recovering from a possible loss of data.
     #[serde(deserialize_with = "last_field")]
     pub doubt: Option<u64>,
 }

@@ -136,6 +136,8 @@ impl Turn<'_> {
             Message::Recover { nonce, told } => self.on_recover(from, nonce, told.as_ref()),
             Message::Recovered { nonce: RELAY, told: Some(told) } => self.relay(from, &told),
             Message::Recovered { nonce, told } => self.on_recovered(from, nonce, told.as_ref()),
+            // ignored: the region does not know yet whether it can keep its disk.
+            Message::Entries(_) | Message::Have { .. } if self.replica.is_announcing() => {}
             Message::Entries(entries) => self.on_entries(from, entries),
             Message::Have { applied, made, time } => self.on_have(from, applied, made, time),
             Message::Forward { by, .. } if by.0 >= self.policy.replicas => {

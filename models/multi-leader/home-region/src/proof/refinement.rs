@@ -88,6 +88,11 @@ impl HomeRegion {
     pub(crate) fn proof_allows(step: &Handled<'_, Self>) -> Result<(), String> {
         static MADE: OnceLock<Result<Refinement, String>> = OnceLock::new();
         let refinement = MADE.get_or_init(|| Refinement::of(&ONE_HOME, OWN)).as_ref()?;
+        // The theorem leaves out recovery, whose first round drops entries and may discard the
+        // disk.
+        if step.before.process.iter().any(|it| it.replica.is_announcing()) {
+            return Ok(());
+        }
         // A region that starts knows of no key.
         let Some(was) = durable(step.before) else { return Ok(()) };
         let is = durable(step.after).ok_or("its disk has lost synced data")?;

@@ -7,8 +7,6 @@ use holdfast_cluster::designs::{
     TWO_TIMEOUTS_AND_A_CRASH, TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
 };
 
-const REGULAR: Property<HomeRegion> = Property::guarantee(Guarantee::Regular);
-
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Well-known designs";
     "design-home-regions-write"
         "Does a write survive a crash and two timeouts if each key has a fixed home?"

@@ -35,8 +35,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Disks that lose sy
 
     "doubt-ends-although-a-message-is-lost"
         "Does a recovering region ask for its peers' states again if its request or the answer is lost?"
-        HomeRegion::fixed(2), CALM.with_older_copies(1).with_losses(1).repeating(),
-        &[client(&[add("n", 1, 1)])];
+        HomeRegion::fixed(2), CALM.with_older_copies(1).with_losses(1).repeating(), &[];
         reached A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS;
         holds DOUBTS_END;
 

@@ -139,7 +139,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Homes";
         reading(ReadRule::Home, 2), FORGETFUL, WRITE_TWICE_AND_READ;
         reached EVERY_CLIENT_IS_DONE, A_REPLICA_IS_IN_DOUBT, A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED;
-        violated LINEARIZABLE 14;
+        violated LINEARIZABLE 16;
 
     "home-recovers-what-another-region-has"
         "Does a home that was restored from a backup show a later write that another region had received?"

@@ -11,6 +11,8 @@
 //! `x`.
 
 mod designs;
+mod limits;
+mod recoveries;
 mod doubt;
 mod homes;
 mod moments;
@@ -36,6 +38,8 @@ pub static SECTIONS: &[Section<HomeRegion>] = &[
     reads::SECTION,
     moments::SECTION,
     doubt::SECTION,
+    recoveries::SECTION,
+    limits::SECTION,
     designs::SECTION,
 ];
 
@@ -43,6 +47,7 @@ pub static SECTIONS: &[Section<HomeRegion>] = &[
 pub const LEFT_OUT: &[(&str, &str)] = &[];
 
 const LINEARIZABLE: Property<HomeRegion> = Property::guarantee(Guarantee::Linearizable);
+const REGULAR: Property<HomeRegion> = Property::guarantee(Guarantee::Regular);
 
 /// So many regions, whose homes move to their writers.
 const fn following(replicas: u8) -> HomeRegion {

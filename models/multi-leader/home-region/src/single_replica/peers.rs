@@ -8,6 +8,7 @@ use holdfast_contract::vocabulary::{
 };
 
 use super::knowledge::{join, of_entry};
+use crate::machine::generation::Generation;
 use crate::{Change, Durable, Entry, HomeRegion, Message, RELAY, Replica, Settled, Told};
 
 /// What the home of the key has done.
@@ -173,13 +174,16 @@ impl Cast {
         let Some(nonce) = replica.durable.doubt else { return };
         let states =
             &self.states[if self.policy.replicas > 3 { self.states.len() - 1 } else { 0 }..];
-        for (from, of) in self
-            .next_after(replica.recovery.answered)
-            .flat_map(|from| (1..=nonce).map(move |it| (from, it)))
-        {
-            let has_shared = replica.recovery.is_sharing || of < nonce;
-            let answers = states.iter().cloned().map(Some).chain(has_shared.then_some(None));
-            sent.extend(answers.map(|told| (from, Message::Recovered { nonce: of, told })));
+        // One state is from a later generation than the first.
+        let mut later = states.first().cloned();
+        later.iter_mut().for_each(|it| Generation::Current.raise(&mut it.answered, 1));
+        let without_data = later.clone();
+        later.iter_mut().for_each(|it| Generation::Proposed.raise(&mut it.answered, 1));
+        for from in self.next_after(replica.recovery.answered.without(self.me)) {
+            let answers = states.iter().chain(&later).chain(&without_data).cloned().map(Some);
+            let answers = answers.chain(replica.recovery.is_sharing.then_some(None));
+            sent.extend(answers.map(|told| (from, Message::Recovered { nonce, told })));
+            sent.push((from, Message::Recovered { nonce: nonce + 1, told: None }));
         }
     }
 }
@@ -201,5 +205,10 @@ impl Peers<HomeRegion> for Cast {
             replica.durable.doubt.is_some() || replica.durable.applied(self.me) >= forgotten;
         let none = Scripts::default();
         (if may_ask { &self.clients } else { &none }).inputs(sent, |client| last(replica, client))
+    }
+
+    /// Each copy of an announcement starts a round.
+    fn is_within_bounds(&self, replica: &Replica) -> bool {
+        Generation::Proposed.of(&replica.durable.answered) <= 200
     }
 }

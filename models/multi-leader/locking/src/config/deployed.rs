@@ -1,8 +1,9 @@
 //! The configuration of nodes that run the locking protocol: their defaults, and the settings that
 //! they reject.
 
-use super::designs;
-use crate::{Conflict, LockLife, Locking, ReadRule};
+use super::{designs, limits};
+use crate::{Conflict, LockLife, Locking};
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up, withheld};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 impl Deployed for Locking {
@@ -35,9 +36,16 @@ impl Deployed for Locking {
         }
     }
 
+    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
+        withheld(limits::all(), self, faults)
+    }
+
+    fn limits() -> Vec<GivenUp> {
+        limits::all().flat_map(Limit::given_up).collect()
+    }
+
     fn gives_up(&self) -> Vec<GivenUp> {
-        let causes =
-            [(self.read != ReadRule::Respectful, "read", "reads-do-not-care-about-promises")];
-        Vec::from_iter(GivenUp::first("linearizable", &causes))
+        let usual = Self::of_nodes(self.replicas);
+        newly_given_up((self, &usual), &Faults::usual(), Self::withheld)
     }
 }

@@ -16,6 +16,6 @@ holdfast_contract::safeguards! {
     /// before it takes part again.
     LostPromisesRecovered,
     /// A coordinator whose transaction has lost its lock at the coordinator's own replica aborts
-    /// before it asks the others to prepare.
+    /// before it asks the others to prepare. Once it has asked them, it never answers `Locked`.
     OwnLockChecked,
 }

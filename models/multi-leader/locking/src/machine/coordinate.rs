@@ -151,7 +151,7 @@ impl Turn<'_> {
         if is_taken && self.policy.has(Safeguard::OwnLockChecked) {
             // The transaction has lost its local lock, so abort it before any other replica
             // prepares. Suppose that they all prepared, and this replica then lost its disk. Its
-            // recovery would wrongly conclude from their votes that the transaction had committed.
+            // recovery would commit a change that may have been computed from an outdated value.
             return self.on_refused(transaction);
         }
         let cell = self.replica.durable.cell(key);
@@ -206,9 +206,16 @@ impl Turn<'_> {
     /// Aborts a transaction because a replica has refused to lock the key for it, or to prepare it.
     ///
     /// # Core rule 2.4: On message `Refused`, for a pending transaction
-    /// 1. *Abort* the transaction, and refuse its request with `Locked`.
+    /// 1. *Abort* the transaction. If it has no `change` yet, refuse its request with `Locked`.
+    ///    Otherwise answer `Indeterminate`, because some replicas may have prepared it. If the
+    ///    disks of all others were then lost, a recovery would commit it.
     pub(crate) fn on_refused(&mut self, transaction: Transaction) {
-        self.abandon(transaction, Some(Outcome::Refused(Refusal::Locked)));
+        let is_careful = self.policy.has(Safeguard::OwnLockChecked);
+        let outcome = self.replica.pending.get(&transaction).map(|pending| match pending.change {
+            Some(_) if is_careful => Outcome::Indeterminate,
+            Some(_) | None => Outcome::Refused(Refusal::Locked),
+        });
+        self.abandon(transaction, outcome);
     }
 
     /// Aborts a pending transaction, and sends `outcome` to its client if one is given. An abort

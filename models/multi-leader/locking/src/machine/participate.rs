@@ -1,7 +1,7 @@
 //! The participant's side of two-phase commit: it prepares a change, and later applies the
 //! coordinator's decision.
 
-use super::state::{Cell, Change, Prepared, Transaction};
+use super::state::{Change, Prepared, Transaction};
 use super::step::Turn;
 use crate::{Message, Safeguard};
 use holdfast_contract::vocabulary::Key;
@@ -62,10 +62,7 @@ impl Turn<'_> {
         match is_prepared.then(|| durable.prepared.take(key)).flatten() {
             Some(Prepared { change, .. }) => {
                 if commit {
-                    let Change { value, author, outcome } = change;
-                    let cell = Cell { value, ..durable.cell(key) };
-                    durable.cells.insert(key.clone(), cell);
-                    durable.note(author, outcome);
+                    durable.apply(key, change);
                 }
                 self.persist();
                 self.pass_on(key);

@@ -174,6 +174,12 @@ impl Durable {
         self.prepared.get(key).is_some_and(|prepared| prepared.transaction == transaction)
     }
 
+    /// Applies a committed `change` of `key`.
+    pub(crate) fn apply(&mut self, key: &Key, Change { value, author, outcome }: Change) {
+        self.cells.insert(key.clone(), Cell { value, ..self.cell(key) });
+        self.note(author, outcome);
+    }
+
     /// Records an applied update as its client's last one, unless a later update of that client is
     /// already recorded. That can happen because the decisions about two different keys may arrive
     /// in either order.

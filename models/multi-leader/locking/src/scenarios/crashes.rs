@@ -115,7 +115,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Crashes";
         "Does a replica release the locks of a silent coordinator each time it falls silent?"
         Locking::wait_die(2), QUIET.with_suspicions(2),
         &[client(&[add("n", 1, 0), add("n", 2, 0)])];
-        reached EVERY_UPDATE_IS_REFUSED;
+        reached EVERY_CLIENT_IS_DONE, AN_UPDATE_IS_INDETERMINATE;
         holds EVERYBODY_HAS_WHAT_WAS_ACKNOWLEDGED;
 
     "deleted-key-keeps-its-grants"

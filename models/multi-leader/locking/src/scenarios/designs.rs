@@ -7,8 +7,6 @@ use holdfast_cluster::designs::{
     TWO_TIMEOUTS_AND_A_CRASH, TWO_WRITERS, TWO_WRITERS_AND_A_READ, TWO_WRITERS_REVERSED,
 };
 
-const REGULAR: Property<Locking> = Property::guarantee(Guarantee::Regular);
-
 pub(super) const SECTION: Section<Locking> = scenarios! { "Well-known designs";
     "design-locking-write"
         "Does a write survive a crash and two timeouts if a write locks all replicas?"

@@ -84,15 +84,13 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Disks that lose synce
         reached A_DOUBT_ENDS, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
-    // The coordinator counts the late message, loses its decision, and presumes an abort. Nodes
-    // drop that message.
     "applied-overtaken-by-a-doubt"
         "Does a write reach a replica that applied it and lost it from its disk, if the replica's earlier messages can arrive \
          during its recovery?"
         Locking::wait_die(3), QUIET.with_older_copies(1).with_repeats(1).sparing(&[0, 2]),
         &[client(&[add("n", 1, 2), read("n", 1)])];
         reached A_DOUBT_ENDS;
-        violated LINEARIZABLE 32;
+        holds LINEARIZABLE;
 
     "coordinator-of-three-recovers-its-decision"
         "Does an acknowledged write survive if its coordinator's disk loses a decision that only one of two other replicas has received?"

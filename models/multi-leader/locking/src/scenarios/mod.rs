@@ -6,6 +6,8 @@
 //! the smallest cluster and workload that show the answer.
 
 mod designs;
+mod limits;
+mod recoveries;
 mod crashes;
 mod disks;
 mod jumps;
@@ -31,6 +33,8 @@ pub static SECTIONS: &[Section<Locking>] = &[
     crashes::SECTION,
     disks::SECTION,
     reads::SECTION,
+    recoveries::SECTION,
+    limits::SECTION,
     designs::SECTION,
 ];
 
@@ -38,6 +42,7 @@ pub static SECTIONS: &[Section<Locking>] = &[
 pub const LEFT_OUT: &[(&str, &str)] = &[];
 
 const LINEARIZABLE: Property<Locking> = Property::guarantee(Guarantee::Linearizable);
+const REGULAR: Property<Locking> = Property::guarantee(Guarantee::Regular);
 
 /// Two replicas that decide a conflict by `conflict`.
 const fn deciding(conflict: Conflict) -> Locking {

@@ -60,7 +60,7 @@ impl Cast {
     /// seems to once all have applied it.
     ///
     /// A replica that has applied it and is prepared again has recovered. Its earlier `Applied`
-    /// does not count: that cannot arrive after its `Disregard` (`applied-overtaken-by-a-doubt`).
+    /// does not count: that cannot arrive after its `Disregard`.
     fn coordinator(
         replica: &Replica,
         Prepared { transaction, change }: &Prepared,

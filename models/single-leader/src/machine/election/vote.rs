@@ -6,8 +6,8 @@ use super::promotion::owner;
 use crate::machine::replay::apply_to;
 use crate::machine::turn::Turn;
 use crate::{
-    Candidate, Contact, Election, Eviction, Leader, Message, Progress, ReadRule, RegistryView,
-    Role, Safeguard, Timer,
+    AckRule, Candidate, Contact, Election, Eviction, Leader, Message, Progress, ReadRule,
+    RegistryView, Role, Safeguard, Timer,
 };
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Command, Epoch, LogMark, LogPosition, ReplicaId, ReplicaSet};
@@ -157,8 +157,16 @@ impl Turn<'_> {
     /// Whether a log that ends at `last` (an epoch and a position) is at least as up to date as
     /// this replica's log. The later last epoch wins, and if the epochs are equal, the longer log
     /// wins (Raft, §5.4.1).
+    ///
+    /// # Other settings
+    /// - `election best-reachable`, `election fenced`: with `ack async` or `ack all`, a replica
+    ///   that is not in `members` takes every log as up to date. It starts no election, so its
+    ///   longer log would leave the cluster without a leader. No acknowledgement rests on it alone.
     pub(crate) fn is_up_to_date(&self, last: LogMark) -> bool {
-        if !self.policy.has(Safeguard::BehindLogsRefused) {
+        let is_dispensable =
+            self.policy.waits_for_all() || self.policy.ack == AckRule::Asynchronous;
+        let abstains = self.policy.has_impostors() && is_dispensable && self.is_outsider();
+        if abstains || !self.policy.has(Safeguard::BehindLogsRefused) {
             return true;
         }
         let own = self.replica.durable.log.last_mark();

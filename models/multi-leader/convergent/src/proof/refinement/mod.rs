@@ -150,9 +150,11 @@ impl<'a> Step<'a> {
     }
 
     /// The updates that it hears of and does not apply, and those that wait if it `applies` any.
-    /// The theorem knows no FIFO order.
+    /// The theorem knows neither FIFO order nor recovery.
     fn left(&self, applies: bool) -> Vec<&'a Event> {
-        let is_judged = self.step.is_obliged && self.step.protocol.delivery != Delivery::Fifo;
+        let is_announcing = self.step.before.process.iter().any(|it| it.replica.is_announcing());
+        let is_judged =
+            self.step.is_obliged && self.step.protocol.delivery != Delivery::Fifo && !is_announcing;
         let heard =
             self.step.message().filter(|_| is_judged).map_or(&[][..], |(_, it)| events_in(it));
         let waiting = kept(self.step.before).filter(|_| applies && !heard.is_empty());

@@ -43,6 +43,16 @@ pub(super) fn are_done(step: &Handled<'_, Convergent>) -> Verdict {
     )?;
     postconditions.recovers()?;
     match step.input {
+        Some(Input::Timeout(Timer::Gossip))
+        | Some(Input::Message {
+            message: Message::Events(_) | Message::Have(_) | Message::State(_),
+            ..
+        }) if was.is_announcing() => {
+            let mut sent = step.sent.iter();
+            let only_announces =
+                sent.all(|(_, it)| matches!(it, Message::Recover { told: None, .. }));
+            demand(was == is && only_announces, "exchange no data before it has checked its disk")
+        }
         Some(Input::Request { from, request }) => postconditions.serves(*from, request),
         Some(Input::Message { from, message }) => match message {
             Message::Events(events) => postconditions.delivers(events),
@@ -51,7 +61,8 @@ pub(super) fn are_done(step: &Handled<'_, Convergent>) -> Verdict {
             Message::State(told) => postconditions.takes_state(*from, told),
             Message::Recover { nonce, told } => postconditions.helps(*from, *nonce, told.as_ref()),
             Message::Recovered { nonce, told } => {
-                postconditions.merges(told.as_ref().filter(|_| was.durable.doubt == Some(*nonce)))
+                let counts = was.durable.doubt == Some(*nonce) && !postconditions.is_put_off();
+                postconditions.merges(told.as_ref().filter(|_| counts))
             }
         },
         Some(Input::Timeout(Timer::Gossip)) => postconditions.gossips(),

@@ -6,10 +6,11 @@ use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::{Postconditions, Verdict};
+use crate::machine::generation::Generation;
 use crate::single_replica::knowledge::{join, of_entry};
 use crate::{Durable, HomeRegion, Message, RELAY, ReadRule, Recovery, Replica, Timer, Told};
 
-/// A region in doubt asks those that are silent in its phase.
+/// A region in doubt asks those that are silent in its round.
 pub(super) fn asks(step: &Handled<'_, HomeRegion>, is: &Replica) -> Verdict {
     let Some(nonce) = is.durable.doubt else { return Ok(()) };
     let question =
@@ -23,13 +24,26 @@ pub(super) fn asks(step: &Handled<'_, HomeRegion>, is: &Replica) -> Verdict {
 impl Postconditions<'_> {
     /// All that it knew, has made, and may take from the message.
     fn known(&self) -> Told {
-        let (Self { step, was, is, .. }, mut known) = (*self, self.was.durable.told());
+        let Self { step, was, is, .. } = *self;
+        let mut known =
+            if self.discards() { Durable::default().told() } else { was.durable.told() };
+        // `recovers` checks the generations that it begins itself.
+        if was.durable.doubt != is.durable.doubt {
+            for it in [Generation::Current, Generation::Proposed] {
+                let number = it.of(&is.durable.answered);
+                if number > 0 {
+                    it.raise(&mut known.answered, number);
+                }
+            }
+        }
         for (_, entry) in is.durable.entries.after(Some(&was.durable.applied(step.me))) {
             join(&mut known, &of_entry(step.me, entry));
         }
         let closed =
             |region, time| Told { closed: [(region, time)].into(), ..Durable::default().told() };
         match step.message() {
+            Some((_, Message::Entries(_) | Message::Have { .. } | Message::Recover { .. }))
+                if was.is_announcing() => {}
             Some((from, Message::Entries(entries))) => {
                 for entry in entries {
                     if entry.number == known.applied.get(&from).map_or(1, |last| last + 1) {
@@ -42,14 +56,15 @@ impl Postconditions<'_> {
             {
                 join(&mut known, &closed(from, time))
             }
-            Some((_, Message::Recovered { nonce, .. })) if was.durable.doubt != Some(*nonce) => {}
+            Some((_, Message::Recovered { nonce, .. }))
+                if was.durable.doubt != Some(*nonce) || self.is_put_off() => {}
             Some((
-                from,
+                _,
                 Message::Recover { told: Some(told), .. }
                 | Message::Recovered { told: Some(told), .. },
             )) => {
                 join(&mut known, told);
-                join(&mut known, &closed(from, told.time));
+                known.time = known.time.max(told.closed.get(&step.me).copied().unwrap_or(0));
             }
             Some(_) | None => {}
         }
@@ -86,6 +101,9 @@ impl Postconditions<'_> {
 
     pub(super) fn says_how_far(&self, to: ReplicaId) -> bool {
         let is = &self.is.durable;
+        if is.doubt.is_some() {
+            return !self.step.sent_to(to).any(|it| matches!(it, Message::Have { .. }));
+        }
         self.step.tells(
             [to],
             &Message::Have {
@@ -150,8 +168,25 @@ impl Postconditions<'_> {
             told.applied.get(&region).copied().unwrap_or(0) < is.applied(region)
         };
         let right = if let Message::Recover { nonce, told } = message {
-            let is_wanted = told.as_ref().is_none_or(|told| *nonce != RELAY && lacks(told, from));
-            Some(Message::Recovered { nonce: *nonce, told: is_wanted.then(|| is.told()) })
+            let answer = |told| Some(Message::Recovered { nonce: *nonce, told });
+            match told {
+                None if self.was.is_announcing() => {
+                    answer(Some(self.was.durable.generation_only()))
+                }
+                None => {
+                    let mut told = self.was.durable.told();
+                    let is_closed = self.was.durable.doubt.is_none();
+                    told.closed.extend(is_closed.then_some((self.step.me, told.time)));
+                    answer(Some(told))
+                }
+                Some(_) if self.was.is_announcing() || *nonce == RELAY => None,
+                Some(told) => {
+                    let is_wanted = lacks(told, from)
+                        || is.doubt.is_some() && lacks(told, self.step.me)
+                        || is.closed.get(&from).is_some_and(|closed| told.time < *closed);
+                    answer(is_wanted.then(|| is.told()))
+                }
+            }
         } else if let Message::Recovered { nonce: RELAY, told: Some(told) } = message {
             let is_wanted =
                 is.doubt.is_none() && told.applied.keys().any(|region| lacks(told, *region));
@@ -159,38 +194,71 @@ impl Postconditions<'_> {
         } else {
             return Ok(());
         };
-        let answers = self
-            .step
-            .sent_to(from)
-            .filter(|it| matches!(it, Message::Recover { .. } | Message::Recovered { .. }));
+        let answers = self.step.sent_to(from).filter(|it| {
+            matches!(it, Message::Recover { nonce: RELAY, .. } | Message::Recovered { .. })
+        });
         demand(answers.eq(&right), "send its state if and only if it was requested")
     }
 
-    /// Each phase counts its own answers, and ends with those of all others.
+    /// Whether an answer in the first round shows that its disk is from an earlier generation.
+    pub(super) fn discards(&self) -> bool {
+        let Some((_, Message::Recovered { nonce, told: Some(told) })) = self.step.message() else {
+            return false;
+        };
+        let (was, generation) = (self.was, |of| Generation::Current.of(of));
+        was.is_announcing()
+            && was.durable.doubt == Some(*nonce)
+            && generation(&told.answered) > generation(&was.durable.answered)
+            && !self.is_put_off()
+    }
+
+    /// Whether an answer shows a later generation, but none of its data.
+    pub(super) fn is_put_off(&self) -> bool {
+        let Some((_, Message::Recovered { told: Some(told), .. })) = self.step.message() else {
+            return false;
+        };
+        let known = Generation::Current.of(&self.was.durable.answered);
+        Generation::Current.of(&told.answered) > known.max(Generation::Proposed.of(&told.answered))
+    }
+
+    /// Each round counts its own answers, and ends with those of all others.
     pub(super) fn recovers(&self) -> Verdict {
         let Self { step, was, is, .. } = *self;
-        let (mut doubt, mut right) = (was.durable.doubt, was.recovery);
-        if let Some((from, Message::Recovered { nonce, told })) = step.message()
-            && doubt == Some(*nonce)
-            && right.is_sharing == told.is_none()
-        {
-            right.answered = right.answered.with(from);
+        let Some(nonce) = was.durable.doubt else { return Ok(()) };
+        let (mut doubt, mut right) = (Some(nonce), was.recovery);
+        let mut starts_again = false;
+        match step.message() {
+            Some((from, Message::Recovered { nonce: of, told }))
+                if *of == nonce && right.is_sharing == told.is_none() && !self.is_put_off() =>
+            {
+                let earlier = if self.discards() { ReplicaSet::EMPTY } else { right.answered };
+                right.answered = earlier.with(from);
+            }
+            Some((_, Message::Recover { nonce: 1.., told: None })) => {
+                starts_again = right.is_sharing
+            }
+            Some(_) | None => {}
         }
-        let is_over = doubt.is_some() && right.answered == step.others();
-        if is_over {
-            (doubt, right) = (
-                doubt.filter(|_| !right.is_sharing),
-                Recovery { is_sharing: !right.is_sharing, answered: ReplicaSet::EMPTY },
-            );
+        let is_over = step.others().is_subset(right.answered);
+        if starts_again || is_over && !right.is_sharing {
+            let proposed = Generation::Proposed.of(&is.durable.answered);
+            demand(
+                self.discards() || proposed > Generation::Proposed.of(&was.durable.answered),
+                "propose a new generation",
+            )?;
+            (doubt, right) = (Some(proposed), Recovery { is_sharing: true, ..Recovery::default() });
+        } else if is_over && right.answered.contains(step.me) {
+            (doubt, right) = (None, Recovery::default());
+        } else if is_over {
+            let generation = Generation::Current.of(&is.durable.answered);
+            demand(generation >= nonce, "begin the generation that all have acknowledged")?;
+            (doubt, right.answered) = (Some(nonce + 1), ReplicaSet::EMPTY.with(step.me));
         }
         demand(
             (is.durable.doubt, is.recovery) == (doubt, right),
-            "wait for all other regions in each phase of its recovery",
+            "wait for all other regions in each round of its recovery",
         )?;
-        if is_over || matches!(step.input, Some(Input::Timeout(Timer::Gossip))) {
-            asks(step, is)
-        } else {
-            Ok(())
-        }
+        let repeats = matches!(step.input, Some(Input::Timeout(Timer::Gossip)));
+        if is_over || starts_again || repeats { asks(step, is) } else { Ok(()) }
     }
 }

@@ -46,6 +46,9 @@ pub(super) fn are_done(step: &Handled<'_, HomeRegion>) -> Verdict {
             Message::Answer { client, ref reply } => {
                 demand(step.reply_to(client, reply.request) == Some(reply), "pass a reply on")
             }
+            Message::Entries(_) | Message::Have { .. } if was.is_announcing() => {
+                demand(step.sent.is_empty(), "exchange no data before it has checked its disk")
+            }
             Message::Entries(_) => postconditions.acknowledges(*from),
             Message::Have { applied, .. } => postconditions.repeats(*from, applied),
             Message::Recover { .. } | Message::Recovered { .. } => {
@@ -70,8 +73,10 @@ impl Postconditions<'_> {
                 (suspected.with(*silent), None)
             }
             Some(Input::Message { from, message }) => {
-                let is_watched =
-                    takes_over || self.policy.relays() && matches!(message, Message::Have { .. });
+                let is_watched = takes_over
+                    || self.policy.relays()
+                        && matches!(message, Message::Have { .. })
+                        && !self.was.is_announcing();
                 (suspected.without(*from), is_watched.then_some(*from))
             }
             Some(Input::Timeout(_) | Input::Request { .. }) | None => (suspected, None),

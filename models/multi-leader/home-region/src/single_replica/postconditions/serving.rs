@@ -7,7 +7,7 @@ use holdfast_contract::vocabulary::{
 };
 
 use super::{Postconditions, Verdict};
-use crate::{Change, Entry, Homing, Message, ReadRule, Record, Settled};
+use crate::{Change, Disaster, Entry, Homing, Message, ReadRule, Record, Settled};
 
 /// A request, the region that its client has asked, and the epoch for which it was forwarded.
 #[derive(Clone, Copy)]
@@ -94,8 +94,11 @@ impl Postconditions<'_> {
         let is_snapshot = self.policy.read == ReadRule::Snapshot;
         let version =
             record.versions.iter().rfind(|(stamp, _)| !is_snapshot || stamp.time <= stable);
+        let needs_all = is_snapshot || self.policy.disaster == Disaster::TakeOver;
+        let complete =
+            if needs_all { stable } else { was.closed.get(&record.home).copied().unwrap_or(0) };
         let right =
-            if asked.request.token.0.0 > stable && (is_snapshot || record.home != self.step.me) {
+            if asked.request.token.0.0 > complete && (is_snapshot || record.home != self.step.me) {
                 (Outcome::Refused(Refusal::Behind), 0)
             } else {
                 let time =

@@ -148,7 +148,9 @@ impl Postconditions<'_> {
         let contrary = Message::Decided { transaction, key: key.clone(), commit: !commit };
         let is_kept = step.sent.iter().all(|(_, it)| *it != contrary);
         demand(is_kept && !is.durable.is_prepared(transaction, key), "apply its own decision")?;
-        let locked = Some(Outcome::Refused(Refusal::Locked));
+        let is_asked = pending.change.is_some();
+        let locked =
+            Some(if is_asked { Outcome::Indeterminate } else { Outcome::Refused(Refusal::Locked) });
         let known =
             is.durable.answered.get(&pending.client).filter(|it| it.request >= pending.request.id);
         let has_lock = was.locks.get(key).is_some_and(|it| it.holder == transaction)
@@ -159,11 +161,6 @@ impl Postconditions<'_> {
                 if *from == pending.client && request.id > pending.request.id =>
             {
                 None
-            }
-            Some(Input::Message { message: Message::Disregard(_), .. })
-                if pending.change.is_some() =>
-            {
-                Some(Outcome::Indeterminate)
             }
             Some(Input::Message { message: Message::Disregard(_), .. }) => locked,
             Some(Input::Message { message: Message::Refused(of), .. }) if *of == transaction => {

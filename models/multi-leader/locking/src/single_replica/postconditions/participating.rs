@@ -102,6 +102,7 @@ impl Postconditions<'_> {
             Some(Input::Message { message: Message::Decided { transaction: of, .. }, .. }) => {
                 *of == transaction
             }
+            Some(Input::Message { message: Message::Recover(_), .. }) => true,
             Some(Input::Timeout(Timer::Silence(silent))) => *silent == transaction.coordinator,
             Some(Input::Message { .. } | Input::Request { .. } | Input::Timeout(Timer::Repeat))
             | None => false,

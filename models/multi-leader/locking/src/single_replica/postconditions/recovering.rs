@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use holdfast_cluster::{Handled, demand};
 use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{Key, Outcome, Refusal, ReplicaId};
+use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
 
 use super::{Postconditions, Verdict};
 use crate::{Durable, Locking, Message, Replica, Timer, Told};
@@ -30,20 +30,6 @@ fn told(durable: &Durable) -> Told {
     Told { is_in_doubt: doubt.is_some(), time, cells, prepared, answered }
 }
 
-/// The states of replicas that are not recovering, beginning with those that lack no update.
-fn best_sources(states: &BTreeMap<ReplicaId, Told>) -> Vec<&Told> {
-    let mut trusted: Vec<_> = states.values().filter(|it| !it.is_in_doubt).collect();
-    let updates: Vec<_> = trusted.iter().flat_map(|it| it.answered.iter()).collect();
-    trusted.sort_by_key(|state| {
-        updates.iter().any(|(client, last)| {
-            let mut prepared = state.prepared.iter().map(|(_, it)| it.change.author);
-            state.answered.get(client).map(|it| it.request) < Some(last.request)
-                && !prepared.any(|it| (it.client, it.request) == (**client, last.request))
-        })
-    });
-    trusted
-}
-
 impl Postconditions<'_> {
     pub(super) fn helps(&self) -> Verdict {
         let Self { step, was, is } = *self;
@@ -56,10 +42,13 @@ impl Postconditions<'_> {
                     "stop counting on the locks and votes of a recovering replica",
                 )
             }
-            Some((from, Message::Recover(nonce))) => demand(
-                step.tells([from], &Message::Recovered(*nonce, told(&was.durable))),
-                "send its state",
-            ),
+            Some((from, Message::Recover(nonce))) => {
+                let may_answer =
+                    was.durable.doubt.is_none() || was.recovery.disregarding == step.others();
+                let answers = step.tells([from], &Message::Recovered(*nonce, told(&was.durable)));
+                demand(answers == may_answer, "send its state once no replica has an earlier one")?;
+                demand(is.locks.is_empty(), "prepare nothing after it has sent its state")
+            }
             Some(_) | None => Ok(()),
         }
     }
@@ -121,56 +110,48 @@ impl Postconditions<'_> {
             is.doubt.is_none() && is_later && self.is.recovery == Default::default(),
             "finish its recovery with the latest logical time",
         )?;
-        let trusted = best_sources(states);
-        let sources = trusted
-            .first()
-            .map_or_else(|| states.values().chain([&own]).collect(), |first| vec![*first, &own]);
-        let has_all = |state: &&Told| {
-            let has_grants = state.cells.iter().all(|(key, theirs)| {
-                let cell = is.cell(key);
-                cell.grants >= theirs.grants
-                    && theirs.granted.iter().all(|(of, time)| cell.granted.get(of) >= Some(time))
-            });
-            has_grants
-                && state.answered.iter().all(|(client, last)| {
-                    is.answered.get(client).map(|it| it.request) >= Some(last.request)
-                })
-        };
-        demand(sources.iter().all(has_all), "keep the latest fencing tokens and requests")?;
-        let Some(source) = trusted.first() else {
-            let mut latest = sources
-                .iter()
-                .filter(|it| it.answered == is.answered && it.prepared.is_empty())
-                .flat_map(|it| it.cells.iter());
-            let is_agreed = |(key, it): (&Key, _)| {
-                sources.iter().all(|state| state.prepared.get(key) == Some(it))
+        let intact = Vec::from_iter(states.values().filter(|it| !it.is_in_doubt));
+        let Some(first) = intact.first() else {
+            let all = || states.values().chain([&own]);
+            let is_source = |state: &Told| {
+                let written = |key| state.prepared.get(key).map(|it| &it.change.value);
+                let mut cells = state.cells.iter();
+                cells.all(|(key, it)| is.cell(key).value == *written(key).unwrap_or(&it.value))
             };
-            let mut agreed = own.prepared.iter().filter(|it| is_agreed(*it));
-            let is_applied = agreed.all(|(key, it)| is.cell(key).value == it.change.value)
-                && latest.all(|(key, it)| is.cell(key).value == it.value);
+            let is_as_late = |state: &Told| {
+                let last = |client| is.answered.get(client).map(|it| it.request);
+                state.answered.iter().all(|(client, it)| last(client) >= Some(it.request))
+            };
+            let has_a_latest = all().any(|one| {
+                all().all(|other| {
+                    other.answered.iter().all(|it| one.answered.iter().any(|own| own == it))
+                })
+            });
             return demand(
-                is.prepared.is_empty() && is_applied,
+                is.prepared.is_empty()
+                    && all().any(is_source)
+                    && (!has_a_latest || all().all(is_as_late)),
                 "adopt the most recent state if all replicas are recovering",
             );
         };
-        self.decides_own(&trusted)?;
-        source.cells.iter().try_for_each(|(key, cell)| {
-            let prepared = source.prepared.get(key);
+        self.decides_own(&intact)?;
+        let mut requests = intact.iter().flat_map(|it| it.answered.iter());
+        demand(
+            requests.all(|(client, last)| {
+                is.answered.get(client).map(|it| it.request) >= Some(last.request)
+            }),
+            "know every request that another replica has applied",
+        )?;
+        first.cells.iter().try_for_each(|(key, _)| {
+            let source = intact.iter().find(|it| it.prepared.get(key).is_none()).unwrap_or(first);
+            let (cell, prepared) = (source.cells.get(key).cloned(), source.prepared.get(key));
             let own = prepared.filter(|it| it.transaction.coordinator == self.step.me);
             let committed = own.filter(|it| is.decided.get(&it.transaction).is_some());
-            let applied = prepared.filter(|it| {
-                let (coordinator, author) = (it.transaction.coordinator, it.change.author);
-                coordinator < self.step.me && {
-                    let Told { cells, answered, .. } = &states[&coordinator];
-                    cells.get(key).and_then(|it| it.value.clone()) == it.change.value
-                        && answered.get(&author.client).map(|it| it.request) >= Some(author.request)
-                }
-            });
-            let value = committed.or(applied).map_or(&cell.value, |it| &it.change.value);
+            let mut right = cell.unwrap_or_default();
+            right.value = committed.map_or(right.value, |it| it.change.value.clone());
             demand(
-                is.cell(key).value == *value
-                    && is.prepared.get(key) == prepared.filter(|_| own.is_none()),
-                "adopt the state of a replica that is not recovering",
+                is.cell(key) == right && is.prepared.get(key) == prepared.filter(|_| own.is_none()),
+                "take each key from a replica that has finished its transaction, if there is one",
             )
         })
     }
@@ -187,8 +168,7 @@ impl Postconditions<'_> {
                             && it.answered.get(&author.client).map(|it| it.request)
                                 >= Some(author.request)
                 };
-                let commit = self.was.durable.decided.get(&transaction).is_some()
-                    || trusted.iter().all(has_it);
+                let commit = trusted.iter().all(has_it);
                 let is_told = self.step.tells(
                     self.step.others().iter(),
                     &Message::Decided { transaction, key: key.clone(), commit },

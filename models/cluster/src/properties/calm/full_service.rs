@@ -1,0 +1,73 @@
+//! Repeats the clients' own kinds of requests at every replica, once the cluster has recovered. The
+//! reference allows any refusal, so nothing else would notice a replica that refuses one session or
+//! one operation for ever.
+
+use std::mem::discriminant;
+
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Terms, Token};
+
+use super::{Answer, Calm, is_weakened, recovery};
+use crate::{Conditions, View};
+
+/// Passes if the cluster does not recover, because other properties check that.
+pub(super) fn check<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<(), String> {
+    if calm.recovered_server().is_none() {
+        return Ok(());
+    }
+    // A session may rightly be refused if it has seen an update that a disk has lost.
+    let has_lost_data =
+        is_weakened(view) || Conditions::of(view.environment(), view.clients()).lost() > 0;
+    for (session, client) in view.history().sessions().iter().zip(view.client_states()) {
+        let Some(key) = session.iter().rev().find_map(|it| it.operation.register()) else {
+            continue;
+        };
+        if !has_lost_data {
+            calm.run.token = client.token;
+            calm.run.terms =
+                Terms { context: client.contexts.get(key).cloned(), ..Terms::default() };
+        }
+        calm.serve_everywhere(&Operation::Read { key: key.clone() })?;
+    }
+    (calm.run.token, calm.run.terms) = (Token::default(), Terms::default());
+    let mut kinds: Vec<&Operation> = Vec::new();
+    for (_, record) in view.history().acknowledged_updates() {
+        if kinds.iter().all(|it| discriminant(*it) != discriminant(&record.operation)) {
+            kinds.push(&record.operation);
+            calm.serve_everywhere(&record.operation)?;
+        }
+    }
+    // These updates have to reach all replicas, too.
+    recovery(&mut calm)
+}
+
+impl<P: Protocol> Calm<'_, P> {
+    fn serve_everywhere(&mut self, operation: &Operation) -> Result<(), String> {
+        self.side.iter().try_for_each(|replica| {
+            let served = self.serve_at(operation, replica).map_err(|answer| {
+                format!("the cluster has recovered, but {replica} fails to {operation} ({answer})")
+            });
+            self.concluded(served)
+        })
+    }
+
+    fn serve_at(&mut self, operation: &Operation, replica: ReplicaId) -> Result<(), Answer> {
+        let is_about_data = |it: &Outcome| match it {
+            // A stock may have run out.
+            Outcome::Refused(Refusal::Unavailable) => {
+                matches!(operation, Operation::Add { amount, .. } if *amount < 0)
+            }
+            Outcome::Refused(refusal) => matches!(
+                refusal,
+                Refusal::NotLeader { .. }
+                    | Refusal::NotANumber
+                    | Refusal::OutOfRange
+                    | Refusal::AnotherKind
+            ),
+            _ => false,
+        };
+        self.succeed_at(operation, replica).or_else(|answer| {
+            if answer.0.as_ref().is_some_and(is_about_data) { Ok(()) } else { Err(answer) }
+        })
+    }
+}

@@ -1,0 +1,113 @@
+//! Scenarios in which a lost disk meets a second fault, or a write that few disks have.
+
+use super::*;
+use crate::Fallback;
+use crate::config::designs::{SLOPPY_QUORUMS, STRICT_QUORUMS};
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Crash, Directive, Stage};
+
+const STRICT: Leaderless = STRICT_QUORUMS.settings;
+
+const SLOPPY: Leaderless = SLOPPY_QUORUMS.settings;
+
+/// All three replicas store a write, so that it survives two lost disks.
+const ALL_STORE: Leaderless = Leaderless { write_quorum: 3, ..STRICT };
+
+const IN_ORDER: Environment = ONCE.in_order();
+
+const RESTORED: Environment = IN_ORDER.with_older_copies(1);
+
+/// Replica 2 coordinates a write of `x`, which it does not store, and returns to a backup.
+const FORGOTTEN_DOTS: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(2),
+            Stage::Succeed(Ask::Write("x", "1"), 2),
+            Stage::Succeed(Ask::Delete("x"), 1),
+            Stage::Crash(2, Crash::Forgetful),
+        ]),
+        0,
+    ),
+    write("x", "2", 2),
+])];
+
+/// Replica 0 returns to a backup that lacks a write, and may then get its later disk back.
+const LATER_BACKUP: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::KeepDisks,
+            Stage::Copy(0),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Crash(0, Crash::Forgetful),
+        ]),
+        0,
+    ),
+    write("x", "2", 0),
+])];
+
+pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
+    "quorums-meet-a-restore-and-a-crash"
+        "Does a write survive if any replica is restored from a backup, and any replica crashes?"
+        STRICT, RESTORED.with_crashes(1), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "quorums-meet-two-restores"
+        "Does a write to all three replicas survive if any two disks are restored from backups?"
+        ALL_STORE, RESTORED.with_older_copies(2), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "quorums-meet-a-restore-and-a-lost-machine"
+        "Does a write to all three replicas survive if any replica is restored from a backup, and any machine is lost?"
+        ALL_STORE, RESTORED.with_permanent_crashes(1), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "quorums-meet-a-crash-and-a-lost-machine"
+        "Does a write survive if any replica crashes, and any machine is lost?"
+        STRICT, IN_ORDER.with_crashes(1).with_permanent_crashes(1), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM;
+
+    "quorums-meet-a-later-backup"
+        "Does a write survive if a replica returns to a backup, and later to the disk that it had before?"
+        ALL_STORE, RESTORED.sparing(&[1, 2]), LATER_BACKUP;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "dots-are-recovered"
+        "Does a sibling survive if its coordinator, which does not store the key, was restored from a backup?"
+        Leaderless { replicas: 3, versions: Versions::Siblings, ..quorums(2, 1, 2) }, IN_ORDER,
+        FORGOTTEN_DOTS;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "ballot-of-a-lone-promise-is-recovered"
+        "With r = 1, do two additions both count if the replica that promised a ballot is restored from a backup?"
+        Leaderless { replicas: 3, read_quorum: 1, ..agreeing(2) }, RESTORED.sparing(&[0, 2]),
+        &[client(&[add("x", 1, 2)]), client(&[add("x", 2, 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds LINEARIZABLE;
+
+    "one-disk-counts-once"
+        "Does a write survive the loss of its coordinator, which keeps hints for several replicas that it cannot reach?"
+        SLOPPY, suspicions(2, &[3]).in_order().with_permanent_crashes(1).sparing(&[0, 1, 2]),
+        &[client(&[write("z", "1", 3)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "sloppy-quorum-writes-with-two-down"
+        "Is a write acknowledged if two of its three replicas are down, and a hint counts toward w?"
+        SLOPPY, suspicions(1, &[0]).with_down(&[1, 2]), WRITE_Z;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_HINT_IS_KEPT;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "strict-quorum-waits-with-two-down"
+        "Is a write acknowledged if two of its three replicas are down, and hints do not count toward w?"
+        Leaderless { fallback: Fallback::KeepsHints, ..SLOPPY },
+        suspicions(1, &[0]).with_down(&[1, 2]), WRITE_Z;
+        reached A_HINT_IS_KEPT;
+        unreachable AN_UPDATE_IS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+};

@@ -1,0 +1,168 @@
+//! Lists the settings and faults under which convergent replication gives up a guarantee.
+//!
+//! `check` demands every guarantee wherever no entry of this file applies. So if it finds a
+//! violation, fix the protocol. Add an entry only for a limit of the design, and show it in a
+//! scenario.
+
+use crate::{
+    Collection, Convergent, CounterRule, Delivery, Propagation, RegisterRule, SetRule, Ties,
+    Topology,
+};
+use holdfast_contract::settings::limits::{
+    CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LINEARIZABILITY, Limit,
+};
+
+/// The settings with which the result of merging depends on the order of arrival.
+const DIVERGING: &[Limit<Convergent>] = &[
+    Limit::new(
+        "register",
+        "a register keeps the write that arrives last, or compares only two writes at a time",
+        |it, _| !it.registers_merge(),
+        &[(DURABILITY, "last-arrival-loses-a-write"), (CONVERGENCE, "last-arrival-loses-a-write")],
+    ),
+    Limit::new(
+        "counter",
+        "a counter merges by its total, or adds what arrives twice",
+        |it, _| !it.counters_merge(),
+        &[(DURABILITY, "larger-total-loses-an-addition"), (CONVERGENCE, "totals-are-added-again")],
+    ),
+    Limit::new(
+        "set",
+        "a set keeps no record of its removals",
+        |it, _| matches!(it.set, SetRule::Elements | SetRule::Additions),
+        &[
+            (DURABILITY, "removal-takes-an-unseen-addition"),
+            (CONVERGENCE, "removal-takes-an-unseen-addition"),
+        ],
+    ),
+    Limit::new(
+        "collection",
+        "a tombstone is dropped before the addition that it removes has stopped arriving",
+        |it, _| it.collection == Collection::AfterAWhile,
+        &[(DURABILITY, "tombstone-goes-too-early")],
+    ),
+    Limit::new(
+        "delivery",
+        "an update is applied before one that it depends on",
+        |it, _| it.delivery != Delivery::Causal,
+        &[
+            (DURABILITY, "erasure-overtakes-its-insertion"),
+            (CONVERGENCE, "erasure-overtakes-its-insertion"),
+        ],
+    ),
+];
+
+/// The other limits.
+const OTHERS: &[Limit<Convergent>] = &[
+    Limit::new(
+        "register",
+        "a register keeps one version, and a later write gets a lower timestamp",
+        |it, _| it.register != RegisterRule::KeepAll,
+        &[(DURABILITY, "design-last-writer-wins-two-writers")],
+    ),
+    Limit::new(
+        "topology",
+        "a replica that relays updates in a ring or a star is lost",
+        |it, faults| it.topology != Topology::AllToAll && faults.lost_machines > 0,
+        &[(CONVERGENCE, "hub-is-lost")],
+    ),
+    Limit::new(
+        "",
+        "every disk that has received a write is destroyed or restored, and at first there is only one",
+        |_, faults| faults.lost_disks() > 0,
+        &[(DURABILITY, "design-merging-lost-machine")],
+    ),
+    Limit::new(
+        "",
+        "two replicas concurrently use one key for different types of data, and readers see only one of them",
+        |_, faults| faults.mixed_types,
+        &[(DURABILITY, "counter-hides-a-register")],
+    ),
+    Limit::new(
+        "",
+        "a client repeats an addition or an edit at another replica, which nodes and `kv` never do",
+        |_, faults| faults.repeated_edits,
+        &[(DURABILITY, "repeated-insertion-outlives-its-erasure")],
+    ),
+    Limit::new(
+        "",
+        "a disk loses synced data, and its replica does not detect that",
+        |_, faults| faults.undetected_losses,
+        &[(CONVERGENCE, "unnoticed-copy-reuses-an-id")],
+    ),
+    Limit::new(
+        "register",
+        "a disk is restored from a backup, and registers keep only winners, which allows no recovery",
+        |it, faults| it.misses_a_recovery(faults) && it.register == RegisterRule::KeepWinner,
+        &[(CONVERGENCE, "winners-allow-no-recovery")],
+    ),
+    Limit::new(
+        "collection",
+        "a disk is restored from a backup, and sets drop their tombstones, which allows no recovery",
+        |it, faults| {
+            it.misses_a_recovery(faults)
+                && it.set == SetRule::Tombstones
+                && it.collection != Collection::Never
+        },
+        &[(CONVERGENCE, "dropped-tombstones-allow-no-recovery")],
+    ),
+    Limit::new(
+        "",
+        "a machine is lost for good, so that the recovery of another replica's disk cannot end",
+        |it, faults| faults.restored_disks > 0 && faults.lost_machines > 0 && it.replicas > 2,
+        &[(CONVERGENCE, "recovery-waits-for-a-replica-that-is-gone")],
+    ),
+    Limit::new(
+        "",
+        "a client reads at a replica that has not received a write yet",
+        |_, _| true,
+        &[
+            (INTERSECTION, "design-merging-write"),
+            (FRESH_READS, "write-has-not-arrived-yet"),
+            (LINEARIZABILITY, "write-has-not-arrived-yet"),
+        ],
+    ),
+];
+
+/// All limits.
+pub(crate) fn all() -> impl Iterator<Item = &'static Limit<Convergent>> {
+    [DIVERGING, OTHERS].into_iter().flatten()
+}
+
+impl Convergent {
+    /// Whether no limit withholds `guarantee` under `faults`.
+    #[must_use]
+    pub fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
+        !all().any(|it| it.withholds(guarantee, self, faults))
+    }
+
+    /// Whether replicas that have the same updates hold the same, in whichever order they arrived.
+    #[cfg(feature = "model-checking")]
+    pub(crate) fn merges_in_any_order(&self) -> bool {
+        !DIVERGING.iter().any(|it| (it.applies)(self, &Faults::default()))
+    }
+
+    fn misses_a_recovery(&self, faults: &Faults) -> bool {
+        faults.restored_disks > 0 && self.replicas > 1 && !self.can_recover()
+    }
+
+    const fn registers_merge(&self) -> bool {
+        match self.register {
+            RegisterRule::LastArrived
+            | RegisterRule::LastWriter { ties: Ties::LaterArrival, .. } => false,
+            // Three writes can each win over the next: see the scenario `only-the-winner-is-kept`.
+            RegisterRule::KeepWinner => self.replicas < 3,
+            RegisterRule::LastWriter { ties: Ties::HigherReplica, .. }
+            | RegisterRule::HighestReplica
+            | RegisterRule::KeepAll => true,
+        }
+    }
+
+    fn counters_merge(&self) -> bool {
+        match self.counter {
+            CounterRule::PerReplica => true,
+            CounterRule::Additions => self.propagation == Propagation::Events,
+            CounterRule::LargerTotal | CounterRule::SumOfTotals => false,
+        }
+    }
+}

@@ -1,0 +1,157 @@
+//! Scenarios in which a recovery from a backup meets a second fault.
+
+use super::*;
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Ask, Crash, Directive, Stage};
+
+const THREE: Convergent = Convergent::keeping_all(3);
+
+const IN_ORDER: Environment = ONCE.in_order();
+
+const RESTORED: Environment = IN_ORDER.with_older_copies(1);
+
+/// Replica 0 returns to a backup that lacks a write which only it had. It may then get its later
+/// disk back.
+const LATER_BACKUP: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::KeepDisks,
+            Stage::Copy(0),
+            Stage::Isolate(&[0]),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Crash(0, Crash::Forgetful),
+            Stage::Reconnect,
+        ]),
+        0,
+    ),
+    write("x", "2", 0),
+])];
+
+/// Both replicas return to their backups at once, and that of replica 0 has a write that it has not
+/// sent.
+const ALL_RESTORED: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Isolate(&[0]),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Copy(0),
+            Stage::Copy(1),
+            Stage::Succeed(Ask::Write("y", "1"), 0),
+            Stage::Crash(0, Crash::Forgetful),
+            Stage::Crash(1, Crash::Forgetful),
+            Stage::Reconnect,
+        ]),
+        0,
+    ),
+    read("x", 0),
+])];
+
+/// Replicas 0 and 2 return to backups, while a write of replica 0 is in flight from replica 2 to
+/// replica 1.
+const RELAY_IN_FLIGHT: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(0),
+            Stage::Copy(2),
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Isolate(&[0]),
+            Stage::Delay(2, 1),
+            Stage::TimeOut(2, "Gossip"),
+            Stage::TimeOut(2, "Gossip"),
+            Stage::Crash(0, Crash::Forgetful),
+            Stage::Crash(2, Crash::Forgetful),
+            Stage::Reconnect,
+        ]),
+        0,
+    ),
+    write("x", "2", 0),
+])];
+
+/// Replica 0 returns to a backup with a write that it has not sent.
+const UNSENT_IN_THE_BACKUP: &[Client] = &[
+    client(&[call(
+        &Directive::Prepare(&[
+            Stage::Isolate(&[0]),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Copy(0),
+            Stage::Succeed(Ask::Write("y", "1"), 0),
+            Stage::Crash(0, Crash::Forgetful),
+        ]),
+        0,
+    )]),
+    client(&[write("z", "1", 1)]),
+];
+
+/// All backups have a write. Replica 1 returns to one from after a recovery, and replica 0 to one
+/// from before it.
+const ONLY_THE_GENERATION: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Copy(0),
+        Stage::Crash(0, Crash::Forgetful),
+        Stage::Copy(1),
+        Stage::Isolate(&[0]),
+        Stage::Crash(1, Crash::Forgetful),
+        Stage::Crash(0, Crash::Forgetful),
+    ]),
+    0,
+)])];
+
+pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
+    "merging-replicas-meet-a-restore-and-a-crash"
+        "Do three replicas recover if any of them is restored from a backup, and any of them crashes?"
+        THREE, RESTORED.with_crashes(1), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "merging-replicas-meet-two-restores" thorough
+        "Do three replicas recover if disks are restored from backups twice, at any moments?"
+        THREE, RESTORED.with_older_copies(2), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, TWO_REPLICAS_ARE_IN_DOUBT;
+        holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "merging-replicas-meet-a-restore-and-a-lost-machine"
+        "Do the two other replicas converge if one is restored from a backup, and lost for good at any moment?"
+        THREE, RESTORED.with_permanent_crashes(1).sparing(&[1, 2]), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
+
+    "merging-replicas-meet-a-crash-and-a-lost-machine"
+        "Do the two other replicas converge if any machine is lost, and any replica crashes?"
+        THREE, IN_ORDER.with_crashes(1).with_permanent_crashes(1), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
+
+    "merging-replicas-meet-a-later-backup"
+        "Do replicas converge if one returns to a backup, and later to the disk that it had before?"
+        Convergent::keeping_all(2), RESTORED.sparing(&[1]), LATER_BACKUP;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "merging-replicas-are-restored-together"
+        "If all replicas return to their backups at once, do they keep a write that only one backup has?"
+        Convergent::keeping_all(2), IN_ORDER, ALL_RESTORED;
+        reached A_READ_FINDS_A_VALUE;
+        holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "merging-replicas-recover-while-a-relay-is-late"
+        "Do replicas converge if two recover together while a lost write of one is in flight from the other?"
+        THREE, IN_ORDER.with_repeats(1), RELAY_IN_FLIGHT;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "merging-replicas-outlive-a-recovering-peer"
+        "Do two replicas go on replicating if a third is lost after it has shared an unsent write with only one of them?"
+        THREE, IN_ORDER.with_permanent_crashes(1).sparing(&[1, 2]),
+        UNSENT_IN_THE_BACKUP;
+        reached A_REPLICA_IS_IN_DOUBT, AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
+
+    "merging-replicas-keep-a-disk-until-it-is-replaced"
+        "Does a replica keep its backup while a peer of a later generation has not yet sent any data?"
+        Convergent::keeping_all(2), IN_ORDER.with_repeats(1).with_permanent_crashes(1).sparing(&[0]),
+        ONLY_THE_GENERATION;
+        reached TWO_REPLICAS_ARE_IN_DOUBT;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+};
