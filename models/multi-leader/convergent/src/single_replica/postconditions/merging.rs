@@ -10,7 +10,7 @@ use crate::machine::generation::Generation;
 use crate::proof::refinement::merge;
 use crate::{Convergent, Durable, Message, Recovery, Replica, Timer, Told};
 
-/// A replica in doubt asks those that are silent in its round.
+/// A recovering replica asks the peers that have not answered in the current round.
 pub(super) fn asks(step: &Handled<'_, Convergent>, is: &Replica) -> Verdict {
     let Some(nonce) = is.durable.doubt else { return Ok(()) };
     let question =

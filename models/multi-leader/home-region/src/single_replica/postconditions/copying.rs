@@ -10,7 +10,7 @@ use crate::machine::generation::Generation;
 use crate::single_replica::knowledge::{join, of_entry};
 use crate::{Durable, HomeRegion, Message, RELAY, ReadRule, Recovery, Replica, Timer, Told};
 
-/// A region in doubt asks those that are silent in its round.
+/// A recovering region asks the peers that have not answered in the current round.
 pub(super) fn asks(step: &Handled<'_, HomeRegion>, is: &Replica) -> Verdict {
     let Some(nonce) = is.durable.doubt else { return Ok(()) };
     let question =
