@@ -80,7 +80,8 @@ fn check_config_names_the_promise_that_a_setting_gives_up() {
         let processes = Processes::of("leaderless", "warned", 3, policies);
         String::from_utf8_lossy(&run(&["check-config"], &processes.file()).stdout).into_owned()
     };
-    let warning = "# warning: partial = \"failed\" gives up the guarantee no-acknowledged-write-is-lost: \
+    let warning = "# warning: partial = \"failed\" gives up the guarantee no-acknowledged-write-is-lost \
+                   if a write that was reported as failed lives on, and replaces a later one: \
                    `holdfast explain failed-write-replaces-a-later-one`";
     assert!(said("partial = \"failed\"").contains(warning));
     assert!(said("").lines().any(|it| it.contains("warning") && it.contains("replicas-converge")));
