@@ -177,7 +177,8 @@ fn the_stage_serves_requests_and_is_the_same_for_any_number_of_threads() {
         ["runs", "steps", "answers"].map(|it| report["random"][0][it].as_u64().expect("a number"))
     });
     assert_eq!(one, two);
-    assert!(one[0] > 0 && one[2] > 20 * one[0], "{one:?}");
+    // A run has 25.5 requests on average, and two thirds of them have to be answered.
+    assert!(one[0] > 0 && one[2] > 17 * one[0], "{one:?}");
 }
 
 #[test]

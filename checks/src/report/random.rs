@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::Tone;
 use super::prose::{paragraph, sum};
 use crate::run::stages::random::RandomResult;
-use crate::units::{seconds, thousands};
+use crate::units::seconds;
 
 impl RandomResult {
     pub(super) fn json(&self, status: &str) -> Value {
@@ -17,7 +17,7 @@ impl RandomResult {
             "runs": self.runs,
             "steps": self.steps,
             "answers": self.answers,
-            "undecided": self.undecided,
+            "undecided": self.undecided.len(),
             "failed_seeds": self.failed_seeds,
             "seconds": self.time.as_secs_f64(),
         })
@@ -39,10 +39,11 @@ pub(super) fn line(results: &[RandomResult]) -> String {
 
 /// A clause that counts the undecided runs, if there are any.
 pub(crate) fn undecided(results: &[RandomResult]) -> String {
-    match results.iter().map(|it| it.undecided).sum() {
-        0 => String::new(),
-        count => format!(", and the reference could not decide {}", thousands(count)),
-    }
+    let first = results.iter().find_map(|it| Some((it.family, it.undecided.first()?)));
+    first.map_or_else(String::new, |(family, seed)| {
+        let count = sum(results, |it| it.undecided.len());
+        format!(", and the reference could not decide {count}, such as {family}:seed={seed}")
+    })
 }
 
 /// One paragraph for all protocols.

@@ -42,7 +42,7 @@ use mio::Waker;
 
 use crate::bounds::MAX_VALUE;
 use crate::config::{Users, deadline};
-use crate::hosted::Service;
+use crate::hosted::{Coordination, Service};
 use crate::redis::codec::Limits;
 use crate::redis::command::Expiry;
 use crate::redis::lua::STACK;
@@ -99,6 +99,12 @@ pub struct Config {
 }
 
 impl Config {
+    /// Whether `Indeterminate` reports an abort, after which a retry is recognized and may succeed.
+    /// That is so with locking. A leader with a log gives that answer only after a timeout.
+    const fn reports_aborts(&self) -> bool {
+        matches!(self.service.coordination, Coordination::Leader) && !self.transacts
+    }
+
     /// The default settings.
     #[must_use]
     pub fn new(seals: Seals, service: Service) -> Self {

@@ -7,7 +7,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{ClientId, Outcome, ReplicaId, Reply, Request};
+use holdfast_models::vocabulary::{ClientId, Outcome, Refusal, ReplicaId, Reply, Request};
 
 use super::clients::{ClientIds, gateway_of};
 use super::counters::{Counter, Counters};
@@ -38,6 +38,8 @@ pub(super) struct Native {
     socket: Option<Box<dyn Datagrams>>,
     seals: Seals,
     coordination: Coordination,
+    /// See [`Config::reports_aborts`].
+    reports_aborts: bool,
     submitter: Submitter,
     mailbox: Arc<Mailbox>,
     counters: Arc<Counters>,
@@ -63,6 +65,7 @@ impl Native {
             socket,
             seals: config.seals.clone(),
             coordination,
+            reports_aborts: config.reports_aborts(),
             submitter,
             mailbox,
             counters,
@@ -269,7 +272,12 @@ impl Native {
     /// Sends an answer. Siblings may exceed its limit.
     pub(super) fn answer(&self, to: SocketAddr, client: ClientId, reply: Reply, is_update: bool) {
         let (from, request) = (self.me, reply.request);
-        let body = if fits_answer(&reply.outcome) {
+        let body = if self.reports_aborts && reply.outcome == Outcome::Indeterminate {
+            // A native client retries after this refusal, and never concludes from it that the
+            // update has failed, because the network may deliver another copy.
+            let reply = Reply { outcome: Outcome::Refused(Refusal::Locked), ..reply };
+            Body::Answer { from, client, reply }
+        } else if fits_answer(&reply.outcome) {
             Body::Answer { from, client, reply }
         } else if is_update {
             // The update took effect, but its result cannot be sent.

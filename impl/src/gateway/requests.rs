@@ -120,9 +120,7 @@ impl Requests {
             me,
             deadline: config.deadline,
             coordination,
-            // The protocols with transactions have a log, whose leader answers `Indeterminate` only
-            // after a timeout. Locking does so after an abort, and recognizes the next attempt.
-            retries_aborts: coordination == Coordination::Leader && !config.transacts,
+            retries_aborts: config.reports_aborts(),
             longest_value: config.longest_value,
             submitter,
             mailbox,

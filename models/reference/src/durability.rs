@@ -129,13 +129,25 @@ pub fn missing_sibling<'a>(
     key: &Key,
     versions: &[Outcome],
 ) -> Option<&'a Record> {
+    missing_unseen(history, key, versions, true)
+}
+
+/// Like [`missing_sibling`]. Unless the clients send causal contexts, a read without an answer may
+/// count as having seen a value, because a replica cannot know whether its answer has arrived.
+#[must_use]
+pub fn missing_unseen<'a>(
+    history: &'a History,
+    key: &Key,
+    versions: &[Outcome],
+    has_contexts: bool,
+) -> Option<&'a Record> {
     let is_of_key = |it: &Record| it.operation.key() == Some(key);
     history.acknowledged_updates().map(|(_, it)| it).filter(|it| is_of_key(it)).find(|write| {
         let Operation::Write { value, .. } = &write.operation else { return false };
         let shows = |it: &Outcome| values(it).contains(value);
-        // A replica cannot know whether its answer to a read has arrived.
         let may_have_read = |it: &Record| {
-            is_of_key(it)
+            !has_contexts
+                && is_of_key(it)
                 && !it.operation.is_update()
                 && it.outcome().is_none_or(|it| *it == Outcome::Indeterminate)
         };

@@ -41,7 +41,9 @@ use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::vocabulary::ReplicaId;
 
 use durability::Demand;
-pub use durability::{missing_sibling, missing_update, shows_only_acknowledged, updated_keys};
+pub use durability::{
+    missing_sibling, missing_unseen, missing_update, shows_only_acknowledged, updated_keys,
+};
 pub use model::{Consistency, Freshness, Overwrites, Reference, Verdict, WrongAnswer};
 pub use register::is_special;
 pub use ttl::ttls;

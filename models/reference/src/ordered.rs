@@ -19,6 +19,9 @@ use crate::store::{Store, Writes, execute, keys};
 /// many detours.
 const MOST_DETOURS: usize = 300_000;
 
+/// With more unanswered updates than this, a narrow search comes first.
+const FEW_UNANSWERED: usize = 4;
+
 /// A call, with the constraints on its place in the order.
 struct Constrained<'a> {
     call: &'a Call<'a>,
@@ -67,12 +70,25 @@ struct Prefix {
 
 struct Search<'a> {
     calls: Vec<Constrained<'a>>,
+    /// Whether it places an unanswered update only where a call of the same key can come next. That
+    /// avoids trying all subsets of unrelated updates, but may miss an order.
+    is_narrow: bool,
 }
 
 /// `updates` is the freshness of an update's snapshot, or `None` if updates are atomic.
 pub(crate) fn check(calls: &[Call<'_>], reads: Freshness, updates: Option<Freshness>) -> Verdict {
-    let search =
-        Search { calls: calls.iter().map(|it| constrained(it, calls, reads, updates)).collect() };
+    let constrained = calls.iter().map(|it| constrained(it, calls, reads, updates)).collect();
+    let is_narrow = calls.iter().filter(|it| it.outcome.is_none()).count() > FEW_UNANSWERED;
+    let mut search = Search { calls: constrained, is_narrow };
+    if is_narrow && matches!(explain(calls, &search), Verdict::Allowed) {
+        return Verdict::Allowed;
+    }
+    search.is_narrow = false;
+    explain(calls, &search)
+}
+
+/// Looks for an order of the `calls` that explains all their answers.
+fn explain(calls: &[Call<'_>], search: &Search<'_>) -> Verdict {
     let none = FixedBitSet::with_capacity(calls.iter().filter(|it| it.outcome.is_some()).count());
     let watched = calls.iter().flat_map(watches).map(|(key, _)| (key.clone(), LogPosition::ZERO));
     let (explained, prepared) = (none.clone(), none);
@@ -213,6 +229,9 @@ impl Search<'_> {
             if prefix.explained[at] || used[at] || !before.is_subset(&prefix.explained) {
                 continue;
             }
+            if self.is_narrow && it.call.outcome.is_none() && !self.is_awaited(it, prefix) {
+                continue;
+            }
             for writes in it.commits(prefix, prefix.prepared[at]) {
                 let mut longer = prefix.clone();
                 if it.call.outcome.is_some() {
@@ -236,6 +255,13 @@ impl Search<'_> {
             (it.explained == prefix.explained, unanswered.is_some())
         });
         successors
+    }
+
+    /// Whether an answered call that can come next shares a key with `update`.
+    fn is_awaited(&self, update: &Constrained<'_>, prefix: &Prefix) -> bool {
+        let open = prefix.explained.zeroes().map(|at| &self.calls[at]);
+        let mut next = open.filter(|it| it.before_snapshot.is_subset(&prefix.explained));
+        update.keys.is_empty() || next.any(|it| it.keys.iter().any(|key| update.keys.contains(key)))
     }
 
     /// Applies `writes`, which are at `position` of the log if that is not 0. An expiry is such a

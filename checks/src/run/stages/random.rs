@@ -31,9 +31,9 @@ pub(crate) struct RandomResult {
     pub(crate) kinds: BTreeSet<Kind>,
     /// The number of requests that succeeded.
     pub(crate) answers: usize,
-    /// The number of runs that neither failed nor passed, because the reference could not decide a
-    /// history.
-    pub(crate) undecided: usize,
+    /// The seeds of the runs that neither failed nor passed, because the reference could not decide
+    /// a history.
+    pub(crate) undecided: Vec<u64>,
     pub(crate) time: Duration,
     /// The seeds of all failed runs, by their most serious violation.
     pub(crate) failed_seeds: BTreeMap<&'static str, Vec<u64>>,
@@ -46,7 +46,7 @@ impl RandomResult {
         // A run that is not deterministic may fail without leaving a counterexample.
         crate::outcome::status(&self.failed).max(if self.failures() > 0 {
             Status::Differs
-        } else if self.undecided > 0 {
+        } else if !self.undecided.is_empty() {
             Status::Truncated
         } else {
             Status::Fine
@@ -151,7 +151,9 @@ impl<'a> Runs<'a> {
         for (seed, run) in on_threads(seeds, self.threads, run).into_iter().flatten() {
             self.result.runs += 1;
             self.result.steps += run.steps;
-            self.result.undecided += usize::from(run.is_undecided && run.failure.is_none());
+            self.result
+                .undecided
+                .extend((run.is_undecided && run.failure.is_none()).then_some(seed));
             self.result.answers += run.answers;
             self.result.kinds.extend(run.kinds);
             self.failures.extend(run.failure.map(|it| (it, seed)));

@@ -165,8 +165,11 @@ impl Turn<'_> {
     }
 
     /// Adds `seen` to the client's causal context, so that the client's next write replaces those
-    /// versions.
+    /// versions. Only siblings need a context.
     pub(crate) fn show(&mut self, author: Author, key: &Key, seen: &Context) {
+        if !self.policy.keeps_siblings() {
+            return;
+        }
         let pending = self.replica.pending.get_mut(&author);
         match pending.and_then(|pending| pending.terms.context.as_mut()) {
             Some(context) => context.merge(seen),

@@ -16,6 +16,12 @@ impl Leaderless {
     }
 }
 
+/// The set `hinted`, which begins again if a replica has answered after all. That frees the
+/// fallback replica that has stood in for it.
+fn still_needed(hinted: ReplicaSet, holders: ReplicaSet) -> ReplicaSet {
+    if hinted.intersection(holders).is_empty() { hinted } else { ReplicaSet::EMPTY }
+}
+
 impl Turn<'_> {
     /// Contacts fallback replicas for each request that some replicas of its key have not answered
     /// in time.
@@ -28,7 +34,8 @@ impl Turn<'_> {
     ///    missing replicas, in order of id, with the key's fallback replicas, in the order of the
     ///    preference list, but with those in `hinted` last. Send `Keep` to each paired fallback
     ///    replica, and name the missing replica as `owner`. If the coordinator is itself that
-    ///    fallback replica, it keeps the hint directly.
+    ///    fallback replica, it keeps the hint directly. If a replica is in both `hinted` and
+    ///    `holders`, take `hinted` as empty.
     /// 3. For each entry of `owed` that has waited for the fallback timeout, send hints as in
     ///    step 2. Then remove the entry, so that its hints are sent only once.
     /// 4. If `pending` or `owed` is not empty, arm `Fallback` again.
@@ -51,8 +58,8 @@ impl Turn<'_> {
             let Some(key) = operation.key().cloned() else { continue };
             match stage {
                 Stage::Storing { register, holders, hinted, wanted: Wanted::Homes(_), .. } => {
-                    let missing = self.homes(&key).difference(holders.union(*hinted));
-                    let (register, hinted) = (register.clone(), *hinted);
+                    let (register, hinted) = (register.clone(), still_needed(*hinted, *holders));
+                    let missing = self.homes(&key).difference(holders.union(hinted));
                     self.turn_to_fallbacks(author, &key, &register, missing, hinted);
                 }
                 Stage::Asking { .. } if self.policy.reads_from_stand_ins() => {
@@ -217,9 +224,7 @@ impl Turn<'_> {
             return;
         };
         if register.versions() == versions && owner.0 < ReplicaSet::CAPACITY {
-            if !hinted.intersection(*holders).is_empty() {
-                *hinted = ReplicaSet::EMPTY;
-            }
+            *hinted = still_needed(*hinted, *holders);
             if !hinted.contains(owner) && !hinted.contains(from) {
                 *hinted = hinted.with(owner).with(from);
             }

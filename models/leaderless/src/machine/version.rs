@@ -36,8 +36,9 @@ impl Turn<'_> {
     ///   `issued[key]`, in its own copy of the key, and in the client's causal context. It persists
     ///   the new counter as `issued[key]`. The update's causal context `seen` is the union of the
     ///   new dot, the client's context, and the context from the query phase (`found.seen`). A read
-    ///   returns all siblings, and adds `found.seen` to the client's context. The client's context
-    ///   comes from the request, or else from the coordinator's record for that client (`shown`).
+    ///   returns all siblings, and adds `found.seen` to the client's context only if it succeeds.
+    ///   The client's context comes from the request, or else from the coordinator's record for
+    ///   that client (`shown`).
     pub(crate) fn issue(&mut self, author: Author, key: &Key, found: &Register) -> Version {
         let (time, tick) = match self.policy.versions {
             Versions::SingleWriter => (author.request.0, 0),

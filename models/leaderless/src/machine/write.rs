@@ -41,7 +41,7 @@ impl Turn<'_> {
                 register.seen.merge(&self.held(key).seen);
             }
             register.seen.insert(version.dot());
-            self.show(author, key, &register.seen);
+            self.show(author, key, &[version.dot()].into_iter().collect());
         }
         register
     }
@@ -164,6 +164,11 @@ impl Turn<'_> {
         }
         let (operation, register, outcome) = (operation.clone(), register.clone(), outcome.clone());
         let holders = *holders;
+        if let Some(key) = operation.key().filter(|_| outcome != Outcome::Indeterminate) {
+            // Only now does a request reveal its values. One that fails must not let the client's
+            // next write replace them.
+            self.show(author, key, &register.seen);
+        }
         if operation.is_update()
             && let Some(key) = operation.key()
         {

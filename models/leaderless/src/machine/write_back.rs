@@ -29,9 +29,6 @@ impl Turn<'_> {
         outcome: Outcome,
     ) {
         let Some(key) = &operation.key().cloned() else { return };
-        if self.policy.keeps_siblings() {
-            self.show(author, key, &found.seen);
-        }
         let quorum = Wanted::Homes(self.write_quorum(author));
         let wanted = match self.policy.write_back {
             WriteBack::Nobody => None,
@@ -44,7 +41,10 @@ impl Turn<'_> {
             WriteBack::UnlessUnanimous => (!behind.is_empty()).then_some(quorum),
         };
         match wanted {
-            None => self.finish(author, outcome),
+            None => {
+                self.show(author, key, &found.seen);
+                self.finish(author, outcome);
+            }
             Some(wanted) => self.store(author, operation, found, wanted, outcome),
         }
     }

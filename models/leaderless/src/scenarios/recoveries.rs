@@ -23,7 +23,7 @@ const FORGOTTEN_DOTS: &[Client] = &[client(&[
         &Directive::Prepare(&[
             Stage::Copy(2),
             Stage::Succeed(Ask::Write("x", "1"), 2),
-            Stage::Succeed(Ask::Delete("x"), 1),
+            Stage::Succeed(Ask::Take("x"), 1),
             Stage::Crash(2, Crash::Forgetful),
         ]),
         0,
@@ -85,10 +85,21 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
 
     "ballot-of-a-lone-promise-is-recovered"
         "With r = 1, do two additions both count if the replica that promised a ballot is restored from a backup?"
-        Leaderless { replicas: 3, read_quorum: 1, ..agreeing(2) }, RESTORED.sparing(&[0, 2]),
-        &[client(&[add("x", 1, 2)]), client(&[add("x", 2, 0)])];
+        Leaderless { replicas: 3, read_quorum: 1, ..agreeing(2) }, RESTORED.sparing(&[0, 2]).with_repeats(1),
+        &[client(&[add("x", 2, 0)]), client(&[add("x", 1, 2)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds LINEARIZABLE;
+
+    "lone-promise-meets-a-late-message"
+        "With r = 1, are additions linearizable if a message from before a restore may arrive after it, which nodes prevent?"
+        Leaderless { read_quorum: 1, ..agreeing(2) }, ONCE.with_older_copies(1).sparing(&[1]),
+        &[client(&[add("x", 2, 1), read("x", 1)]), client(&[add("x", 1, 0)])];
+        violated LINEARIZABLE 21;
+
+    "recovery-is-overtaken-by-an-acknowledgement"
+        "Does a write survive if an acknowledgement from before a restore may arrive after it, which nodes prevent?"
+        Leaderless { replicas: 3, ..quorums(2, 1, 2) }, ONCE.with_older_copies(1), &[client(&[write("x", "1", 2)])];
+        violated QUORUMS_INTERSECT 16;
 
     "one-disk-counts-once"
         "Does a write survive the loss of its coordinator, which keeps hints for several replicas that it cannot reach?"

@@ -171,4 +171,11 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
         &[client(&[write("x", "1", 0), delete("x", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TOMBSTONE_IS_HELD;
         holds REGISTERS_ARE_WELL_FORMED, TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE;
+
+    "failed-read-shows-no-sibling"
+        "Does a sibling survive the write of a client whose read has found it, but has timed out in its write-back?"
+        Leaderless { versions: Versions::Siblings, ..Leaderless::majority(2) }, suspicions(1, &[0]).in_order(),
+        &[client_with_context(&[write("x", "1", 1)]), client_with_context(&[read("x", 0), write("x", "2", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 };

@@ -111,7 +111,12 @@ pub const PROMISES: &[Promise<Convergent>] = &[
             policy.steps_as_proved(under.asks(Convergent::edits_text)) && under.disks_remember()
         },
     ),
-    Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, DISKS_CAN_KEEP_DIFFERENCES, PARTS_FIT_TOGETHER]),
+    Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, DISKS_CAN_KEEP_DIFFERENCES]),
+    Promise::new(
+        &[PARTS_FIT_TOGETHER],
+        "where a disk that loses synced data is recovered, so that no id names two updates",
+        |policy, under| under.disks_remember() || policy.remembers(under),
+    ),
     Promise::new(
         &[
             QUIET_MEANS_AGREED,

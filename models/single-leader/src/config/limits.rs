@@ -338,6 +338,15 @@ const STALLS: &[Limit<SingleLeader>] = &[
         },
         &[(PROGRESS, "change-leaves-too-few-members")],
     ),
+    Limit::new(
+        "",
+        "all remaining members are restored from backups that still name a removed member",
+        |_, faults| {
+            let lost = faults.restored_disks + faults.lost_machines;
+            faults.restored_disks > 0 && !faults.removed.is_empty() && lost >= faults.fewest_members
+        },
+        &[(PROGRESS, "backup-names-a-removed-member")],
+    ),
 ];
 
 /// All limits.

@@ -5,8 +5,8 @@ use super::turn::Leading;
 use super::turn::Turn;
 use crate::{Leader, Message, PendingRead, Progress, ReadRule, Safeguard};
 use holdfast_contract::vocabulary::{
-    Author, ClientId, Clocks, Epoch, LogEntry, LogPosition, Operation, Outcome, Refusal, ReplicaId,
-    ReplicaSet, Reply, Request, RequestId, StateMachine, Timestamp, Token,
+    Author, ClientId, Clocks, Epoch, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply,
+    Request, RequestId, StateMachine, Timestamp, Token,
 };
 
 impl Turn<'_> {
@@ -18,18 +18,6 @@ impl Turn<'_> {
         } else {
             self.redirect(client, request.id);
         }
-    }
-
-    /// Whether a leader may acknowledge writes without this replica, although it waits for all.
-    ///
-    /// # Other settings
-    /// - `ack all`: a follower answers no read from its own copy until it knows that the entry
-    ///   which adds it is committed. A new leader may lack that entry, and would not wait for it.
-    fn may_be_left_out(&self) -> bool {
-        let (log, committed) = (&self.replica.durable.log, self.replica.commit_position);
-        let later = (committed.0 + 1..=log.last_position().0).map(LogPosition);
-        let adds_me = |it: &LogEntry| it.command.members_after(ReplicaSet::EMPTY).contains(self.me);
-        self.policy.waits_for_all() && later.filter_map(|at| log.get(at)).any(adds_me)
     }
 
     /// Handles a leader's question whether it still leads. The answer is yes if this replica can
@@ -87,13 +75,29 @@ impl<L> Turn<'_, L> {
     }
 }
 
+impl<L> Turn<'_, L> {
+    /// Whether a leader may acknowledge writes without this replica, although it waits for all.
+    ///
+    /// # Other settings
+    /// - `ack all`: a replica answers no read from its own copy until it knows that the entry which
+    ///   adds it is committed. A new leader may lack that entry, and would not wait for it. A
+    ///   follower redirects the read, and a leader refuses it with `Behind`.
+    fn may_be_left_out(&self) -> bool {
+        let mut later = self.replica.commands_after(self.replica.commit_position);
+        self.policy.waits_for_all()
+            && later.any(|it| it.members_after(ReplicaSet::EMPTY).contains(self.me))
+    }
+}
+
 impl Leading<'_> {
     /// Handles a client's read at the leader. Part of rule 4.1.
     pub(crate) fn on_read(&mut self, client: ClientId, request: Request) {
-        if self.policy.reads_anywhere() {
-            self.read_locally(client, &request);
-        } else {
+        if !self.policy.reads_anywhere() {
             self.await_confirmation(client, request.id, request.operation);
+        } else if self.may_be_left_out() {
+            self.refuse(client, request.id, Refusal::Behind);
+        } else {
+            self.read_locally(client, &request);
         }
     }
 

@@ -129,8 +129,8 @@ impl Turn<'_> {
         match input {
             Input::Request { from, request } => self.on_request(from, request),
             Input::Message { from, message } => match message.leadership() {
-                Some((epoch, commit)) if self.is_impostor(from, epoch, commit) => {
-                    self.on_impostor(from, epoch);
+                Some((epoch, _)) if self.is_impostor(from, &message) => {
+                    self.on_impostor(from, epoch)
                 }
                 Some(_) | None => self.on_message(from, message),
             },

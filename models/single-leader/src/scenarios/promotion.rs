@@ -5,7 +5,7 @@ use super::in_sync::{controlled, in_sync};
 use super::membership::{add_replica, remove};
 use super::*;
 use crate::config::designs::SYNCHRONOUS;
-use crate::{Eviction, Rejoin};
+use crate::{Eviction, Persistence, Rejoin};
 use holdfast_cluster::script::call;
 use holdfast_cluster::{Crash, Directive, Stage};
 
@@ -36,6 +36,18 @@ const BOTH_ARE_REPLACED: &[Client] = &[client(&[
     ),
     write("x", "1", 1),
 ])];
+
+/// Replica 1 recovers from a backup, and may then get its later disk back.
+const RESTORED_ONCE: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::KeepDisks,
+        Stage::Copy(1),
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Crash(1, Crash::Forgetful),
+        Stage::Reconnect,
+    ]),
+    0,
+)])];
 
 const ONLY_THE_REMOVED_TIMES_OUT: Environment = suspicions(1).suspected_by(&[2]).in_order();
 
@@ -107,6 +119,96 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
+    "removed-replicas-meet-after-compaction"
+        "Does an acknowledged write reach the only member if two removed replicas meet, and one has compacted the removal of the other?"
+        SingleLeader { members: ReplicaSet::first(1), compact_after: Some(1), compact_keeping: 0, ..SYNCHRONOUS.settings },
+        suspicions(1).suspected_by(&[1]).in_order(),
+        &[client(&[
+            call(
+                &Directive::Prepare(&[
+                    Stage::Succeed(Ask::AddReplica(1), 0),
+                    Stage::Isolate(&[1]),
+                    Stage::Succeed(Ask::RemoveReplica(1), 0),
+                    Stage::Succeed(Ask::AddReplica(2), 0),
+                    Stage::Succeed(Ask::RemoveReplica(0), 0),
+                ]),
+                0,
+            ),
+            write("x", "1", 1),
+        ])];
+        reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "replica-is-added-again-unaware"
+        "Does a write survive if a replica misses its removal, and promotes itself while it is added again?"
+        SYNCHRONOUS.settings,
+        ONLY_THE_REMOVED_TIMES_OUT,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[2]),
+                Stage::Succeed(Ask::RemoveReplica(2), 0),
+                Stage::Succeed(Ask::Write("x", "1"), 0),
+                Stage::Send(Ask::AddReplica(2), 0),
+            ]),
+            0,
+        )])];
+        claims STAYS_REMOVED;
+
+    "undone-joiner-meets-removed-replicas"
+        "Does a write reach the only member if removed replicas meet one whose addition was undone?"
+        SingleLeader { replicas: 4, members: ReplicaSet::first(2), ..SYNCHRONOUS.settings },
+        suspicions(1).suspected_by(&[2]).in_order(),
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[1]),
+                Stage::Send(Ask::AddReplica(2), 0),
+                Stage::Isolate(&[2]),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::Succeed(Ask::AddReplica(3), 1),
+                Stage::Succeed(Ask::RemoveReplica(0), 1),
+                Stage::Succeed(Ask::RemoveReplica(1), 1),
+            ]),
+            0,
+        ), write("x", "1", 2)])];
+        reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "undone-joiner-promotes-itself"
+        "Are reads fresh at a replica whose addition was undone, and that then promotes itself?"
+        SingleLeader { members: ReplicaSet::first(2), ..SYNCHRONOUS.settings },
+        suspicions(1).suspected_by(&[2]).in_order(),
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[1]),
+                Stage::Send(Ask::AddReplica(2), 0),
+                Stage::Isolate(&[2]),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::Succeed(Ask::Write("x", "1"), 1),
+            ]),
+            0,
+        ), read("x", 2)])];
+        reached EVERY_CLIENT_IS_DONE;
+        holds REPLICAS_ARE_WELL_FORMED, REGULAR;
+
+    "unaware-joiner-meets-a-returned-leader"
+        "Can a replica that has missed its removal join again, if the leader was removed and added again too?"
+        SYNCHRONOUS.settings,
+        IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Succeed(Ask::RemoveReplica(1), 0),
+                Stage::Isolate(&[2]),
+                Stage::Succeed(Ask::RemoveReplica(2), 0),
+                Stage::Succeed(Ask::AddReplica(1), 0),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::Reconnect,
+                Stage::Succeed(Ask::AddReplica(2), 1),
+            ]),
+            0,
+        )])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS, REPLICAS_RECOVER;
+
     "removal-is-overtaken"
         "Does the cluster serve again if a follower takes over while only the old leader has the entry that removes it?"
         SingleLeader { election: Election::BestReachable, ..of_three(ALL) },
@@ -166,6 +268,33 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
 
+    "new-member-alone-acknowledges"
+        "Does a write survive an election by the old members, if one follower must acknowledge it and that is a new member?"
+        SingleLeader { ack: AckRule::Followers(1), members: ReplicaSet::first(3), ..SingleLeader::majority(4) },
+        suspicions(1).suspected_by(&[1]).in_order(),
+        &[client(&[call(
+            &Directive::Prepare(&[Stage::Isolate(&[0, 3]), Stage::Send(Ask::AddReplica(3), 0), Stage::Send(Ask::Write("x", "1"), 0)]),
+            0,
+        )])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+
+    "first-leader-returns-with-an-empty-disk"
+        "Do writes go on if the first leader loses its disk after a controller has replaced it, and then accepts a write?"
+        in_sync(2, 2), controlled(2).in_order(),
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::TimeOut(2, "Appoint(ReplicaId(1))"),
+                Stage::Reconnect,
+                Stage::Isolate(&[0]),
+                Stage::Crash(0, Crash::Amnesia),
+                Stage::Send(Ask::Write("x", "1"), 0),
+            ]),
+            0,
+        )])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
     "candidate-is-lost-after-the-witness-votes"
         "Do a replica and a witness serve with pre-vote, if a lost candidate has raised only the epoch of the witness?"
         SingleLeader { witnesses: ReplicaSet::of(&[2]), election: Election::PreVote, ..MAJORITY },
@@ -177,6 +306,19 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         "Do two Raft replicas serve again and converge after one of them is restored from a backup?"
         SingleLeader::majority(2), IN_ORDER.with_older_copies(1), WRITE_TWICE;
         claims HEALS;
+
+    "backup-names-a-removed-member"
+        "Does the only member serve again if it is restored from a backup that was taken before the other one was removed?"
+        SingleLeader::majority(2), IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Copy(1),
+                Stage::Succeed(Ask::RemoveReplica(0), 0),
+                Stage::Crash(1, Crash::Forgetful),
+            ]),
+            0,
+        )])];
+        violated MAKES_PROGRESS 3;
 
     "restored-leader-writes-again"
         "Do replicas converge if a leader that is never replaced is restored from a backup, and accepts another write?"
@@ -200,6 +342,29 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
             write("x", "2", 1),
         ])];
         claims HEALS;
+
+    "replica-leads-after-two-restores"
+        "Do replicas converge if one takes over from a restored leader, is then restored itself, and promotes itself again?"
+        of_three(ASYNCHRONOUS), suspicions(1).suspected_by(&[2]).in_order(),
+        &[client(&[
+            call(
+                &Directive::Prepare(&[
+                    Stage::Copy(1),
+                    Stage::Copy(2),
+                    Stage::Crash(1, Crash::Forgetful),
+                    Stage::TimeOut(1, "Suspect"),
+                    Stage::TimeOut(2, "Suspect"),
+                    Stage::Succeed(Ask::Write("x", "1"), 2),
+                    Stage::Isolate(&[2]),
+                    Stage::Crash(2, Crash::Forgetful),
+                    Stage::TimeOut(2, "Suspect"),
+                    Stage::Send(Ask::Write("x", "2"), 2),
+                ]),
+                0,
+            ),
+        ])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED, LOGS_MATCH, REPLICAS_CONVERGE_WHEN_CALM;
 
     "in-sync-replica-is-restored"
         "Does an acknowledged write survive if an in-sync replica is restored from a backup, and the controller suspects the leader?"
@@ -236,21 +401,36 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
+    "leaving-leader-has-a-veto"
+        "Is a leader elected if one follower acknowledges writes, and all restart while only the leader has its own removal?"
+        SingleLeader { election: Election::Fenced, ..of_three(ONE_FOLLOWER) }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[Stage::Isolate(&[0]), Stage::Send(Ask::RemoveReplica(0), 0), Stage::RestartAll]),
+            0,
+        )])];
+        reached EVERY_CLIENT_IS_DONE;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "restore-of-a-lazy-disk-goes-unnoticed"
+        "Does a pair that syncs lazily serve again if its follower restarts twice, and then gets its earlier disk back unnoticed?"
+        SingleLeader { rejoin: Rejoin::Trusted, persistence: Persistence::Lazy, ..SingleLeader::majority(2) },
+        IN_ORDER.unnoticed(),
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Copy(1),
+                Stage::Crash(1, Crash::Clean),
+                Stage::Crash(1, Crash::Clean),
+                Stage::Reconnect,
+                Stage::Crash(1, Crash::Forgetful),
+            ]),
+            0,
+        )])];
+        reached EVERY_CLIENT_IS_DONE;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
     "second-restore-goes-unnoticed"
         "Does a pair serve again if its follower recovers from a backup, and then gets its earlier disk back unnoticed?"
         SingleLeader { rejoin: Rejoin::Trusted, ..SingleLeader::majority(2) },
-        IN_ORDER.with_older_copies(1).unnoticed().sparing(&[0]),
-        &[client(&[
-            call(
-                &Directive::Prepare(&[
-                    Stage::KeepDisks,
-                    Stage::Copy(1),
-                    Stage::Succeed(Ask::Write("x", "1"), 0),
-                    Stage::Crash(1, Crash::Forgetful),
-                    Stage::Reconnect,
-                ]),
-                0,
-            ),
-        ])];
+        IN_ORDER.with_older_copies(1).unnoticed().sparing(&[0]), RESTORED_ONCE;
         claims HEALS;
 };

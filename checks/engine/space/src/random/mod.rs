@@ -102,10 +102,23 @@ impl Failure {
     fn shrunk(
         self,
         cluster: &Cluster,
-        steps: Vec<Action>,
+        steps: &[Action],
         budget: &mut usize,
     ) -> Option<Counterexample> {
-        shrinker::counterexample(cluster, steps, Goal { property: self.index, is_violated }, budget)
+        // A wrong step marks the state for all properties of steps, whichever has rejected it.
+        let is_of_steps = |index: &usize| cluster.properties[*index].is_refinement();
+        let alike = (0..cluster.properties.len())
+            .filter(is_of_steps)
+            .map(Some)
+            .filter(|it| self.index.as_ref().is_some_and(is_of_steps) && *it != self.index);
+        std::iter::once(self.index).chain(alike).find_map(|property| {
+            shrinker::counterexample(
+                cluster,
+                steps.to_vec(),
+                Goal { property, is_violated },
+                budget,
+            )
+        })
     }
 
     const fn panic(steps: usize) -> Self {
@@ -174,7 +187,7 @@ impl AnyCluster {
     pub fn counterexample(&self, seed: u64, longest: usize) -> Option<Counterexample> {
         quietly(seed, || {
             let (run, actions) = take(&self.0, seed, longest);
-            run.failure?.shrunk(&self.0, actions, &mut { BUDGET })
+            run.failure?.shrunk(&self.0, &actions, &mut { BUDGET })
         })
     }
 }

@@ -59,14 +59,14 @@ impl LongRun {
             let (run, steps) = self.steps(self.seed, longest);
             let (failure, cluster) = (run.failure?, &self.cluster.0);
             let (mut budget, mut seeds) = (BUDGET, Random(self.seed));
-            let mut best = failure.shrunk(cluster, steps, &mut budget)?;
+            let mut best = failure.shrunk(cluster, &steps, &mut budget)?;
             // No step can be removed from some long traces. Another run may reach the same failure
             // in a simpler way.
             while best.trace.steps() > SHORT_TRACE && budget > 0 {
                 let (run, steps) = self.steps(seeds.next(), SHORT_RUN);
                 budget = budget.saturating_sub(run.steps + 1);
                 let same = run.failure.filter(|it| it.property == failure.property);
-                let other = same.and_then(|it| it.shrunk(cluster, steps, &mut budget));
+                let other = same.and_then(|it| it.shrunk(cluster, &steps, &mut budget));
                 best = other.filter(|it| it.trace.steps() < best.trace.steps()).unwrap_or(best);
             }
             Some(best)

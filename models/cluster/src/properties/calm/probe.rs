@@ -7,7 +7,7 @@ use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
     Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId, Terms,
 };
-use holdfast_reference::{missing_sibling, missing_update, shows_only_acknowledged};
+use holdfast_reference::{missing_unseen, missing_update, shows_only_acknowledged};
 
 use super::Recovering;
 use super::{ATTEMPTS, Calm, begin_round, named, reach_with};
@@ -61,12 +61,16 @@ pub(crate) fn passes<P: Replicated>(view: &View<'_, P>, check: Check) -> bool {
     let has_read_quorums = view.protocol().has_read_quorums();
     let has_contexts = view.terms().all(|it| it.context.is_some());
     let keeps_siblings = view.protocol().keeps_siblings(has_contexts);
-    let typed = Data { copy: P::copy, on_disk: P::on_disk, has_read_quorums, keeps_siblings };
+    let some_have_contexts = view.terms().any(|it| it.context.is_some());
+    let takes_only_seen = view.protocol().keeps_siblings(some_have_contexts);
+    let (copy, on_disk) = (P::copy, P::on_disk);
+    let typed = Data { copy, on_disk, has_read_quorums, keeps_siblings, takes_only_seen };
     let erased = Data::<crate::erased::Erased> {
         copy: |view, replica, key| view.typed(|view| P::copy(view, replica, key)),
         on_disk: |durable, key| P::on_disk(durable.typed(), key),
         has_read_quorums,
         keeps_siblings,
+        takes_only_seen,
     };
     let result = reach_with(view, Goal::Probe(check), Some((typed, erased)));
     result.map_err(|why| notes::note(|it| (it.violation, it.objection) = (Some(why), None))).is_ok()
@@ -174,10 +178,12 @@ impl<'a, P: Protocol> Probe<'a, P> {
 
     fn missing(&self, key: &Key, versions: &[Outcome]) -> Option<&Record> {
         let history = self.view.history();
-        let sibling =
-            || missing_sibling(history, key, versions).filter(|_| self.data.keeps_siblings);
-        // Where a deletion removes only the values that it has seen, it may find none.
-        let is_loss = |it: &&Record| !(self.data.keeps_siblings && it.changed_nothing());
+        let has_contexts = || self.view.terms().all(|it| it.context.is_some());
+        let sibling = || {
+            missing_unseen(history, key, versions, has_contexts())
+                .filter(|_| self.data.keeps_siblings)
+        };
+        let is_loss = |it: &&Record| !(self.data.takes_only_seen && it.changed_nothing());
         missing_update(history, key, versions).filter(is_loss).or_else(sibling)
     }
 

@@ -66,6 +66,8 @@ pub(crate) struct Data<P: Protocol> {
     pub(crate) on_disk: fn(&P::Durable, &Key) -> Vec<Outcome>,
     pub(crate) has_read_quorums: bool,
     pub(crate) keeps_siblings: bool,
+    /// Whether a `Take` may remove only the values that it has seen, and so none if it finds none.
+    pub(crate) takes_only_seen: bool,
 }
 
 pub(crate) type CopyOf<P> = fn(&View<'_, P>, ReplicaId, &Key) -> Option<Vec<Outcome>>;

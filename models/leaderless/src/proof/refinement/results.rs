@@ -41,6 +41,9 @@ pub(crate) fn are_right(step: &Handled<'_, Leaderless>) -> Result<(), String> {
             // One timeout serves all requests, so this one may have found another one's new hint.
             Some(Stage::Asking { .. })
                 if matches!(step.input, Some(Input::Timeout(_)))
+                    && was.pending.iter().any(|(other, it)| {
+                        *other != author && it.operation.register() == Some(key)
+                    })
                     && was.durable.hints != is.durable.hints =>
             {
                 continue;

@@ -46,6 +46,35 @@ const ALL_RESTORED: &[Client] = &[client(&[
     read("x", 0),
 ])];
 
+/// A recovery gives up two writes of replica 0, and a third write reuses an id. Replica 0 then gets
+/// the disk with the first two back. Replica 2 passes the third on to replica 1, and is restored
+/// too, before replica 0 has asked it.
+const RESTORED_IN_TURN: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::KeepDisks,
+        Stage::Copy(0),
+        Stage::Copy(1),
+        Stage::Copy(2),
+        Stage::Isolate(&[0]),
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Succeed(Ask::Write("x", "2"), 0),
+        Stage::Crash(0, Crash::Forgetful),
+        Stage::Reconnect,
+        Stage::Succeed(Ask::Write("x", "3"), 0),
+        Stage::Isolate(&[0]),
+        Stage::Crash(0, Crash::Forgetful),
+        Stage::Isolate(&[2]),
+        Stage::Crash(1, Crash::Forgetful),
+        Stage::TimeOut(0, "Gossip"),
+        Stage::Isolate(&[0]),
+        Stage::TimeOut(1, "Gossip"),
+        Stage::Isolate(&[1]),
+        Stage::Crash(2, Crash::Forgetful),
+        Stage::TimeOut(0, "Gossip"),
+    ]),
+    0,
+)])];
+
 /// Replicas 0 and 2 return to backups, while a write of replica 0 is in flight from replica 2 to
 /// replica 1.
 const RELAY_IN_FLIGHT: &[Client] = &[client(&[
@@ -128,6 +157,12 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
         Convergent::keeping_all(2), RESTORED.sparing(&[1]), LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "merging-replicas-are-restored-in-turn"
+        "Does a write survive if all disks are restored in turn, and one backup has a write that an earlier recovery gave up?"
+        THREE, IN_ORDER, RESTORED_IN_TURN;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "merging-replicas-are-restored-together"
         "If all replicas return to their backups at once, do they keep a write that only one backup has?"

@@ -108,7 +108,12 @@ pub fn cases(settings: Vec<(String, Convergent)>) -> Vec<Case> {
         (2, &[0], Asked(Write(KEY, "3"))),
     ];
     let recovers = |name: String, policy, past, clients| {
-        case(name, policy, past, A_DOUBT_ENDS, |cast| Cast { clients, forgets: true, ..cast })
+        case(name, policy, past, A_DOUBT_ENDS, |cast| Cast {
+            clients,
+            forgets: true,
+            helps: true,
+            ..cast
+        })
     };
     all.push(
         recovers("recovers".to_owned(), three, forgotten, script(&[Delete(KEY)]))

@@ -57,6 +57,7 @@ pub const MERGING_RECOVERY: Theorem = Theorem {
         System::from(Protocol { axioms: vec![], actions, statements }).leaving_out(&[
             "two replicas that recover at the same time",
             "a disk that loses synced data undetected",
+            "a backup from before an earlier recovery, whose updates the code discards",
         ])
     },
 };

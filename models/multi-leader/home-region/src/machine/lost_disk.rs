@@ -18,7 +18,7 @@
 use super::generation::Generation;
 use super::state::{Durable, Recovery, Replica};
 use super::step::Turn;
-use crate::{HomeRegion, Message, RELAY, Safeguard, Told};
+use crate::{HomeRegion, Message, RELAY, Record, Safeguard, Told};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 /// The distance between proposed generations. It keeps the nonces of their rounds apart from each
@@ -78,13 +78,14 @@ impl Turn<'_> {
     ///
     /// # Rule 3.2: On message `Recover`
     /// 1. If the message has no state, discard `known[sender]`, and answer `Recovered` with the
-    ///    message's nonce and this region's state. Unless this region is recovering too, add its
-    ///    `time` to `closed` in that state. In round 1 of its own recovery, the region sends only
-    ///    its generation. In a later round, it also *proposes* a generation again.
+    ///    message's nonce and this region's state. A region that is not recovering adds its `time`
+    ///    to `closed` in every state that it sends. In round 1 of its own recovery, the region
+    ///    sends only its generation. In a later round, it also *proposes* a generation again.
     /// 2. If the message has a state, drop it in round 1 of a recovery. Otherwise *merge* it, and
     ///    unless the nonce is 0, answer `Recovered`. Include this region's state if the received
     ///    one lacks entries of the sender's log, or of this region's log while it is recovering.
-    ///    Also include it if the received `time` is below `closed[sender]`.
+    ///    Also include it if the received `time` is below `closed[sender]`, or if the sender takes
+    ///    itself for the home of a key that has moved on.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, told: Option<&Told>) {
         match told {
             None => self.on_announcement(from, nonce),
@@ -94,15 +95,22 @@ impl Turn<'_> {
         }
     }
 
+    /// This region's state, for another region to merge. It lacks old versions, so it must also
+    /// close this region's time, or the receiver's snapshot could stop at a time that needs them. A
+    /// recovering region closes no time (rule 3.1).
+    pub(crate) fn told(&self) -> Told {
+        let mut told = self.replica.durable.told();
+        if self.replica.durable.doubt.is_none() {
+            told.closed.insert(self.me, told.time);
+        }
+        told
+    }
+
     /// Part of rule 3.2.
     fn on_announcement(&mut self, from: ReplicaId, nonce: u64) {
         self.replica.known.remove(&from);
-        let durable = &self.replica.durable;
-        let mut told =
-            if self.replica.is_announcing() { durable.generation_only() } else { durable.told() };
-        if durable.doubt.is_none() {
-            told.closed.insert(self.me, durable.time);
-        }
+        let is_announcing = self.replica.is_announcing();
+        let told = if is_announcing { self.replica.durable.generation_only() } else { self.told() };
         self.send(from, Message::Recovered { nonce, told: Some(told) });
         if self.replica.recovery.is_sharing {
             self.propose();
@@ -119,10 +127,21 @@ impl Turn<'_> {
         // If a recovering region restarts in the sender's new generation, it discards its disk.
         let has_more = lacks(from)
             || durable.doubt.is_some() && lacks(self.me)
-            || Some(&told.time) < durable.closed.get(&from);
+            || Some(&told.time) < durable.closed.get(&from)
+            || self.knows_of_a_move(from, told);
         if nonce != RELAY {
-            self.send(from, Message::Recovered { nonce, told: has_more.then(|| durable.told()) });
+            self.send(from, Message::Recovered { nonce, told: has_more.then(|| self.told()) });
         }
+    }
+
+    /// Whether a key has left the region `from`, which is its home in the state `told`. The entry
+    /// that moved it may be lost, so that only a version by a later home shows that.
+    fn knows_of_a_move(&self, from: ReplicaId, told: &Told) -> bool {
+        told.records.differing(&self.replica.durable.records).any(|(key, own)| {
+            let first = Record::new(self.policy.first_home(key));
+            let theirs = told.records.get(key).unwrap_or(&first);
+            theirs.home == from && (theirs.epoch, theirs.home) < (own.epoch, own.home)
+        })
     }
 
     /// Handles another region's answer to `Recover`.

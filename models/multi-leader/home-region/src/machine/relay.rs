@@ -44,7 +44,7 @@ impl Turn<'_> {
         let has_more =
             theirs.applied.iter().any(|(region, count)| durable.applied(*region) > *count);
         if has_more && durable.doubt.is_none() {
-            self.send(to, Message::Recover { nonce: RELAY, told: Some(durable.told()) });
+            self.send(to, Message::Recover { nonce: RELAY, told: Some(self.told()) });
         }
     }
 }

@@ -198,7 +198,7 @@ impl Turn<'_> {
             && next <= durable.applied(self.me)
             && durable.entries.get(&next).is_none()
         {
-            self.send(to, Message::Recover { nonce: RELAY, told: Some(durable.told()) });
+            self.send(to, Message::Recover { nonce: RELAY, told: Some(self.told()) });
         }
     }
 

@@ -101,6 +101,35 @@ const ONLY_THE_GENERATION: &[Client] = &[client(&[call(
     0,
 )])];
 
+/// A recovery gives up two writes of region 0, and a third write reuses a number. Region 0 then
+/// gets the disk with the first two back. Region 2 passes the third on to region 1, and is restored
+/// too, before region 0 has asked it.
+const RESTORED_IN_TURN: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::KeepDisks,
+        Stage::Copy(0),
+        Stage::Copy(1),
+        Stage::Copy(2),
+        Stage::Isolate(&[0]),
+        Stage::Succeed(Ask::Write("packet", "1"), 0),
+        Stage::Succeed(Ask::Write("packet", "2"), 0),
+        Stage::Crash(0, Crash::Forgetful),
+        Stage::Reconnect,
+        Stage::Succeed(Ask::Write("packet", "3"), 0),
+        Stage::Isolate(&[0]),
+        Stage::Crash(0, Crash::Forgetful),
+        Stage::Isolate(&[2]),
+        Stage::Crash(1, Crash::Forgetful),
+        Stage::TimeOut(0, "Gossip"),
+        Stage::Isolate(&[0]),
+        Stage::TimeOut(1, "Gossip"),
+        Stage::Isolate(&[1]),
+        Stage::Crash(2, Crash::Forgetful),
+        Stage::TimeOut(0, "Gossip"),
+    ]),
+    0,
+)])];
+
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
     "regions-meet-a-restore-and-a-crash"
         "Do three regions recover if any of them is restored from a backup, and any of them crashes?"
@@ -131,6 +160,12 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
         HomeRegion::fixed(2), RESTORED.sparing(&[1]), LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "regions-are-restored-in-turn"
+        "Does a write survive if all disks are restored in turn, and one backup has a write that an earlier recovery gave up?"
+        HomeRegion::fixed(3), IN_ORDER, RESTORED_IN_TURN;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "regions-are-restored-together"
         "If all regions return to their backups at once, do they keep a write that only one backup has?"

@@ -154,6 +154,13 @@ impl Cast {
                 sent.push((from, Message::Forward { client, request, by: from, epoch }));
             }
         }
+        let first_home = self.policy.first_home(&KEY.into());
+        if self.merges && first_home != self.me {
+            // The first home lacks none of its own entries, but does not know that the key has
+            // left.
+            let told = Told { records: Default::default(), ..replica.durable.told() };
+            sent.push((first_home, Message::Recover { nonce: FOREIGN_NONCE, told: Some(told) }));
+        }
         let made = replica.durable.applied(self.me);
         let known = self
             .states

@@ -11,7 +11,10 @@ pub(crate) fn is_obsolete(message: &Message, receiver: &Replica) -> bool {
         Message::Granted { transaction, .. }
         | Message::Prepared(transaction)
         | Message::Refused(transaction) => !receiver.pending.contains_key(transaction),
-        Message::Applied(transaction) => receiver.durable.decided.get(transaction).is_none(),
+        // A recovery may bring a commit record back.
+        Message::Applied(transaction) => {
+            receiver.durable.decided.get(transaction).is_none() && receiver.durable.doubt.is_none()
+        }
         Message::Disregarded(nonce) | Message::Recovered(nonce, _) => {
             receiver.durable.doubt != Some(*nonce)
         }

@@ -5,23 +5,30 @@
 //! Paxos. And a replica does not follow a leader that is no member.
 
 use crate::machine::turn::Turn;
-use crate::{Election, FIRST_EPOCH, Message, Role, SingleLeader};
-use holdfast_contract::vocabulary::{Epoch, LogPosition, ReplicaId, ReplicaSet};
+use crate::{AckRule, Election, FIRST_EPOCH, Message, Role, SingleLeader};
+use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId, ReplicaSet};
 
 /// The number of epochs in which each possible replica has one turn. The size of the cluster would
 /// not do, because it changes.
 const ROUND: u64 = ReplicaSet::CAPACITY as u64;
 
-/// The distance between the epochs of two consecutive incarnations.
-const INCARNATION_GAP: u64 = 64 * ROUND;
+/// A number of epochs whose last round is reserved for one incarnation of restored replicas.
+const BLOCK: u64 = 16 * ROUND;
 
-/// The number of incarnations whose epochs all differ.
-const INCARNATIONS: u64 = 4_096;
+/// The number of incarnations whose epochs all differ. A node's nonce has as many random values.
+const INCARNATIONS: u64 = 1 << 16;
 
 impl SingleLeader {
     /// Whether a replica may become leader without the consent of a majority or a controller.
     pub(crate) const fn owns_epochs(&self) -> bool {
         !self.elects_by_majority() && self.controller().is_none()
+    }
+
+    /// Whether a replica that is being removed may be the only one with an acknowledged write, and
+    /// can keep the others from electing a leader without it.
+    pub(crate) fn leaver_has_a_veto(&self) -> bool {
+        let is_dispensable = self.waits_for_all() || self.ack == AckRule::Asynchronous;
+        !is_dispensable && matches!(self.election, Election::BestReachable | Election::Fenced)
     }
 
     /// Whether a replica can become leader although the members have removed it.
@@ -45,41 +52,50 @@ impl Turn<'_> {
     ///   an election (rule 2.4) in the next epoch that it owns. A replica whose disk has lost data
     ///   may have led some of these epochs already. So if `incarnation` counts only such losses
     ///   (see rule 1.2) and is not 0, the replica uses only the epochs that equal
-    ///   `r + 1 + 1024 × incarnation` modulo 2²².
+    ///   `r + 241 + 256 × incarnation` modulo 2²⁴. Any other replica skips the epochs that equal
+    ///   `r + 241` modulo 256.
     pub(crate) fn next_epoch(&self) -> Epoch {
         let durable = &self.replica.durable;
         if !self.policy.owns_epochs() {
             return durable.epoch.next();
         }
-        let has_lost_data = durable.incarnation > 0 && !self.policy.may_forget();
-        let (period, offset) = if has_lost_data {
-            (INCARNATIONS * INCARNATION_GAP, durable.incarnation % INCARNATIONS * INCARNATION_GAP)
+        let (own, next) = (FIRST_EPOCH.0 + u64::from(self.me.0), durable.epoch.next().0);
+        let first =
+            |rest: u64, period| next.saturating_add((rest + period - next % period) % period);
+        let (reserved, incarnation) = (own + BLOCK - ROUND, durable.incarnation);
+        Epoch(if incarnation > 0 && !self.policy.may_forget() {
+            first(reserved + incarnation % INCARNATIONS * BLOCK, INCARNATIONS * BLOCK)
+        } else if first(own, ROUND) == first(reserved, BLOCK) {
+            first(own, ROUND).saturating_add(ROUND)
         } else {
-            (ROUND, 0)
-        };
-        let (own, next) = (FIRST_EPOCH.0 + u64::from(self.me.0) + offset, durable.epoch.next().0);
-        Epoch(next.saturating_add((own + period - next % period) % period))
+            first(own, ROUND)
+        })
     }
 
-    /// Whether `leader`, which leads `epoch` and has committed up to `commit`, is no member.
+    /// Whether `leader`, which has sent `message` as a leader, is no member.
     ///
     /// It may have been removed without learning of it. Or it may have joined while this replica
-    /// was lagging, and then it has committed entries that this replica lacks. With `ack all`, that
-    /// cannot be, so every member refuses every replica that has been removed.
-    pub(crate) fn is_impostor(&self, leader: ReplicaId, epoch: Epoch, commit: LogPosition) -> bool {
+    /// was lagging, and then it has committed entries that this replica lacks. With `ack all`, a
+    /// removed replica commits nothing, so every member refuses it.
+    pub(crate) fn is_impostor(&self, leader: ReplicaId, message: &Message) -> bool {
         let (members, durable) = (self.replica.members, &self.replica.durable);
-        // A leader goes on leading until its own removal is committed.
-        let is_followed = (self.replica.leader, durable.epoch) == (Some(leader), epoch);
-        let only = ReplicaSet::EMPTY.with(leader);
-        let is_removed =
-            || durable.log.iter().any(|(_, it)| it.command.members_after(only).is_empty());
-        let is_behind = commit <= durable.log.last_position();
-        let is_suspect = || match members.contains(self.me) {
-            true => is_behind || is_removed(),
-            // An outsider has missed the changes since it left, and may be about to join again.
-            false => is_behind && (is_removed() || self.policy.members.contains(leader)),
+        let is_suspect = self.policy.has_impostors() && !members.contains(leader);
+        let Some((epoch, commit)) = message.leadership().filter(|_| is_suspect) else {
+            return false;
         };
-        self.policy.has_impostors() && !members.contains(leader) && !is_followed && is_suspect()
+        let (log, only) = (&durable.log, ReplicaSet::EMPTY.with(leader));
+        let is_behind = commit <= log.last_position();
+        if members.contains(self.me) {
+            // A leader goes on leading until its own removal is committed.
+            let is_followed = (self.replica.leader, durable.epoch) == (Some(leader), epoch);
+            let is_removed = || log.iter().any(|(_, it)| it.command.members_after(only).is_empty());
+            return !is_followed && (is_behind || !self.policy.waits_for_all() && is_removed());
+        }
+        // An outsider has missed the changes since it left, and may be about to join again. A
+        // leader that was added since has the earlier changes, which an impostor would overwrite.
+        let last_change = self.replica.last_change();
+        let mut marks = message.marks().into_iter().take_while(|it| it.position <= last_change);
+        is_behind && marks.any(|it| log.agrees_with(it) == Some(false))
     }
 
     /// Handles a message from a leader that is no member. The real leader makes it a follower, so
@@ -90,14 +106,16 @@ impl Turn<'_> {
     ///   not take over. A member drops an `Append`, `Snapshot` or `Confirm` from a replica that is
     ///   not in `members`, without adopting its epoch. There are two exceptions. The sender may be
     ///   the `leader` of the current epoch. Or the sender may have joined lately, which is assumed
-    ///   if `m.commit > last_position` and the log has no entry that removes the sender. A
-    ///   replica that is itself no member drops the message only if `m.commit ≤ last_position`, and
-    ///   the sender is an initial member or the log has an entry that removes it.
+    ///   if `m.commit > last_position`, and either `ack` is `all` or the log has no entry that
+    ///   removes the sender. A replica that is itself no member drops the message only if
+    ///   `m.commit ≤ last_position`, and the message conflicts with its log at or before the last
+    ///   membership change, or the base if there is none.
     /// - `election anyone`, `election best-reachable`, `election fenced`: a leader that drops a
     ///   message from a non-member *replicates* to the sender if `m.epoch` is earlier. Otherwise it
     ///   adopts `m.epoch`, and at once runs its election timeout (rule 2.1). A leader also
     ///   replicates once to a follower that it removes, and a replica that is not in `members`
-    ///   starts no election.
+    ///   starts no election. With `ack k=N` or `ack majority`, its vote can block the election of
+    ///   any other replica, so it does start one until its removal is committed (rule 5.4).
     pub(crate) fn on_impostor(&mut self, impostor: ReplicaId, epoch: Epoch) {
         if !matches!(self.replica.role, Role::Leader(_)) {
             // ignored: only a leader can send the impostor the entry that has removed it.
@@ -112,6 +130,22 @@ impl Turn<'_> {
 }
 
 impl Message {
+    /// The log ids that this message shows its sender to have, in order.
+    fn marks(&self) -> Vec<LogMark> {
+        let after = |previous: LogMark, entries: &mut dyn Iterator<Item = &LogEntry>| {
+            let epochs = std::iter::once(previous.epoch).chain(entries.map(|it| it.epoch));
+            let mark = |(at, epoch)| LogMark { epoch, position: previous.position.plus(at) };
+            epochs.enumerate().map(mark).collect()
+        };
+        if let Self::Append { previous, entries, .. } = self {
+            after(*previous, &mut entries.iter())
+        } else if let Self::Snapshot { snapshot, entries, .. } = self {
+            after(snapshot.applied, &mut entries.iter())
+        } else {
+            Vec::new()
+        }
+    }
+
     /// The epoch and commit index of the sender, if only a leader sends this message.
     pub(crate) const fn leadership(&self) -> Option<(Epoch, LogPosition)> {
         match *self {

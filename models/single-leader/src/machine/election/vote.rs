@@ -6,8 +6,8 @@ use super::promotion::owner;
 use crate::machine::replay::apply_to;
 use crate::machine::turn::Turn;
 use crate::{
-    AckRule, Candidate, Contact, Election, Eviction, Leader, Message, Progress, ReadRule,
-    RegistryView, Role, Safeguard, Timer,
+    Candidate, Contact, Election, Eviction, Leader, Message, Progress, ReadRule, RegistryView,
+    Role, Safeguard, Timer,
 };
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Command, Epoch, LogMark, LogPosition, ReplicaId, ReplicaSet};
@@ -19,8 +19,8 @@ impl Turn<'_> {
     /// only if its vote could keep the others from electing a leader.
     pub(crate) fn is_outsider(&self) -> bool {
         let known = self.voters().union(self.replica.exposed.members);
-        let may_stand =
-            self.policy.has(Safeguard::LeavingMembersStand) && !self.policy.owns_epochs();
+        let may_stand = self.policy.has(Safeguard::LeavingMembersStand)
+            && (!self.policy.owns_epochs() || self.policy.leaver_has_a_veto());
         if may_stand {
             !known.contains(self.me) && !self.replica.awaiting_removal().contains(self.me)
         } else {
@@ -163,9 +163,8 @@ impl Turn<'_> {
     ///   that is not in `members` takes every log as up to date. It starts no election, so its
     ///   longer log would leave the cluster without a leader. No acknowledgement rests on it alone.
     pub(crate) fn is_up_to_date(&self, last: LogMark) -> bool {
-        let is_dispensable =
-            self.policy.waits_for_all() || self.policy.ack == AckRule::Asynchronous;
-        let abstains = self.policy.has_impostors() && is_dispensable && self.is_outsider();
+        let abstains =
+            self.policy.has_impostors() && !self.policy.leaver_has_a_veto() && self.is_outsider();
         if abstains || !self.policy.has(Safeguard::BehindLogsRefused) {
             return true;
         }

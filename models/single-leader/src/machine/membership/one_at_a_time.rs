@@ -7,9 +7,9 @@
 //! That refusal is temporary, and safety does not depend on it.
 
 use crate::machine::turn::Leading;
-use crate::{AckRule, Durable, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
+use crate::{AckRule, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
 use holdfast_contract::vocabulary::{
-    LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Terms, is_majority,
+    Command, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Terms, is_majority,
 };
 
 impl SingleLeader {
@@ -154,10 +154,7 @@ impl Leading<'_> {
     }
 
     fn changes_after(&self, position: LogPosition) -> bool {
-        let Durable { log, .. } = &self.replica.durable;
-        let first = position.max(log.base().position).0 + 1;
-        let later = (first..=log.last_position().0).map(LogPosition);
-        later.filter_map(|at| log.get(at)).any(|entry| entry.command.changes_members())
+        self.replica.commands_after(position).any(Command::changes_members)
     }
 
     /// Whether `change` names an existing replica, and leaves enough members to commit updates. If
@@ -199,17 +196,27 @@ impl Leading<'_> {
     /// and starts sending it the log (Ongaro, *Consensus*, 2014, §4.2.1). While clients write, a
     /// distant learner is always a round trip behind. So, as in etcd, it has caught up once it has
     /// nine tenths of the committed entries.
+    ///
+    /// # Other settings
+    /// - `ack all`: a replica may have missed its removal, or the undoing of its addition. If it
+    ///   can promote itself, it would be followed as soon as it is added, and could lack
+    ///   acknowledged writes. So whatever `joining` is, it stays a learner (step 2 of rule 5.3)
+    ///   until its `matched` reaches the base, the last membership change and `epoch_start`.
     pub(crate) fn joiner_must_catch_up(&mut self, change: &Operation) -> bool {
         let Operation::AddReplica(added) = *change else { return false };
         let is_member = self.replica.members.with(self.me).contains(added);
         let copies_log =
             self.policy.joining == Joining::AsLearner && !self.policy.arbiters.contains(added);
-        if !copies_log || is_member || !self.is_possible(change) {
+        if is_member || !self.is_possible(change) {
             return false;
         }
-        let committed = self.replica.commit_position;
+        let (committed, matched) = (self.replica.commit_position, self.leader.matched(added));
         let learns = self.leader.learners.contains(added);
-        if learns && self.leader.matched(added).0 >= committed.0 - committed.0 / 10 {
+        let has_copied = !copies_log || learns && matched.0 >= committed.0 - committed.0 / 10;
+        let may_usurp = self.policy.has_impostors()
+            && self.policy.waits_for_all()
+            && matched < self.replica.last_change().max(self.leader.epoch_start);
+        if has_copied && !may_usurp {
             return false;
         }
         self.leader.learners = self.leader.learners.with(added);
@@ -247,15 +254,27 @@ impl Leading<'_> {
 }
 
 impl Replica {
+    /// The position of the last membership change in the log, or else of the base.
+    pub(crate) fn last_change(&self) -> LogPosition {
+        let log = &self.durable.log;
+        let changes = log.iter().filter(|(_, it)| it.command.changes_members());
+        changes.last().map_or(log.base().position, |(at, _)| at)
+    }
+
+    /// The commands in the log after `position`. Earlier entries cost no time.
+    pub(crate) fn commands_after(&self, position: LogPosition) -> impl Iterator<Item = &Command> {
+        let log = &self.durable.log;
+        let later = position.max(log.base().position).0 + 1..=log.last_position().0;
+        later.filter_map(|at| log.get(LogPosition(at))).map(|entry| &entry.command)
+    }
+
     /// The replicas that are removed by entries after the commit index. This reads the log rather
     /// than comparing with the applied state. After a restart, the applied state is the snapshot,
     /// which may be from before those replicas joined.
     pub(crate) fn awaiting_removal(&self) -> ReplicaSet {
         let all = ReplicaSet::first(ReplicaSet::CAPACITY);
-        let uncommitted = self.durable.log.iter().filter(|(at, _)| *at > self.commit_position);
-        uncommitted
-            .flat_map(|(_, entry)| all.difference(entry.command.members_after(all)).iter())
-            .collect()
+        let uncommitted = self.commands_after(self.commit_position);
+        uncommitted.flat_map(|it| all.difference(it.members_after(all)).iter()).collect()
     }
 }
 

@@ -53,10 +53,16 @@ impl Leading<'_> {
     ///   a leader whose own removal is in its log commits an entry (rule 3.7) only once a majority
     ///   of the remaining members has also stored it. Otherwise those members might be unable to
     ///   elect its successor. Under other elections, one of them is enough.
+    /// - `ack k=N`: if leaders are elected by a majority, a commit also needs a majority while a
+    ///   membership change is uncommitted. The leader and a new member could otherwise commit
+    ///   entries that no majority of the old members knows of.
     pub(crate) fn acknowledged_position(&self) -> LogPosition {
         let held = if self.leader.degraded { self.held_here() } else { self.held_by_rule() };
         let members = self.replica.members;
-        if members.contains(self.me) {
+        let may_miss_voters = matches!(self.policy.ack, AckRule::Followers(_))
+            && self.policy.elects_by_majority()
+            && !self.leader.degraded;
+        if members.contains(self.me) && !(may_miss_voters && self.is_changing()) {
             held
         } else if self.policy.elects_by_majority() {
             held.min(self.held_by_majority())

@@ -243,7 +243,10 @@ impl Postconditions<'_> {
     /// that log. It begins none that lacks a majority of such.
     fn changes_members(&self, was: &Leader, members: ReplicaSet) -> Verdict {
         let (last, others) = (self.was.durable.log.last_position(), members.without(self.step.me));
-        let is_ready = |id| was.heard.contains(id) && was.matched(id) == last;
+        // A former member has to become a learner like any other replica.
+        let is_known =
+            |id| !self.policy.checks_changes() || self.was.members.union(was.learners).contains(id);
+        let is_ready = |id| is_known(id) && was.heard.contains(id) && was.matched(id) == last;
         let is_easy =
             self.was.commit_position == last && !others.is_empty() && others.iter().all(is_ready);
         let is_begun = self.is.members == members;

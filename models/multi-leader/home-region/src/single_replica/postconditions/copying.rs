@@ -167,30 +167,38 @@ impl Postconditions<'_> {
         let lacks = |told: &Told, region| {
             told.applied.get(&region).copied().unwrap_or(0) < is.applied(region)
         };
+        let whole = |of: &Durable| {
+            let mut told = of.told();
+            told.closed.extend(of.doubt.is_none().then_some((self.step.me, of.time)));
+            told
+        };
+        let keeps_a_moved_key = |told: &Told| {
+            let theirs = Durable { records: told.records.clone(), ..Durable::default() };
+            is.records.iter().any(|(key, own)| {
+                let old = theirs.record(self.policy, key);
+                old.home == from && (old.epoch, old.home) != (own.epoch, own.home)
+            })
+        };
         let right = if let Message::Recover { nonce, told } = message {
             let answer = |told| Some(Message::Recovered { nonce: *nonce, told });
             match told {
                 None if self.was.is_announcing() => {
                     answer(Some(self.was.durable.generation_only()))
                 }
-                None => {
-                    let mut told = self.was.durable.told();
-                    let is_closed = self.was.durable.doubt.is_none();
-                    told.closed.extend(is_closed.then_some((self.step.me, told.time)));
-                    answer(Some(told))
-                }
+                None => answer(Some(whole(&self.was.durable))),
                 Some(_) if self.was.is_announcing() || *nonce == RELAY => None,
                 Some(told) => {
                     let is_wanted = lacks(told, from)
                         || is.doubt.is_some() && lacks(told, self.step.me)
-                        || is.closed.get(&from).is_some_and(|closed| told.time < *closed);
-                    answer(is_wanted.then(|| is.told()))
+                        || is.closed.get(&from).is_some_and(|closed| told.time < *closed)
+                        || keeps_a_moved_key(told);
+                    answer(is_wanted.then(|| whole(is)))
                 }
             }
         } else if let Message::Recovered { nonce: RELAY, told: Some(told) } = message {
             let is_wanted =
                 is.doubt.is_none() && told.applied.keys().any(|region| lacks(told, *region));
-            is_wanted.then(|| Message::Recover { nonce: RELAY, told: Some(is.told()) })
+            is_wanted.then(|| Message::Recover { nonce: RELAY, told: Some(whole(is)) })
         } else {
             return Ok(());
         };
