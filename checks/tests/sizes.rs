@@ -115,7 +115,7 @@ fn every_constant_of_a_state_machine_is_classified() {
     let limits = ["MOST_WAITING", "MOST_AHEAD", "PARTS"];
     let values_of_settings = ["KEPT_FOR_FOLLOWERS", "REWRITE_BATCH"];
     let estimates_of_bytes = ["DOT", "ENTRY", "EVENT", "MESSAGE", "NAMED"];
-    let encodings = ["INCARNATIONS", "INCARNATION_GAP", "RELAY", "REMINDER", "ROUND", "TICKS"];
+    let encodings = ["BLOCK", "INCARNATIONS", "RELAY", "REMINDER", "ROUND", "TICKS"];
     let mut sources = files(&root().join("models"), "rs");
     sources.retain(|it| name(it).contains("/src/machine/"));
     let code: String = sources.iter().map(|it| text(it)).collect();

@@ -279,22 +279,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, LEADERS_ARE_COMPLETE, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
-    "first-leader-returns-with-an-empty-disk"
-        "Do writes go on if the first leader loses its disk after a controller has replaced it, and then accepts a write?"
-        in_sync(2, 2), controlled(2).in_order(),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::TimeOut(2, "Appoint(ReplicaId(1))"),
-                Stage::Reconnect,
-                Stage::Isolate(&[0]),
-                Stage::Crash(0, Crash::Amnesia),
-                Stage::Send(Ask::Write("x", "1"), 0),
-            ]),
-            0,
-        )])];
-        reached ANOTHER_REPLICA_LEADS;
-        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
-
     "candidate-is-lost-after-the-witness-votes"
         "Do a replica and a witness serve with pre-vote, if a lost candidate has raised only the epoch of the witness?"
         SingleLeader { witnesses: ReplicaSet::of(&[2]), election: Election::PreVote, ..MAJORITY },

@@ -161,6 +161,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
     "merging-replicas-are-restored-in-turn"
         "Does a write survive if all disks are restored in turn, and one backup has a write that an earlier recovery gave up?"
         THREE, IN_ORDER, RESTORED_IN_TURN;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
         holds REPLICAS_CONVERGE_WHEN_CALM;
 

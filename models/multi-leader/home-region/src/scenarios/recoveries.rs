@@ -162,8 +162,9 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
     "regions-are-restored-in-turn"
-        "Does a write survive if all disks are restored in turn, and one backup has a write that an earlier recovery gave up?"
+        "Does a write survive if all regions are restored in turn, and one backup has a write that an earlier recovery gave up?"
         HomeRegion::fixed(3), IN_ORDER, RESTORED_IN_TURN;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
         holds REPLICAS_CONVERGE_WHEN_CALM;
 

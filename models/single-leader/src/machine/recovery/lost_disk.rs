@@ -123,7 +123,9 @@ impl SingleLeader {
         let (durable, last) = (&replica.durable, replica.durable.log.last_mark());
         // A replica that is trusted after a loss can take other entries from a deposed leader.
         // Where any replica can, the incarnation would grow without end.
-        let is_trusted = self.rejoin == Rejoin::Trusted && self.has(Safeguard::StaleEpochsRejected);
+        let is_trusted = self.rejoin == Rejoin::Trusted
+            && self.controller().is_none()
+            && self.has(Safeguard::StaleEpochsRejected);
         let counts = replica.doubt.is_none() && (!is_trusted || last.epoch == durable.epoch);
         let acknowledged = if counts { last.position } else { LogPosition::ZERO };
         (durable.incarnation, acknowledged) < (incarnation, position)
