@@ -67,8 +67,7 @@ fn a_shared_state_that_lacks_entries_of_its_sender_is_not_taken_for_complete() {
     let told = Some(Durable::default().told());
     let answer =
         network.replicas[1].receive(2, Message::Recover { nonce: 7, told }).send.remove(0).1;
-    assert_eq!(
-        answer,
-        Message::Recovered { nonce: 7, told: Some(network.replicas[1].durable.told()) }
-    );
+    let mut whole = network.replicas[1].durable.told();
+    whole.closed.insert(network.replicas[1].me, whole.time);
+    assert_eq!(answer, Message::Recovered { nonce: 7, told: Some(whole) });
 }

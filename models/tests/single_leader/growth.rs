@@ -255,7 +255,7 @@ fn a_replica_that_is_no_member_ignores_a_leader_that_has_joined_and_was_removed(
     let policy = SingleLeader { election: Election::Fenced, ..GROWING };
     for (changes, epoch) in [(&[][..], 3), (&[add(2), remove(2)], 1)] {
         let mut bench = Bench::boot(policy, 1, Some(disk(&policy, changes)), 0).0;
-        bench.receive(2, append(3, mark(0, 0), &[], 0));
+        bench.receive(2, append(3, mark(0, 0), &[asked(3, 2, 1, add(2))], 0));
         assert_eq!(bench.replica().durable.epoch, Epoch(epoch), "{changes:?}");
     }
 }

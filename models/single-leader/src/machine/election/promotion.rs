@@ -134,8 +134,8 @@ impl Message {
     fn marks(&self) -> Vec<LogMark> {
         let after = |previous: LogMark, entries: &mut dyn Iterator<Item = &LogEntry>| {
             let epochs = std::iter::once(previous.epoch).chain(entries.map(|it| it.epoch));
-            let mark = |(at, epoch)| LogMark { epoch, position: previous.position.plus(at) };
-            epochs.enumerate().map(mark).collect()
+            let positions = (previous.position.0..=u64::MAX).map(LogPosition);
+            epochs.zip(positions).map(|(epoch, position)| LogMark { epoch, position }).collect()
         };
         if let Self::Append { previous, entries, .. } = self {
             after(*previous, &mut entries.iter())
