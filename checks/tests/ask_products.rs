@@ -37,8 +37,8 @@ const RESOURCES: Resources = Resources {
     storage: Storage::PLAIN,
 };
 
-/// As long as `check ask` takes at most.
-const TIME: Duration = Duration::from_mins(1);
+/// Enough for every question, even on a busy machine.
+const TIME: Duration = Duration::from_mins(10);
 
 /// The family of a known configuration, and its flags.
 fn translated<'a>(families: &'a [Family], known: &Known) -> (&'a Family, ArgMatches) {

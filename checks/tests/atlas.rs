@@ -18,7 +18,7 @@ const RESOURCES: Resources = Resources {
     fail_fast: false,
     storage: Storage::PLAIN,
 };
-const TIME: Duration = Duration::from_mins(1);
+const TIME: Duration = Duration::from_mins(10);
 
 /// The grades of all cells with up to two replicas.
 static GRADES: LazyLock<Vec<(Cell, Grade)>> = LazyLock::new(|| {

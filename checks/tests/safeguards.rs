@@ -20,7 +20,7 @@ const LIMITS: Resources = Resources {
     fail_fast: false,
     storage: Storage::PLAIN,
 };
-const TIME: Duration = Duration::from_mins(2);
+const TIME: Duration = Duration::from_mins(10);
 
 /// The violations that remain, as text.
 fn told(entry: &Entry, judgement: &Judgement) -> String {

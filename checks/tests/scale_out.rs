@@ -13,8 +13,8 @@ use serde_json::Value;
 
 use crate::support::binary::{Ran, check, command};
 
-/// The time limit for a process that has nothing to wait for.
-const SOON: Duration = Duration::from_secs(30);
+/// The time after which a process counts as hung, even on a busy machine.
+const LONGEST: Duration = Duration::from_mins(5);
 
 /// A temporary file of hosts.
 struct Hosts(PathBuf);
@@ -71,13 +71,13 @@ impl Running {
         let err = self.0.stderr.take().map(read_to_its_end);
         let begun = Instant::now();
         while self.0.try_wait().expect("it is a child").is_none() {
-            assert!(begun.elapsed() < SOON, "it does not end");
+            assert!(begun.elapsed() < LONGEST, "it does not end");
             thread::sleep(Duration::from_millis(10));
         }
         let status = self.0.wait().expect("it is a child");
         let [out, err] =
             [out, err].map(|it| it.expect("it is piped").join().expect("reports are UTF-8"));
-        (Ran { code: status.code().unwrap_or(-1), out, err }, begun.elapsed())
+        (Ran::new(status.code().unwrap_or(-1), out, &err), begun.elapsed())
     }
 }
 

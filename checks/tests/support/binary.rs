@@ -12,6 +12,14 @@ pub(crate) struct Ran {
     pub(crate) err: String,
 }
 
+impl Ran {
+    /// Leaves out the lines that report progress, whose number depends on the machine's load.
+    pub(crate) fn new(code: i32, out: String, err: &str) -> Self {
+        let is_progress = |it: &&str| it.contains(" explored in ") && it.contains("; exploring ");
+        Self { code, out, err: err.split_inclusive('\n').filter(|it| !is_progress(it)).collect() }
+    }
+}
+
 /// The command `check`, without a terminal and without requested colours.
 pub(crate) fn command(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_check"));
@@ -32,5 +40,5 @@ pub(crate) fn ran(command: &mut Command) -> Ran {
     let Output { status, stdout, stderr } = command.output().expect("the command was built");
     let text = |bytes| String::from_utf8(bytes).expect("reports are UTF-8");
     let code = status.code().expect("no signal ends it");
-    Ran { code, out: text(stdout), err: text(stderr) }
+    Ran::new(code, text(stdout), &text(stderr))
 }
