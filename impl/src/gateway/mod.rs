@@ -100,9 +100,12 @@ pub struct Config {
 
 impl Config {
     /// Whether `Indeterminate` reports an abort, after which a retry is recognized and may succeed.
-    /// That is so with locking. A leader with a log gives that answer only after a timeout.
+    /// That is so only with locking. A leader with a log gives that answer after a timeout, and a
+    /// user's own protocol, which guarantees no followers, may give it for any reason.
     const fn reports_aborts(&self) -> bool {
-        matches!(self.service.coordination, Coordination::Leader) && !self.transacts
+        matches!(self.service.coordination, Coordination::Leader)
+            && !self.transacts
+            && self.service.guaranteed_followers > 0
     }
 
     /// The default settings.
