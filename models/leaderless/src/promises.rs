@@ -145,8 +145,6 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
                 && policy.membership == Membership::Configured
                 && !choose_quorums(under.clients)
                 && under.notices_forgetting()
-                // A lone replica has no peer from which it could recover.
-                && (policy.replicas > 1 || under.disks_remember())
         },
     )
     .in_random_runs(),

@@ -103,8 +103,11 @@ impl<P: Protocol> Preparing<P> {
             Stage::SetClock(replica, ticks) => {
                 run.state.place_mut(ReplicaId(replica)).set_by += i64::from(ticks);
             }
-            // The clocks and the disks follow these stages from the start.
-            Stage::KeepDisks | Stage::StartClocks(_) | Stage::StepWallClock { .. } => {}
+            // Clocks, disks and clients follow these stages from the start.
+            Stage::KeepDisks
+            | Stage::RepeatUpdates
+            | Stage::StartClocks(_)
+            | Stage::StepWallClock { .. } => {}
             Stage::Wait(ticks) => run.wait(ticks.into()),
             Stage::TimeOut(replica, name) => {
                 for (at, timer) in run.armed(Purpose::Suspicion) {

@@ -121,6 +121,7 @@ impl Conditions {
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
                 Stage::Reconnect
                 | Stage::KeepDisks
+                | Stage::RepeatUpdates
                 | Stage::Delay(..)
                 | Stage::StartClocks(_)
                 | Stage::StepWallClock { .. } => {}
@@ -156,8 +157,9 @@ impl Conditions {
         faults.restored_disks = usize::from(budget.forgets) + usize::from(budget.amnesias);
         faults.undetected_losses = !self.notices_forgetting();
         faults.lost_machines = self.lost();
-        faults.repeated_requests =
-            self.retries_elsewhere() || self.repeats_requests() && self.restarts();
+        let outlives_a_boot = budget.retries > 0 || environment.network != NetworkKind::Fifo;
+        faults.repeated_requests = self.retries_elsewhere()
+            || self.repeats_requests() && outlives_a_boot && self.restarts();
         faults.repeated_edits = self.retries_elsewhere()
             && self.asks(|it| matches!(it, Operation::Add { .. } | Operation::Edit { .. }));
         faults.deletions =
@@ -258,7 +260,9 @@ impl Conditions {
     /// Whether a request may arrive more than once.
     #[must_use]
     pub fn repeats_requests(&self) -> bool {
-        self.faults().retries > 0 || self.environment.network == NetworkKind::Datagram
+        self.faults().retries > 0
+            || self.environment.network == NetworkKind::Datagram
+            || preparation(self.clients).contains(&Stage::RepeatUpdates)
     }
 
     /// Whether a client may send one request to several replicas.

@@ -45,6 +45,14 @@ const LATER_BACKUP: &[Client] = &[client(&[
     write("x", "2", 0),
 ])];
 
+const RETRY_AS_GATEWAYS: Step = call(&Directive::Prepare(&[Stage::RepeatUpdates]), 0);
+
+/// If the first write were executed again, it could replace the second.
+const RETRIED_WRITE: &[Client] = &[
+    client(&[RETRY_AS_GATEWAYS, write("x", "1", 0)]),
+    client(&[read("x", 1), write("x", "2", 1), read("x", 1)]),
+];
+
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
     "quorums-meet-a-restore-and-a-crash"
         "Does a write survive if any replica is restored from a backup, and any replica crashes?"
@@ -75,6 +83,17 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
         ALL_STORE, RESTORED.sparing(&[1, 2]), LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
+
+    "gateway-retries-until-a-crash"
+        "Are writes linearizable if each is retried at its coordinator, but only until that restarts?"
+        Leaderless::majority(2), IN_ORDER.with_crashes(1), RETRIED_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
+        holds LINEARIZABLE;
+
+    "retry-outlives-a-crash"
+        "Are writes linearizable if a retry may reach its coordinator after a restart, which nodes prevent?"
+        Leaderless::majority(2), ONCE.with_crashes(1).sparing(&[1]), RETRIED_WRITE;
+        violated LINEARIZABLE 31;
 
     "dots-are-recovered"
         "Does a sibling survive if its coordinator, which does not store the key, was restored from a backup?"

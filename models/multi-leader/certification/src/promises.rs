@@ -98,6 +98,8 @@ pub const PROMISES: &[Promise<Certification>] = &[
         },
     ),
     Promise::always(&[PARTS_FIT_TOGETHER]),
+    Promise::new(&[SURVIVORS_SERVE], "only in the scenarios that claim it", |_, _| false)
+        .in_the_table(),
     Promise::new(
         &[
             QUIET_MEANS_AGREED,
@@ -167,7 +169,8 @@ impl Certification {
 
 impl Recovering for Certification {
     fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
-        side(view, replicas).suffices()
+        let (policy, outage) = (view.protocol(), side(view, replicas).outage());
+        policy.log.serves_despite(outage) && policy.decides_despite(outage)
     }
 
     fn suspects_rightly(

@@ -111,12 +111,7 @@ pub const PROMISES: &[Promise<Convergent>] = &[
             policy.steps_as_proved(under.asks(Convergent::edits_text)) && under.disks_remember()
         },
     ),
-    Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, DISKS_CAN_KEEP_DIFFERENCES]),
-    Promise::new(
-        &[PARTS_FIT_TOGETHER],
-        "where a disk that loses synced data is recovered, so that no id names two updates",
-        |policy, under| under.disks_remember() || policy.remembers(under),
-    ),
+    Promise::always(&[DISKS_HOLD_WHAT_IS_APPLIED, DISKS_CAN_KEEP_DIFFERENCES, PARTS_FIT_TOGETHER]),
     Promise::new(
         &[
             QUIET_MEANS_AGREED,
@@ -186,8 +181,9 @@ impl Convergent {
         self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
     }
 
-    /// Whether all safeguards are on, and the model does nothing that nodes prevent. They drop the
-    /// messages that a recovery has overtaken, and the time of day orders their generations.
+    /// Whether all safeguards are on, and the model does nothing that nodes or their runbook
+    /// prevent. Nodes drop the messages that a recovery has overtaken. If all disks are restored,
+    /// no node may start before the last one is.
     fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
             && under.fences_forgotten_messages()

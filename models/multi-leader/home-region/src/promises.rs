@@ -72,7 +72,12 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         |policy, under| policy.keeps(LINEARIZABILITY, under),
     ),
     Promise::new(
-        &[SNAPSHOTS_ARE_COMPLETE, WHAT_SOMEBODY_LACKS_IS_KEPT],
+        &[SNAPSHOTS_ARE_COMPLETE],
+        "where a disk that loses synced data is recovered",
+        HomeRegion::remembers,
+    ),
+    Promise::new(
+        &[WHAT_SOMEBODY_LACKS_IS_KEPT],
         "where no disk is destroyed or loses synced data",
         |policy, under| policy.remembers(under) && under.disks_remember() && under.lost() == 0,
     ),
@@ -133,8 +138,9 @@ impl HomeRegion {
         self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
     }
 
-    /// Whether all safeguards are on, and the model does nothing that nodes prevent. They drop the
-    /// messages that a recovery has overtaken, and the time of day orders their generations.
+    /// Whether all safeguards are on, and the model does nothing that nodes or their runbook
+    /// prevent. Nodes drop the messages that a recovery has overtaken. If all disks are restored,
+    /// no node may start before the last one is.
     fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
             && under.fences_forgotten_messages()

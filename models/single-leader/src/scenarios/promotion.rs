@@ -260,6 +260,38 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         SingleLeader { eviction: Eviction::Never, ..in_sync(2, 2) }, controlled(2).with_older_copies(1).in_order(), ONE_WRITE;
         claims HEALS;
 
+    "first-leader-returns-with-an-empty-disk"
+        "Do writes go on if the first leader loses its disk after a controller has replaced it, and then accepts a write?"
+        in_sync(2, 2), controlled(2).in_order(),
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::TimeOut(2, "Appoint(ReplicaId(1))"),
+                Stage::Reconnect,
+                Stage::Isolate(&[0]),
+                Stage::Crash(0, Crash::Amnesia),
+                Stage::Send(Ask::Write("x", "1"), 0),
+            ]),
+            0,
+        )])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "leader-recovers-while-a-member-is-replaced"
+        "Does the cluster serve if one of two remaining members has to recover, and only it knows of the third?"
+        SingleLeader { rejoin: Rejoin::AlwaysInDoubt, members: ReplicaSet::first(3), ..SingleLeader::majority(4) }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Succeed(Ask::RemoveReplica(2), 0),
+                Stage::Isolate(&[0]),
+                Stage::Send(Ask::AddReplica(3), 0),
+                Stage::Crash(0, Crash::Clean),
+            ]),
+            0,
+        )])];
+        reached A_REPLICA_IS_IN_DOUBT;
+        violated SURVIVORS_SERVE 4;
+        holds MAKES_PROGRESS;
+
     "asynchronous-leader-removes-both-followers"
         "Does an epoch have one leader if an asynchronous leader that is cut off is asked to remove both followers?"
         SingleLeader { ack: AckRule::Asynchronous, ..MAJORITY },

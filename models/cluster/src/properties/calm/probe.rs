@@ -183,7 +183,13 @@ impl<'a, P: Protocol> Probe<'a, P> {
             missing_unseen(history, key, versions, has_contexts())
                 .filter(|_| self.data.keeps_siblings)
         };
-        let is_loss = |it: &&Record| !(self.data.takes_only_seen && it.changed_nothing());
+        let has_context = |record: &Record| {
+            let mut sessions = history.sessions().iter().zip(self.view.clients());
+            let own = sessions.find(|(own, _)| own.iter().any(|it| std::ptr::eq(it, record)));
+            own.is_some_and(|(_, client)| client.terms().any(|it| it.context.is_some()))
+        };
+        let is_loss =
+            |it: &&Record| !(self.data.takes_only_seen && it.changed_nothing() && has_context(it));
         missing_update(history, key, versions).filter(is_loss).or_else(sibling)
     }
 

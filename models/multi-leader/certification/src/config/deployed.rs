@@ -5,9 +5,10 @@
 use super::designs;
 use crate::{Certification, SnapshotRule};
 use holdfast_contract::settings::limits::{
-    FRESH_READS, Faults, LINEARIZABILITY, Limit, newly_given_up,
+    FRESH_READS, Faults, LINEARIZABILITY, Limit, Outage, PROGRESS, newly_given_up,
 };
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
+use holdfast_contract::vocabulary::is_majority;
 use holdfast_single_leader::{AckMeans, Election, ReadRule, SingleLeader, Visibility};
 
 impl Deployed for Certification {
@@ -74,9 +75,23 @@ pub(crate) const LIMITS: &[Limit<Certification>] = &[
         |it, _| it.log.ack_means == AckMeans::Applied,
         &[(LINEARIZABILITY, "follower-is-ahead-of-the-barrier")],
     ),
+    Limit::new(
+        "visibility",
+        "no majority is left to make an entry visible, so that its transaction is never decided",
+        |it, faults| faults.outage.is_some_and(|outage| !it.decides_despite(outage)),
+        &[(PROGRESS, "lone-replica-cannot-certify")],
+    ),
 ];
 
 impl Certification {
+    /// Whether the replicas that run apply what the log commits. A transaction is decided only when
+    /// its entry is applied.
+    pub(crate) fn decides_despite(&self, outage: Outage) -> bool {
+        let present = outage.members.difference(outage.down).difference(outage.recovering);
+        self.log.visibility != Visibility::Committed
+            || is_majority(present.difference(self.log.arbiters), outage.members)
+    }
+
     /// The log as its limits apply here. Without a barrier, every replica reads its own copy,
     /// whatever the log's setting is.
     pub(crate) fn log_for_limits(&self) -> SingleLeader {

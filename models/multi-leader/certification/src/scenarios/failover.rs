@@ -1,7 +1,7 @@
 //! Scenarios about failover, in which a new leader takes over the log.
 
 use super::*;
-use holdfast_single_leader::{Eviction, Persistence};
+use holdfast_single_leader::{Eviction, Persistence, Visibility};
 
 /// The second of three replicas may suspect the first, and lost messages are repeated.
 const fn suspected(suspicions: u8, repeats: u8) -> Environment {
@@ -89,6 +89,12 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
         behind_a_barrier(ReadRule::LeaderLocal), suspected(1, 1), RETURNING_WRITER;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 14;
+
+    "lone-replica-cannot-certify"
+        "Does one of two replicas serve if its log is asynchronous, but applies only entries that a majority has?"
+        Certification::over(SingleLeader { visibility: Visibility::Committed, ..write_sets(2).log }),
+        QUIET.with_down(&[1]), &[];
+        violated SURVIVORS_SERVE 0;
 
     "leader-has-waited-for-nobody"
         "Do replicas reach the same decisions after a failover if the log is replicated asynchronously?"

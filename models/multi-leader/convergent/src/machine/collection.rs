@@ -27,6 +27,11 @@ impl Turn<'_> {
     /// not reappear if the update that added it arrives late.
     pub(crate) fn remember_removals(&mut self, event: &Event) {
         let durable = &mut self.replica.durable;
+        if self.policy.set == SetRule::Context {
+            // The update that a tombstone has waited for has arrived. A duplicate of that update is
+            // recognised because its id is among the applied updates (`delivered`).
+            durable.removed.remove(&event.dot);
+        }
         match (&event.change, self.policy.set) {
             (Change::Exclude { additions, .. }, SetRule::Tombstones) => {
                 for addition in additions {
@@ -40,14 +45,10 @@ impl Turn<'_> {
                     }
                 }
             }
-            // The update that added the element has arrived, so its tombstone is no longer needed.
-            // A duplicate of that update is recognised because its id is among the applied updates
-            // (`delivered`).
-            (Change::Include(_), SetRule::Context) => durable.removed.remove(&event.dot),
             (Change::Exclude { .. }, SetRule::Elements | SetRule::Additions)
-            | (Change::Include(_), SetRule::Elements | SetRule::Additions | SetRule::Tombstones)
             | (
                 Change::Write(_)
+                | Change::Include(_)
                 | Change::Add(_)
                 | Change::Bring(_)
                 | Change::Insert { .. }

@@ -4,7 +4,7 @@
 use super::predicates::{
     detects_silence, has_the_latest, hold_the_same, homes, latest_home, record,
 };
-use crate::HomeRegion;
+use crate::{Change, Entry, HomeRegion, ReadRule};
 use holdfast_cluster::judging::{
     acknowledged_at_least, asked_at_most, counted, durable_of, is_counter, keys,
 };
@@ -94,13 +94,23 @@ properties! { for HomeRegion;
         }
     );
 
-    /// A region has applied every write up to the time of the snapshot that it shows.
+    /// A region has applied every write up to the time of the snapshot that it shows, and still has
+    /// the versions of that time.
     pub const SNAPSHOTS_ARE_COMPLETE = invariant("snapshots-are-complete", |view| {
-        view.running().all(|(id, replica)| {
-            let stable = replica.durable.stable(view.protocol(), id);
-            view.running().all(|(maker, other)| {
+        let policy = view.protocol();
+        let serving = || view.running().filter(|(_, it)| it.durable.doubt.is_none());
+        serving().all(|(id, replica)| {
+            let stable = replica.durable.stable(policy, id);
+            let shows = |entry: &Entry| {
+                policy.read != ReadRule::Snapshot
+                    || !matches!(entry.change, Change::Put { .. })
+                    || replica.durable.record(policy, &entry.key).versions.keys().any(|it| {
+                        it.time <= stable && (it.epoch, it.time) >= (entry.epoch, entry.time)
+                    })
+            };
+            serving().all(|(maker, other)| {
                 other.durable.entries.iter().all(|(number, entry)| {
-                    entry.time > stable || *number <= replica.durable.applied(maker)
+                    entry.time > stable || *number <= replica.durable.applied(maker) && shows(entry)
                 })
             })
         })

@@ -18,7 +18,7 @@
 use super::generation::Generation;
 use super::state::{Durable, Recovery, Replica};
 use super::step::Turn;
-use crate::{HomeRegion, Message, RELAY, Record, Safeguard, Told};
+use crate::{HomeRegion, Message, RELAY, ReadRule, Record, Safeguard, Told};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 /// The distance between proposed generations. It keeps the nonces of their rounds apart from each
@@ -97,7 +97,7 @@ impl Turn<'_> {
 
     /// This region's state, for another region to merge. It lacks old versions, so it must also
     /// close this region's time, or the receiver's snapshot could stop at a time that needs them. A
-    /// recovering region closes no time (rule 3.1).
+    /// recovering region closes no new time (rule 3.1).
     pub(crate) fn told(&self) -> Told {
         let mut told = self.replica.durable.told();
         if self.replica.durable.doubt.is_none() {
@@ -202,6 +202,7 @@ impl Turn<'_> {
         if recovery.answered.contains(self.me) {
             *recovery = Recovery::default();
             durable.doubt = None;
+            durable.closed.remove(&self.me);
         } else {
             recovery.answered = ReplicaSet::EMPTY.with(self.me);
             Generation::Current.raise(&mut durable.answered, nonce);
@@ -240,10 +241,20 @@ impl Turn<'_> {
     ///    `(epoch, home)`. Add the received versions. Then drop old versions, as after applying an
     ///    entry (rule 2.2).
     /// 4. Persist if the durable state has changed.
+    ///
+    /// # Other settings
+    /// - `read snapshot`: a recovering region also merges its own entry of `closed` (rule 3.4),
+    ///   which begins as its `time` before the first merge. Until the recovery ends and removes it,
+    ///   that entry bounds the stable time. So the states that the region sends have every version
+    ///   that their receivers' snapshots need.
     fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let Told { time, applied, closed, records, answered } = told;
         let durable = &mut self.replica.durable;
+        let closes_own = durable.doubt.is_some() && self.policy.read == ReadRule::Snapshot;
+        if closes_own {
+            durable.closed.entry(self.me).or_insert(durable.time);
+        }
         durable.time = durable.time.max(*time).max(closed.get(&self.me).copied().unwrap_or(0));
         for (region, count) in applied {
             let own = durable.applied.entry(*region).or_default();
@@ -251,7 +262,7 @@ impl Turn<'_> {
         }
         durable.merge_client_table(answered);
         for (region, time) in closed {
-            if *region != self.me {
+            if *region != self.me || closes_own {
                 self.close(*region, *time);
             }
         }

@@ -44,7 +44,8 @@ pub struct Durable {
     /// here. The applied entries are always a prefix of the log.
     pub applied: BTreeMap<ReplicaId, u64>,
     /// The closed timestamp of each other region. All entries of that region up to this time have
-    /// been applied here, and its future entries will have later times.
+    /// been applied here, and its future entries will have later times. With snapshot reads, a
+    /// recovering region also lists itself, because it may lack some of its own entries.
     pub closed: BTreeMap<ReplicaId, u64>,
     /// The home region, the epoch and the versions of each key that has been written or moved.
     pub records: Map<Key, Record>,
@@ -184,6 +185,7 @@ impl Durable {
     #[must_use]
     pub fn stable(&self, policy: &HomeRegion, me: ReplicaId) -> u64 {
         let closed = |region| self.closed.get(&region).copied().unwrap_or_default();
-        policy.others(me).map(closed).fold(self.time, u64::min)
+        let own = self.doubt.and(self.closed.get(&me)).unwrap_or(&self.time);
+        policy.others(me).map(closed).fold(*own, u64::min)
     }
 }

@@ -187,6 +187,26 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
         reached A_REPLICA_IS_IN_DOUBT, AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_CONVERGE_WHEN_CALM;
 
+    "snapshot-meets-a-recovering-peer"
+        "Is a region's snapshot complete if it gets a third region's writes within the state of a recovering one?"
+        HomeRegion { read: ReadRule::Snapshot, ..THREE }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[1]),
+                Stage::Succeed(Ask::Write("n", "1"), 2),
+                Stage::Isolate(&[2]),
+                Stage::Succeed(Ask::Write("packet", "1"), 0),
+                Stage::Succeed(Ask::Write("y", "1"), 1),
+                Stage::Copy(0),
+                Stage::Isolate(&[1]),
+                Stage::Succeed(Ask::Write("n", "2"), 2),
+                Stage::Succeed(Ask::Write("n", "3"), 2),
+            ]),
+            0,
+        )])];
+        reached A_DOUBT_ENDS;
+        holds SNAPSHOTS_ARE_COMPLETE;
+
     "regions-keep-a-disk-until-it-is-replaced"
         "Does a region keep its backup while a peer of a later generation has not yet sent any data?"
         HomeRegion::fixed(2), IN_ORDER.with_repeats(1).with_permanent_crashes(1).sparing(&[0]),

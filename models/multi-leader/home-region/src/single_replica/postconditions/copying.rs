@@ -63,12 +63,15 @@ impl Postconditions<'_> {
                 Message::Recover { told: Some(told), .. }
                 | Message::Recovered { told: Some(told), .. },
             )) => {
+                known.closed.entry(step.me).or_insert(known.time);
                 join(&mut known, told);
                 known.time = known.time.max(told.closed.get(&step.me).copied().unwrap_or(0));
             }
             Some(_) | None => {}
         }
-        known.closed.remove(&step.me);
+        if is.durable.doubt.is_none() || self.policy.read != ReadRule::Snapshot {
+            known.closed.remove(&step.me);
+        }
         known
     }
 
