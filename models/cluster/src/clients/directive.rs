@@ -13,8 +13,8 @@ use holdfast_contract::vocabulary::Operation;
 /// [`call`](crate::clients::script::call).
 ///
 /// ```text
-/// client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::Write("x", "0"), 0),
-/// Stage::RestartAll]), 0)]) client(&[call(&Directive::Insist(Ask::AddReplica(3), 2), 0)])
+/// client(&[call(&Directive::Prepare(&[Stage::Succeed(Ask::Write("x", "0"), 0)]), 0)])
+/// client(&[call(&Directive::Insist(Ask::AddReplica(3), 2), 0)])
 /// ```
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]

@@ -9,13 +9,11 @@
 //!   replica --State-->  neighbour   the complete state, after each update and periodically
 //!
 //! Escrow
-//!   replica --Want-->   neighbour   "I lack the rights to decrement this counter, give me some of
-//!   yours"
+//!   replica --Want-->   neighbour   "I lack the rights to decrement this counter, give me some"
 //!
 //! Recovery after a disk has lost data
-//!   recovering --Recover-->   others       round 1: "send me your state"; later: "here is the
-//!   merged state" others     --Recovered--> recovering   round 1: the state; later: an
-//!   acknowledgement
+//!   recovering --Recover-->   others       round 1: "send me your state"; later: the merged state
+//!   others     --Recovered--> recovering   round 1: the state; later: an acknowledgement
 //! ```
 
 use serde::{Deserialize, Serialize};

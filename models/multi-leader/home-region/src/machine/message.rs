@@ -3,18 +3,17 @@
 //! ```text
 //! Normal operation
 //!   region --Entries--> others   new log entries, or entries that the receiver is missing
-//!   region --Have-->    others   periodically: "I have applied this many of your entries, and
-//!   created this many" region --Forward--> home     a client's request that only the key's home
-//!   may handle home   --Answer-->  region   the reply, for the region to pass on to its client
+//!   region --Have-->    others   periodically: "I have this many of your entries, and of mine"
+//!   region --Forward--> home     a client's request that only the key's home may handle
+//!   home   --Answer-->  region   the reply, for the region to pass on to its client
 //!
 //! Recovery after a disk has lost data
-//!   recovering --Recover-->   others       round 1: "send me your state"; later: "here is the
-//!   merged state" others     --Recovered--> recovering   round 1: the state; later: an
-//!   acknowledgement
+//!   recovering --Recover-->   others       round 1: "send me your state"; later: the merged state
+//!   others     --Recovered--> recovering   round 1: the state; later: an acknowledgement
 //!
 //! Relay of a silent region's entries, which reuses the recovery messages with the nonce 0
-//!   region --Recovered 0--> others   "this region is silent, and I have applied this many of its
-//!   entries" others --Recover 0-->   region   "I have applied more of them, here is my state"
+//!   region --Recovered 0--> others   "this region is silent, and I have this many of its entries"
+//!   others --Recover 0-->   region   "I have applied more of them, here is my state"
 //! ```
 
 use std::collections::BTreeMap;
