@@ -202,8 +202,7 @@ impl Turn<'_> {
 
     /// Handles a fallback replica's confirmation that it keeps the update for `owner`.
     ///
-    /// # Rule 4.5: On message `Kept`, while the request is `Storing` the versions that the message
-    /// names
+    /// # Rule 4.5: On message `Kept`, while the request is `Storing` the versions that the message names
     /// 1. If a replica is in both `hinted` and `holders`, clear `hinted`. This frees the fallback
     ///    replica that has stood in for it.
     /// 2. Add `m.owner` and the sender to the request's set `hinted`, unless it has one of them. So

@@ -105,8 +105,7 @@ impl Turn<'_> {
 
     /// Handles a replica's acknowledgement in the store phase.
     ///
-    /// # Core rule 2.6: On message `Stored`, while the request is `Storing` the versions that the
-    /// message names
+    /// # Core rule 2.6: On message `Stored`, while the request is `Storing` the versions that the message names
     /// 1. Add the sender to the request's `holders`.
     /// 2. Once `holders` has w replicas, reply to the client with the outcome that was chosen when
     ///    the store phase began. Remove the request from `pending`, and save the reply in

@@ -132,8 +132,7 @@ impl Turn<'_> {
     /// Records another replica's state. Once all states have arrived, rebuilds this replica's state
     /// from them and ends the recovery.
     ///
-    /// # Rule 4.5: On message `Recovered`, whose nonce equals `doubt`, after all other replicas
-    /// have answered `Disregard`
+    /// # Rule 4.5: On message `Recovered`, whose nonce equals `doubt`, after all other replicas have answered `Disregard`
     /// 1. Drop the message if the sender is recovering too, and has a lower id. Otherwise keep its
     ///    state, and stop unless all other replicas have sent theirs. Call a state *intact* if its
     ///    sender is not recovering. If none is, *take the latest disk* (rule 4.6), and go to step
