@@ -209,6 +209,26 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS, REPLICAS_RECOVER;
 
+    "leaver-meets-a-later-member"
+        "Does a former leader follow a new member, if its own removal was overwritten while it was cut off?"
+        SingleLeader { election: Election::Anyone, members: ReplicaSet::first(3), ..SingleLeader::majority(4) }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Succeed(Ask::Write("x", "1"), 0),
+                Stage::Isolate(&[0]),
+                Stage::Send(Ask::RemoveReplica(0), 0),
+                Stage::Send(Ask::Write("x", "2"), 0),
+                Stage::Send(Ask::Write("x", "3"), 0),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::Succeed(Ask::AddReplica(3), 1),
+                Stage::TimeOut(3, "Suspect"),
+                Stage::Crash(1, Crash::Permanent),
+            ]),
+            0,
+        )])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
     "removal-is-overtaken"
         "Does the cluster serve again if a follower takes over while only the old leader has the entry that removes it?"
         SingleLeader { election: Election::BestReachable, ..of_three(ALL) },
