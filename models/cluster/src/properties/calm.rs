@@ -226,7 +226,8 @@ fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<()
     if !calm.find_side(view) {
         let running = named(calm.side);
         let said = format!("a change of members was accepted, and {running} are too few to go on");
-        return if is_changed && !is_weakened(view) { Err(said) } else { Ok(()) };
+        let is_to_blame = is_changed && !is_weakened(view) && !rightly_changed_nothing(view);
+        return if is_to_blame { Err(said) } else { Ok(()) };
     }
     // A change is rightly refused where it would leave too few.
     let is_whole = !is_weakened(view) && calm.side.len() + removed(view) == view.ids().count();
@@ -277,6 +278,15 @@ fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
     view.ids().filter(|id| view.is_gone(*id)).count() > lost_before
         || view.ids().any(|id| view.doubts(id) > 0)
         || may_be_wiped(view)
+}
+
+/// Whether every change of members was refused, and none would have removed a lost replica.
+fn rightly_changed_nothing<P: Protocol>(view: &View<'_, P>) -> bool {
+    view.history().operations().all(|(_, record)| match record.operation {
+        Operation::RemoveReplica(id) => record.is_refused() && !view.is_gone(id),
+        Operation::AddReplica(_) => record.is_refused(),
+        _ => true,
+    })
 }
 
 /// Whether a replica may have lost its disk without noticing.

@@ -330,6 +330,12 @@ const STALLS: &[Limit<SingleLeader>] = &[
         &[(PROGRESS, "in-sync-set-runs-empty"), (CONVERGENCE, "in-sync-set-runs-empty")],
     ),
     Limit::new(
+        "rejoin",
+        "a replica that was restored from a backup votes for a second leader of one epoch",
+        SingleLeader::votes_twice,
+        &[(PROGRESS, "two-leaders-share-a-follower")],
+    ),
+    Limit::new(
         "joining",
         "a machine is lost, and a change of members is accepted that leaves too few running members",
         |it, faults| {
@@ -510,11 +516,16 @@ impl SingleLeader {
 
     /// Whether the loss of synced data can give one epoch two leaders, or one leader twice.
     fn reuses_epochs(&self, faults: &Faults) -> bool {
-        let is_trusted = !self.recovers_from(faults) || self.members.len() < 3;
-        let votes_twice = self.elects_by_majority() && is_trusted && self.replicas >= 3;
-        faults.restored_disks > 0 && (votes_twice || self.may_forget() && self.owns_epochs())
+        self.votes_twice(faults)
+            || faults.restored_disks > 0 && self.may_forget() && self.owns_epochs()
             || faults.undetected_losses
             || self.controller_forgets(faults)
+    }
+
+    /// Whether a restored replica votes again without recovering, and can elect a second leader.
+    fn votes_twice(&self, faults: &Faults) -> bool {
+        let is_trusted = !self.recovers_from(faults) || self.members.len() < 3;
+        faults.restored_disks > 0 && self.elects_by_majority() && is_trusted && self.replicas >= 3
     }
 
     /// The setting because of which the replicas that are lost or recovering can leave too few to

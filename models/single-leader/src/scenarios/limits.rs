@@ -146,6 +146,24 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         MAJORITY, IN_ORDER, TWO_LEADERS_OF_ONE_EPOCH;
         violated REPLICAS_CONVERGE_WHEN_CALM 8;
 
+    "two-leaders-share-a-follower"
+        "Do writes go on if all followers must acknowledge, and a restored replica has elected two leaders of one epoch?"
+        SingleLeader { election: Election::Majority, ..of_three(ALL) }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Copy(2),
+                Stage::Isolate(&[0]),
+                Stage::Send(Ask::Write("x", "1"), 0),
+                Stage::Crash(0, Crash::Clean),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::Isolate(&[1]),
+                Stage::Crash(2, Crash::Forgetful),
+                Stage::TimeOut(0, "Suspect"),
+            ]),
+            0,
+        )])];
+        violated MAKES_PROGRESS 8;
+
     "survivors-cannot-commit"
         "Do the remaining synchronous replicas converge if a machine is lost during a write?"
         SingleLeader { ack_means: AckMeans::Applied, ..of_three(ALL) },
