@@ -545,11 +545,17 @@ impl<'a, P: Protocol> Calm<'a, P> {
     }
 
     fn right_timeouts(&self) -> Vec<(ReplicaId, P::Timer)> {
-        let mut timers = self.run.armed(Purpose::Suspicion);
-        timers.retain(|&(replica, timer)| {
-            self.side.contains(replica) && self.is_right(replica, timer)
-        });
+        let (mut timers, timing) = (self.run.armed(Purpose::Suspicion), self.timing());
         timers
+            .retain(|&(replica, timer)| timing.contains(replica) && self.is_right(replica, timer));
+        timers
+    }
+
+    /// The replicas whose timeouts fire. With check-quorum, they include a leader that the side
+    /// hears but cannot reach, because the side waits for it to step down.
+    fn timing(&self) -> ReplicaSet {
+        let hearing = self.side.iter().filter(|_| self.rules.tolerates_partial_partitions);
+        hearing.map(|id| self.run.heard_by(id)).fold(self.side, ReplicaSet::union)
     }
 
     fn is_right(&self, replica: ReplicaId, timer: P::Timer) -> bool {
@@ -558,7 +564,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
     }
 
     fn rounds(&self) -> usize {
-        ROUNDS * self.side.len().max(1)
+        ROUNDS * self.timing().len().max(1)
     }
 
     /// The result of the calm period: a handler's panic if there was one, or else `result`.

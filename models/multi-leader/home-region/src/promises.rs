@@ -36,8 +36,8 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
     .in_random_runs(),
     Promise::new(
         &[EVERY_REPLICA_SERVES],
-        "where no disk loses synced data undetected",
-        HomeRegion::remembers,
+        "where no disk loses synced data undetected, and no read goes to a home region that is lost",
+        |policy, under| policy.remembers(under) && (policy.read != ReadRule::Home || under.lost() == 0),
     )
     .in_random_runs(),
     Promise::new(

@@ -208,6 +208,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         MAJORITY, IN_ORDER.cutting(&[(1, 0), (2, 0)]), &[];
         claims NO_SERVICE;
 
+    "deaf-leader-steps-down-when-calm"
+        "Do the followers serve once faults end, if their leader can send but not receive, and there is check-quorum?"
+        SingleLeader { election: Election::PreVote, ..MAJORITY }, IN_ORDER.cutting(&[(1, 0), (2, 0)]), &[];
+        reached EVERY_CLIENT_IS_DONE;
+        holds MAKES_PROGRESS;
+
     "restarts-erase-the-members"
         "Does the cluster serve again if its only member restarts without the entry that removed the other one?"
         SingleLeader { persistence: Persistence::EpochOnly, ..SingleLeader::majority(2) },

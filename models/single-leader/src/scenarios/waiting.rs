@@ -2,6 +2,7 @@
 //! readers see in the meantime.
 
 use super::*;
+use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{AckTimeout, Notice, Visibility};
 
 /// One update at the leader, one read at the follower.
@@ -80,4 +81,11 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Waiting for a fo
         reached A_READ_FINDS_A_VALUE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED;
         violated NO_READ_IS_UNDONE 7;
+
+    "busy-leader-restarts-its-timer"
+        "Does the time limit for acknowledgements begin anew if one update is committed while another still waits?"
+        SingleLeader { ack_timeout: AckTimeout::Indeterminate, ..ONE_FOLLOWER }, CALM.in_order(),
+        &[client(&[write("x", "1", 0)]), client(&[write("y", "1", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds STEPS_ARE_RIGHT;
 };

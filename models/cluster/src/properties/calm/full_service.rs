@@ -15,6 +15,8 @@ pub(super) fn check<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> R
     if calm.recovered_server().is_none() {
         return Ok(());
     }
+    // A replica may have to give up on a lost peer before it serves.
+    calm.side.iter().for_each(|_| calm.time_out());
     // A session may rightly be refused if it has seen an update that a disk has lost.
     let has_lost_data =
         is_weakened(view) || Conditions::of(view.environment(), view.clients()).lost() > 0;

@@ -8,6 +8,7 @@ use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{
     Author, ClientId, Executed, Operation, Outcome, ReplicaId, Reply, Request, Terms, Token,
 };
+use holdfast_single_leader::Role;
 
 impl Turn<'_> {
     /// Sends a message to the replica that this replica believes to be the leader. If no leader is
@@ -84,9 +85,16 @@ impl Turn<'_> {
     /// # Core rule 2.5: When the log replies to a request
     /// 1. Never pass the log's reply on to the client. If the request is in `ends`, remove it from
     ///    there. Then, unless the reply is a refusal, send the reply's token in `EndsAt` to each
-    ///    replica that was waiting for the barrier. Drop any other reply.
+    ///    replica that was waiting for the barrier. Drop any other reply. While the barrier is in
+    ///    the leader's `reads`, the reply is for a `Submit` of the same request, so drop it too.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
+        if let Some(Role::Leader(leader)) = self.replica.copy().map(|copy| &copy.role)
+            && self.replica.ends.contains_key(&author)
+            && leader.reads.iter().any(|it| (it.client, it.request) == (client, reply.request))
+        {
+            return;
+        }
         let Some(asking) = self.replica.ends.remove(&author) else { return };
         if let Outcome::Transacted(_) = reply.outcome {
             for replica in asking.iter() {

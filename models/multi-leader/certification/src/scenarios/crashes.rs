@@ -1,9 +1,11 @@
 //! Scenarios about crashes: which transactions are still in the log after a crash.
 
 use super::*;
+use crate::single_replica::STEPS_ARE_RIGHT;
 use holdfast_cluster::CrashPoints;
-use holdfast_cluster::script::call;
+use holdfast_cluster::script::{call, write_anywhere};
 use holdfast_cluster::{Crash, Directive, Stage};
+use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_single_leader::{Persistence, Rejoin};
 
 /// Two replicas that acknowledge entries that both have on disk.
@@ -74,6 +76,17 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
         write_sets(2), QUIET.with_crashes(1).with_repeats(2), ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, ALL_AGREE_AT_REST;
         holds STEPS_ARE_PROVED, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, DECISIONS_AGREE;
+
+    "refusal-meets-a-barrier"
+        "Does a restarted leader answer the barrier of a retried request, although it refuses the first attempt?"
+        Certification { log: SingleLeader { lag_limit: Some(1), replicas: 3, members: ReplicaSet::first(3), ..beginning_together().log }, ..beginning_together() },
+        QUIET.in_order().with_retries(1).with_repeats(1).with_crashes(1).cutting(&[(0, 2)]),
+        &[client(&[
+            call(&Directive::Prepare(&[Stage::Isolate(&[2]), Stage::Send(Ask::Write("x", "1"), 0)]), 0),
+            write_anywhere("y", "1"),
+        ])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        holds STEPS_ARE_RIGHT;
 
     "leader-crashes-after-two-began-together"
         "Is a transaction lost if the leader crashes after it has appended two transactions together?"

@@ -25,8 +25,12 @@ fn shown_in(cell: &Cell) -> impl Iterator<Item = Dot> {
 /// that had seen it.
 pub(crate) fn removes_knowingly(view: &Moment<'_>, before: &Replica, after: &Replica) -> bool {
     let (was_shown, is_shown) = (additions(before), additions(after));
+    let mut with_events = before.durable.delivered.clone();
+    events(after).for_each(|event| with_events.insert(event.dot));
+    // A ring or a star relays a state if the event is gone.
+    let merges_a_state = !after.durable.delivered.is_subset(&with_events);
     was_shown.difference(&is_shown).all(|gone| {
-        if !exchanges_events(view) {
+        if !exchanges_events(view) || merges_a_state {
             // States do not name their updates. The replica has taken the removal itself, or learns
             // of it from one that had the addition.
             return after.durable.taken > before.durable.taken || is_removed_somewhere(view, *gone);

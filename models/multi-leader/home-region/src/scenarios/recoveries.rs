@@ -137,6 +137,17 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
+    "survivors-serve-after-a-takeover"
+        "Do the remaining regions serve every key if they may take keys over, and any region is lost?"
+        HomeRegion { disaster: Disaster::TakeOver, ..THREE }, IN_ORDER.with_permanent_crashes(1), ONE_WRITE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds EVERY_REPLICA_SERVES;
+
+    "read-waits-for-a-lost-home"
+        "Is a key readable if only its home answers reads, that region is lost, and no update has taken the key over?"
+        HomeRegion { disaster: Disaster::TakeOver, read: ReadRule::Home, ..THREE }, IN_ORDER.with_permanent_crashes(1), ONE_WRITE;
+        violated EVERY_REPLICA_SERVES 2;
+
     "regions-meet-two-restores" thorough
         "Do three regions recover if disks are restored from backups twice, at any moments?"
         THREE, RESTORED.with_older_copies(2), ONE_WRITE;

@@ -100,6 +100,20 @@ impl Turn<'_> {
         self.policy.waits_for_all() && is_behind && conflicts
     }
 
+    /// Prepares to follow a `candidate` that has this replica's vote, but that it does not know as
+    /// a member. If that candidate's log extends this one, following it overwrites nothing.
+    ///
+    /// # Other settings
+    /// - `election fenced`: a member that votes for a non-member (rule 2.5) sets `leader` to it if
+    ///   both logs end in the same epoch. So it follows a candidate whose addition it has missed.
+    pub(crate) fn expect_newcomer(&mut self, candidate: ReplicaId, last: LogMark) {
+        let (members, own) = (self.replica.members, self.replica.durable.log.last_mark());
+        let is_newcomer = members.contains(self.me) && !members.contains(candidate);
+        if self.policy.election == Election::Fenced && is_newcomer && last.epoch == own.epoch {
+            self.replica.leader = Some(candidate);
+        }
+    }
+
     /// Handles a message from a leader that is no member. The real leader makes it a follower, so
     /// that it learns that it is an outsider, and accepts no more writes.
     ///

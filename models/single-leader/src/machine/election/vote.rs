@@ -150,6 +150,7 @@ impl Turn<'_> {
         if granted && vote != Some(candidate) {
             self.replica.durable.vote = Some(candidate);
             self.persist(SyncPolicy::BeforeRelease);
+            self.expect_newcomer(candidate, last);
         }
         granted
     }

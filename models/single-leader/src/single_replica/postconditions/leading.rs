@@ -23,6 +23,7 @@ impl Postconditions<'_> {
         self.step.sent.iter().try_for_each(|(to, message)| self.copies_its_log(*to, message))?;
         let Some(was) = was else { return Ok(()) };
         self.confirms(is)?;
+        self.times_acknowledgements((was, is))?;
         match self.step.input {
             Some(Input::Timeout(Timer::Heartbeat)) => self.beats(was),
             Some(Input::Timeout(Timer::CheckQuorum)) => {
@@ -35,6 +36,17 @@ impl Postconditions<'_> {
             Some(Input::Request { from, request }) => self.takes_up((was, is), *from, request),
             Some(Input::Message { .. } | Input::Timeout(_)) | None => Ok(()),
         }
+    }
+
+    /// The time limit for acknowledgements begins anew whenever the oldest waiting update changes.
+    fn times_acknowledgements(&self, (was, is): (&Leader, &Leader)) -> Verdict {
+        let is_new = match (was.pending.first(), is.pending.first()) {
+            (Some(before), Some(oldest)) => before.position < oldest.position,
+            (_, oldest) => oldest.is_some(),
+        };
+        let is_limited = self.policy.ack_timeout != crate::AckTimeout::Block;
+        let is_armed = self.step.armed.contains(&Timer::AckTimeout);
+        demand(!is_new || !is_limited || is_armed, "restart the timer for acknowledgements")
     }
 
     /// A leader gives up its epoch only unheard, removed, or to hand over.
@@ -222,10 +234,10 @@ impl Postconditions<'_> {
                         || is_me,
                     "add a new replica as a learner first",
                 )?;
-                self.changes_members(was, self.was.members.with(added))
+                self.changes_members(was, self.was.members.with(added), request)
             }
             Operation::RemoveReplica(removed) => {
-                self.changes_members(was, self.was.members.without(removed))
+                self.changes_members(was, self.was.members.without(removed), request)
             }
             _ => Ok(()),
         }
@@ -240,8 +252,8 @@ impl Postconditions<'_> {
     }
 
     /// A leader that has committed its whole log begins a change if all new members answer and hold
-    /// that log. It begins none that lacks a majority of such.
-    fn changes_members(&self, was: &Leader, members: ReplicaSet) -> Verdict {
+    /// that log. It begins none that lacks a majority of such, unless the operator forces it.
+    fn changes_members(&self, was: &Leader, members: ReplicaSet, request: &Request) -> Verdict {
         let (last, others) = (self.was.durable.log.last_position(), members.without(self.step.me));
         // A former member has to become a learner like any other replica.
         let is_known =
@@ -254,7 +266,7 @@ impl Postconditions<'_> {
         let answering = members.intersection(was.heard.with(self.step.me)).len();
         let is_checked = self.policy.checks_changes() && members != self.was.members;
         demand(
-            !is_checked || !is_begun || 2 * answering > members.len(),
+            !is_checked || request.terms.is_forced() || !is_begun || 2 * answering > members.len(),
             "refuse a change that cannot commit",
         )
     }
