@@ -114,6 +114,7 @@ struct Shared {
     has_been_ready: AtomicBool,
     waiting: AtomicUsize,
     waiting_at_most: AtomicUsize,
+    longest_datagram: AtomicUsize,
 }
 
 impl Status {
@@ -166,6 +167,7 @@ impl Submitter {
             has_been_ready: AtomicBool::new(false),
             waiting: AtomicUsize::new(0),
             waiting_at_most: AtomicUsize::new(usize::MAX),
+            longest_datagram: AtomicUsize::new(usize::MAX),
         };
         (Self { queue, shared: Arc::new(shared) }, taken)
     }
@@ -358,6 +360,15 @@ impl Submitter {
 
     pub(crate) fn set_placement(&self, placement: Option<Placement>) {
         *self.shared.placement.write().unwrap_or_else(PoisonError::into_inner) = placement;
+    }
+
+    /// The longest datagram that the network between the nodes carries, in bytes.
+    pub(crate) fn longest_datagram(&self) -> usize {
+        self.shared.longest_datagram.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn limit_datagrams(&self, longest: usize) {
+        self.shared.longest_datagram.store(longest, Ordering::Relaxed);
     }
 
     pub(crate) fn reads_may_lag(&self) -> bool {

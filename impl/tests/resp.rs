@@ -38,10 +38,12 @@ fn pipelined_commands_are_answered_in_order() {
 fn stores_without_a_common_log_refuse_transactions() {
     let node = Node::start();
     let mut wire = node.connect();
-    wire.say(b"MULTI\r\nSET x 1\r\nWATCH x\r\nEXEC\r\n");
+    wire.say(b"MULTI\r\nSET x 1\r\nWATCH x\r\nEXEC\r\nGET x\r\n");
     let refused =
         |name| format!("-NOTSUPPORTED {name}: under this protocol each key changes on its own\r\n");
-    wire.hear([&refused("MULTI"), "+OK\r\n", &refused("WATCH"), &refused("EXEC")].concat());
+    let within =
+        "-NOTSUPPORTED MULTI was refused, so commands are refused until EXEC or DISCARD\r\n";
+    wire.hear([&refused("MULTI"), within, &refused("WATCH"), &refused("EXEC"), "$-1\r\n"].concat());
 }
 
 #[test]

@@ -185,15 +185,30 @@ impl Named {
     /// # Errors
     /// If the name has no address now, or only one that the node's sockets do not reach.
     pub fn look_up(&mut self) -> Result<Option<SocketAddr>, String> {
-        let found = look_up(&self.host)?;
-        if self.is_found() && found.is_ipv4() != self.address.is_ipv4() {
+        let like = if self.is_found() { self.address } else { look_up(&self.host)? };
+        self.take(&addresses(&self.host)?, like)
+    }
+
+    /// Looks the name up for a node that sends from `own`. Returns the address if it has changed.
+    /// A name without any address keeps the last one, because its replica may be starting.
+    pub(crate) fn look_up_from(&mut self, own: SocketAddr) -> Result<Option<SocketAddr>, String> {
+        addresses(&self.host).map_or(Ok(None), |found| self.take(&found, own))
+    }
+
+    /// Takes the first of the `found` addresses that has the IP version of `like`.
+    fn take(
+        &mut self,
+        found: &[SocketAddr],
+        like: SocketAddr,
+    ) -> Result<Option<SocketAddr>, String> {
+        let Some(&address) = found.iter().find(|it| it.is_ipv4() == like.is_ipv4()) else {
             return Err(format!(
-                "the name now resolves to {found}, which cannot replace {}: IPv4 and IPv6 cannot be mixed",
-                self.address
+                "{} resolves only to {found:?}, but {like} is in use: IPv4 and IPv6 cannot be mixed",
+                self.host
             ));
-        }
-        let earlier = std::mem::replace(&mut self.address, found);
-        Ok((found != earlier).then_some(found))
+        };
+        let earlier = std::mem::replace(&mut self.address, address);
+        Ok((address != earlier).then_some(address))
     }
 }
 
@@ -260,9 +275,14 @@ fn host_and_port(text: &str) -> Option<(&str, u16)> {
 
 /// Resolves a host name. Of several addresses, an IPv4 one is chosen, the same on all replicas.
 fn look_up(text: &str) -> Result<SocketAddr, String> {
+    addresses(text)?.first().copied().ok_or_else(|| "it has no address".to_owned())
+}
+
+/// All addresses of a host name, in order.
+fn addresses(text: &str) -> Result<Vec<SocketAddr>, String> {
     let mut found: Vec<_> = text.to_socket_addrs().map_err(|error| error.to_string())?.collect();
     found.sort_unstable();
-    found.first().copied().ok_or_else(|| "it has no address".to_owned())
+    Ok(found)
 }
 
 /// The address to listen at, if it differs from the public ones.
@@ -317,6 +337,17 @@ mod tests {
         let mut moved = Named { address: SocketAddr::new(here.ip(), 1), ..named.clone() };
         assert_eq!(moved.look_up(), Ok(Some(here)));
         assert_eq!(moved.look_up(), Ok(None));
+    }
+
+    #[test]
+    fn a_host_name_gets_only_an_address_that_the_node_can_reach() {
+        let cluster = with_file("no..such:7000", Cluster::load).expect("it may come");
+        let [own, four, six] = ["10.0.0.1:7000", "10.0.0.3:7000", "[fd00::3]:7000"]
+            .map(|it| it.parse::<SocketAddr>().expect("it is an address"));
+        let mut named = cluster.names[0].clone();
+        assert!(named.take(&[six], own).is_err() && !named.is_found());
+        assert_eq!(named.take(&[four, six], own), Ok(Some(four)));
+        assert_eq!(named.take(&[four, six], six), Ok(Some(six)));
     }
 
     #[test]

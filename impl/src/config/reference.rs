@@ -28,7 +28,7 @@ const TIMERS: &[Field<Timers>] = fields! { Timers, duration;
     suspect "suspect" "Minimum election timeout: how long a replica may be silent before it is suspected to have failed",
     suspect_at_most "suspect-at-most" "Maximum election timeout, by default twice `suspect`. Each timeout is drawn at random between the two",
     decide "decide" "How long a candidate waits for votes",
-    ack_timeout "ack-timeout" "How long a leader waits for acknowledgements before it applies the policy of the same name",
+    ack_timeout "ack-timeout" "How long updates may wait without any being committed, before the leader applies the policy of the same name",
     evict "evict" "How long a follower may be silent before the leader applies the policy `eviction`",
     appoint "appoint" "How long a leader may be silent before the controller appoints another one",
     deadline "deadline" "How long a coordinator waits for the replicas of a key before it gives up",

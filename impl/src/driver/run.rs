@@ -206,7 +206,9 @@ pub fn run<P: Hosted, D: Disk>(
             audience.tell(driver.report(submitter, sockets.unsent));
         }
         if expects_peers_at.take_if(|at| now >= *at).is_some() {
-            sockets.warn_of(|id| id != driver.settings.me && driver.peers.heard_at(id).is_none());
+            // Two followers may exchange nothing after their greetings.
+            let is_silent = |id| driver.peers.wire.boot_of(id).is_none();
+            sockets.warn_of(|id| id != driver.settings.me && is_silent(id));
         }
         if stop.load(Ordering::Acquire) && drain_until.is_none() {
             tracing::info!(

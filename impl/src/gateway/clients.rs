@@ -4,8 +4,8 @@
 //! Replicas remember the last update of every client id, so ids are reused to keep that table
 //! small. Each replica has a fixed range of ids. One half of the range is for the operations of its
 //! Redis connections. Each such operation takes the lowest free id, so that the table grows only to
-//! the highest number of concurrent operations. The other half is handed out in rotation to clients
-//! of Holdfast's native UDP protocol.
+//! the highest number of concurrent operations. The other half is for clients of Holdfast's native
+//! UDP protocol. Each new one gets the id that was unused for the longest time.
 //!
 //! ```text
 //! client id        replica << 32 | index within the replica's range
@@ -30,6 +30,10 @@ const TURN_BITS: u32 = 20;
 pub(super) const MOST_BOOTS: u64 = (1 << (64 - TURN_BITS - COUNT_BITS)) - 1;
 
 const MOST_TURNS: u64 = 1 << TURN_BITS;
+
+/// Each boot begins to issue native ids at another place, because clients of the earlier boots may
+/// still use theirs. The golden section keeps any few consecutive boots far apart.
+const SHIFT: u64 = NATIVE as u64 * 382 / 1_000;
 
 /// The replica whose gateway uses this id for its own connections, if one does.
 pub(super) fn gateway_of(ClientId(id): ClientId) -> Option<ReplicaId> {
@@ -60,24 +64,35 @@ const fn start_of(request: RequestId) -> u64 {
 pub(super) struct ClientIds {
     replica: ReplicaId,
     boot: u64,
-    native: u32,
-    native_turn: u64,
+    native: Vec<NativeId>,
+    /// The number of times that any native id was issued or used.
+    uses: u64,
     first_turn: u64,
 }
 
+#[derive(Clone, Copy)]
+struct NativeId {
+    /// How often the id was issued in this boot.
+    turn: u64,
+    /// The value of `uses` at its last use.
+    used_at: u64,
+}
+
 impl ClientIds {
-    pub(super) const fn new(replica: ReplicaId, boot: u64) -> Result<Self, GatewayError> {
+    pub(super) fn new(replica: ReplicaId, boot: u64) -> Result<Self, GatewayError> {
         if boot == 0 || boot > MOST_BOOTS {
             return Err(GatewayError::Boots(boot));
         }
-        Ok(Self { replica, boot, native: 0, native_turn: 0, first_turn: 0 })
+        let uses = u64::from(NATIVE);
+        let unused = |at| NativeId { turn: 0, used_at: (at + (boot - 1) * SHIFT) % uses };
+        Ok(Self { replica, boot, native: (0..uses).map(unused).collect(), uses, first_turn: 0 })
     }
 
     /// Offsets the request numbers by the boot time `now`, in seconds since 1970. After a disk was
     /// replaced by an older copy, two boots may have the same number. The offset gives the later
     /// boot higher request numbers, so that none is mistaken for a retry. This fails if the offset
     /// wraps around in between, which it does every six days.
-    pub(super) const fn started_at(self, now: u64) -> Self {
+    pub(super) fn started_at(self, now: u64) -> Self {
         Self { first_turn: now % (MOST_TURNS / 2), ..self }
     }
 
@@ -105,13 +120,21 @@ impl ClientIds {
 
     /// Request numbers for the next native client, unless all are used.
     pub(super) fn native(&mut self) -> Option<Numbers> {
-        let numbers = self.numbers(OWN + self.native, self.native_turn)?;
-        self.native += 1;
-        if self.native == NATIVE {
-            self.native = 0;
-            self.native_turn += 1;
-        }
+        let (at, oldest) = (0..).zip(&self.native).min_by_key(|(_, it)| it.used_at)?;
+        let numbers = self.numbers(OWN + at, oldest.turn)?;
+        self.native[at as usize].turn += 1;
+        self.note_use(numbers.client());
         Some(numbers)
+    }
+
+    /// Notes a request of a client, so that a native one keeps its id.
+    pub(super) fn note_use(&mut self, client: ClientId) {
+        let at =
+            client.0.checked_sub(id(self.replica, OWN).0).and_then(|it| usize::try_from(it).ok());
+        if let Some(used) = at.and_then(|at| self.native.get_mut(at)) {
+            self.uses += 1;
+            used.used_at = self.uses;
+        }
     }
 
     fn numbers(&self, place: u32, turn: u64) -> Option<Numbers> {
@@ -183,6 +206,21 @@ mod tests {
         let again = ids.native().expect("numbers are left");
         assert_eq!(again.client(), before.client());
         assert!(first(again) > first(before));
+    }
+
+    #[test]
+    fn a_native_client_keeps_its_id_while_it_is_active_and_across_restarts() {
+        let next = |ids: &mut ClientIds| ids.native().expect("numbers are left").client();
+        let editor = next(&mut ids(0, 1));
+        for boot in 2..10 {
+            let mut ids = ids(0, boot);
+            assert!((0..100).all(|_| next(&mut ids) != editor), "before it is heard in {boot}");
+        }
+        let mut ids = ids(0, 2);
+        for _ in 0..3 {
+            ids.note_use(editor);
+            assert!((0..NATIVE / 2).all(|_| next(&mut ids) != editor));
+        }
     }
 
     #[test]

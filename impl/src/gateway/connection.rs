@@ -8,6 +8,7 @@ use super::Config;
 use super::pipeline::{OWN_OUTPUT, Pipeline, Place};
 use super::unsupported::Unsupported;
 use crate::config::Users;
+use crate::hosted::Coordination;
 use crate::native::Failure;
 use crate::redis::codec::{Decoder, Limits, Output, Response};
 use crate::redis::command::{Access, Ending, Plan, Planner, Scripts, Session, failed};
@@ -95,6 +96,7 @@ impl<S: Read + Write> Connection<S> {
             planner: Planner::new(config.transacts)
                 .expiring(config.expiry)
                 .limited(config.longest_value)
+                .leaderless(config.service.coordination == Coordination::Anyone)
                 .at_node(scripts.clone()),
             pipeline: Pipeline::default(),
             is_active: false,

@@ -59,7 +59,7 @@ impl Native {
         mailbox: Arc<Mailbox>,
         counters: Arc<Counters>,
     ) -> Self {
-        let parcels = RefCell::new(Parcels::new());
+        let parcels = RefCell::new(Parcels::new().within(submitter.longest_datagram()));
         Self {
             me,
             socket,
@@ -134,8 +134,10 @@ impl Native {
                 refusals::warn_rarely(Some(from), reason);
                 continue;
             }
-            // A node is known by its key, and may send from another address than it listens at.
-            let from = sender.and_then(|it| self.submitter.redirect(it)?.client).unwrap_or(from);
+            // A node is known by its key, and may send from another IP address than it listens at.
+            // Another port at the same address is one that its operator has changed.
+            let known = sender.and_then(|it| self.submitter.redirect(it)?.client);
+            let from = known.filter(|known| known.ip() != from.ip()).unwrap_or(from);
             let bodies = self.parcels.borrow_mut().take_in((from, sender), body, time::now());
             for body in bodies {
                 self.take_in((from, sender), body, ids, &mut on_answer);
@@ -184,6 +186,7 @@ impl Native {
             Body::Ask { client, request }
                 if gateway_of(client) == sender && self.is_ours(ids, client, &request) =>
             {
+                ids.note_use(client);
                 self.submit(from, client, request);
             }
             Body::Ask { client, request } => {

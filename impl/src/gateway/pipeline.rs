@@ -4,13 +4,17 @@
 //! A command on keys may start before earlier commands have finished, on two conditions. The
 //! commands must have no key in common, and they must be either all reads or all updates. A
 //! transaction may also start behind earlier transactions, because their lane keeps them in order.
-//! Any other command waits for all earlier commands.
+//! Any other command waits for all earlier commands. A read that has overtaken an earlier one
+//! [runs again](reads).
 //!
 //! A short command can request the same long value many times, for example `MGET k k k`. The
 //! results share that value in memory, but the encoded response has a copy for each. So a long
 //! response is encoded only when it is the next to be sent, and there is room for it.
 
+mod reads;
+
 use std::collections::VecDeque;
+use std::ops::RangeInclusive;
 use std::time::Instant;
 
 use holdfast_models::vocabulary::{Context, Key, LogPosition, Operation};
@@ -20,6 +24,7 @@ use crate::redis::command::{
     Answered, Ending, Footprint, Inspection, Local, Manner, Plan, Room, Step, Task, Transaction,
     Wait, Watched,
 };
+pub(super) use reads::ReadOrder;
 
 /// The maximum number of unanswered commands of a connection.
 pub(super) const MOST_COMMANDS: usize = 128;
@@ -55,6 +60,11 @@ pub(super) struct Pipeline {
     keys: usize,
     /// Watched keys, each with the log position from which changes count.
     watched: Watched,
+    /// The number of entries at the front whose responses are final, and their last mark.
+    settled: usize,
+    settled_mark: u64,
+    /// Whether a read waits for all earlier commands.
+    pub(super) reads_alone: bool,
 }
 
 struct Entry {
@@ -64,6 +74,16 @@ struct Entry {
     /// The room that its connection has reserved for the response of a transaction.
     reserved: usize,
     stage: Stage,
+    /// The plan of a read that has started before an earlier one was final.
+    again: Option<Plan>,
+    /// The lowest and the highest mark of its answers.
+    marks: Option<RangeInclusive<u64>>,
+}
+
+impl Entry {
+    const fn new(name: &'static str, keys: usize, stage: Stage) -> Self {
+        Self { name, keys, reserved: 0, stage, again: None, marks: None }
+    }
 }
 
 enum Stage {
@@ -124,13 +144,13 @@ impl Pipeline {
             Plan::Connection(..) | Plan::Look(_) | Plan::Wait(_) => (0, Stage::New(plan, None)),
         };
         self.keys += keys;
-        self.entries.push_back(Entry { name, keys, reserved: 0, stage });
+        self.entries.push_back(Entry::new(name, keys, stage));
     }
 
     /// Adds a final response, after which the connection is closed.
     pub(super) fn push_last(&mut self, response: Response) {
         let stage = Stage::Answered(response, Ending::Close);
-        self.entries.push_back(Entry { name: "", keys: 0, reserved: 0, stage });
+        self.entries.push_back(Entry::new("", 0, stage));
     }
 
     pub(super) fn first_name(&self) -> Option<&'static str> {
@@ -139,24 +159,28 @@ impl Pipeline {
 
     /// The response to the first command, if it is finished.
     pub(super) fn pop(&mut self) -> Option<(Response, Ending)> {
+        self.settle();
         let entry = self.entries.pop_front()?;
         let Stage::Answered(response, ending) = entry.stage else {
             self.entries.push_front(entry);
             return None;
         };
         self.first += 1;
+        self.settled -= 1;
         self.keys -= entry.keys;
         Some((response, ending))
     }
 
     /// Starts the next command that may start.
     pub(super) fn start(&mut self, now: Instant) -> Option<Start> {
+        self.settle();
         let at = self.next_start()?;
         let place = Place(self.first + at as u64);
-        let Entry { stage, reserved, .. } = &mut self.entries[at];
+        let Entry { stage, reserved, again, marks, .. } = &mut self.entries[at];
         let Stage::New(plan, deadline) = std::mem::replace(stage, Stage::Looking) else {
             return None;
         };
+        (*again, *marks) = ((at > self.settled).then(|| plan.copy_of_read()).flatten(), None);
         let (next, start) = match plan {
             Plan::Task(task) => {
                 task.drop_watched(&mut self.watched);
@@ -206,6 +230,9 @@ impl Pipeline {
             | Plan::Look(_)
             | Plan::Wait(_) => return (at == 0).then_some(at),
         };
+        if self.reads_alone && at > self.settled && !footprint.is_update() {
+            return None;
+        }
         let may_start = self.entries.iter().take(at).all(|earlier| match &earlier.stage {
             Stage::Answered(_, ending) => *ending == Ending::Open,
             Stage::Running(earlier) => footprint.may_overlap(earlier.task.footprint()),
@@ -322,15 +349,16 @@ impl Pipeline {
         running.task.known()
     }
 
-    /// Notes the causal context of a command's next answer.
-    pub(super) fn show(&mut self, place: Place, context: &Context) {
-        if let Some(Stage::Running(running)) = self.stage(place) {
-            running.task.show(context);
-        }
+    /// Notes the causal context of a command's next answer. Returns whether its client gets to see
+    /// the values in that context.
+    pub(super) fn show(&mut self, place: Place, context: &Context, answered: &Answered) -> bool {
+        let Some(Stage::Running(running)) = self.stage(place) else { return false };
+        running.task.show(context);
+        running.task.reveals(answered)
     }
 
-    /// Notes the log position of a command's next answer, and whether its connection has seen a
-    /// later one.
+    /// Notes the log position of a command's next answer, and whether that answer may be
+    /// stale.
     pub(super) fn see(&mut self, place: Place, position: LogPosition, is_stale: bool) {
         if let Some(Stage::Running(running)) = self.stage(place) {
             running.task.see(position);

@@ -18,7 +18,7 @@ use super::counters::{Counter, Counters};
 use super::lanes::Lanes;
 use super::mailbox::{Letter, Looking, Mailbox, Scan};
 use super::native::Native;
-use super::pipeline::{Place, Start};
+use super::pipeline::{Place, ReadOrder, Start};
 use super::requests::Requests;
 use super::scans::Looks;
 use super::sweep::Sweep;
@@ -46,6 +46,8 @@ pub(super) struct Work {
     status: Status,
     /// The position of the latest update that this node has acknowledged in the present epoch.
     acknowledged: Token,
+    /// The number of operations that have finished.
+    arrivals: u64,
     pub(super) sweep: Sweep,
     settings: Vec<(&'static str, String)>,
     port: u16,
@@ -84,6 +86,7 @@ impl Work {
             lanes: Lanes::new(claimant, Arc::new(report)),
             looks: Looks::new(Arc::clone(&mailbox), submitter.clone(), Cursors::new(first)),
             acknowledged: Token::default(),
+            arrivals: 0,
             sweep: Sweep::new(config.longest_value, started),
             config,
             counters,
@@ -176,6 +179,7 @@ impl Work {
         now: Instant,
     ) -> bool {
         let mut begun = false;
+        connection.pipeline.reads_alone = self.read_order() == ReadOrder::Serial;
         if let Some(place) = connection.reserve() {
             begun = true;
             if let Some(operations) = connection.pipeline.resume(place) {
@@ -229,6 +233,10 @@ impl Work {
         begun
     }
 
+    fn read_order(&self) -> ReadOrder {
+        ReadOrder::of(&self.config, self.submitter.reads_may_lag())
+    }
+
     /// The topology to report to a client that has connected to the address `asked`. It names the
     /// leader as master, which saves a hop.
     fn topology(&self, asked: Option<IpAddr>) -> Topology<'_> {
@@ -270,6 +278,7 @@ impl Work {
         match ended {
             Ended::Answered(response, seen, updated) => {
                 self.note(&mut connection.session, seen, updated);
+                pipeline.mark(place, seen.0.0);
                 pipeline.respond(place, response, Ending::Open);
             }
             Ended::Returned(transaction, deadline) => {
@@ -303,6 +312,9 @@ impl Work {
         let coordination = self.config.service.coordination;
         let known = connection.pipeline.known(place).cloned();
         let deadline = Some(connection.pipeline.since(place, false, now) + self.config.deadline);
+        if self.read_order() == ReadOrder::Token {
+            connection.pipeline.mark(place, seen.0.0);
+        }
         for (index, operation) in operations.into_iter().enumerate() {
             let owner = Owner { connection: connection.session.id, place, index };
             let terms = connection.session.terms(&operation, known.as_ref(), coordination);
@@ -321,11 +333,24 @@ impl Work {
         let Finished { owner, answered, seen, shown, updated } = finished;
         let session = &mut connection.session;
         self.note(session, seen, updated);
-        if let Some((key, context)) = shown {
-            connection.pipeline.show(owner.place, &context);
+        if let Some((key, context)) = shown
+            && connection.pipeline.show(owner.place, &context, &answered)
+        {
             session.shown.note(key, context);
         }
-        connection.pipeline.see(owner.place, seen.0, seen < session.seen);
+        self.arrivals += 1;
+        let order = self.read_order();
+        let mark = match order {
+            ReadOrder::Position => seen.0.0,
+            ReadOrder::Token => session.seen.0.0,
+            ReadOrder::Arrival | ReadOrder::Serial => self.arrivals,
+        };
+        if answered.is_ok() {
+            connection.pipeline.mark(owner.place, mark);
+        }
+        // Without a common log, no answer shows how old the replica's copy is.
+        let is_stale = order == ReadOrder::Token || self.config.transacts && seen < session.seen;
+        connection.pipeline.see(owner.place, seen.0, is_stale);
         let next = connection.pipeline.answer(owner.place, owner.index, answered);
         if let Some(operations) = next {
             self.ask(connection, owner.place, operations, now);

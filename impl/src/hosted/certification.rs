@@ -14,9 +14,6 @@ use super::single_leader::LONGEST_LOG;
 use super::{Carried, Contents, Facts, Hosted, Observation, OrderFacts, Pace, Service, Snapshot};
 use crate::config::{Patience, Timers};
 
-/// The maximum number of keys in a transaction: more do not fit into a request.
-const MOST_KEYS: usize = 1 << 16;
-
 impl Hosted for Certification {
     type Observer = ();
 
@@ -191,7 +188,24 @@ const fn log_of(message: &Message) -> Option<&holdfast_models::single_leader::Me
     }
 }
 
+/// The limit on messages bounds its keys.
 fn is_plausible_transaction(executed: &Executed) -> bool {
-    let Executed { snapshot, compared, unchanged, writes, outcome: _ } = executed;
-    *snapshot < LONGEST_LOG && compared.len() + writes.len() + unchanged.len() <= MOST_KEYS
+    executed.snapshot < LONGEST_LOG
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_models::vocabulary::{Key, LogPosition, Outcome};
+
+    use super::*;
+
+    #[test]
+    fn a_transaction_with_very_many_short_keys_is_plausible() {
+        let compared = Vec::from_iter((0..100_000).map(|it| Key::from(&*it.to_string())));
+        let writes = compared.iter().map(|key| (key.clone(), None)).collect();
+        let (snapshot, unchanged, outcome) = (LogPosition(1), Vec::new(), Outcome::Done);
+        let executed = Executed { snapshot, compared, unchanged, writes, outcome };
+        assert!(is_plausible_transaction(&executed));
+        assert!(!is_plausible_transaction(&Executed { snapshot: LONGEST_LOG, ..executed }));
+    }
 }

@@ -2,7 +2,7 @@
 //! executes all updates of that key.
 
 use holdfast_models::multi_leader::home_region::{
-    Change, Entry, HomeRegion, Message, RELAY, Record, Replica, Stamp, Timer, Told,
+    Change, Entry, HomeRegion, Message, RELAY, ReadRule, Record, Replica, Stamp, Timer, Told,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{
@@ -137,6 +137,10 @@ impl Hosted for HomeRegion {
     /// Any region forwards requests to the key's home, which recognises those that it has answered.
     fn service(&self) -> Service {
         Service { coordination: Coordination::Leader, guaranteed_followers: 0 }
+    }
+
+    fn reads_may_lag(&self) -> bool {
+        self.read != ReadRule::Home
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {

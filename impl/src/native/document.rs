@@ -33,6 +33,8 @@ pub struct Document {
     pending: VecDeque<Edit>,
     /// The number of edits so far.
     typed: u64,
+    /// Whether the node that was read last lacks updates that the author has seen.
+    is_ahead: bool,
 }
 
 /// A point between two edits, to recognise edits made since.
@@ -50,6 +52,7 @@ impl Document {
             cursor: Cursor::default(),
             pending: VecDeque::new(),
             typed: 0,
+            is_ahead: false,
         }
     }
 
@@ -121,11 +124,12 @@ impl Document {
         self.pending.iter()
     }
 
-    /// The next request to the node: the first unsent edit, or else a read.
+    /// The next request to the node: the first unsent edit, or else a read. Edits wait until the
+    /// node has all updates that the author has seen, since it would refuse them.
     #[must_use]
     pub fn next(&self) -> (Terms, Operation, Typed) {
         let key = self.key.clone();
-        let operation = match self.pending.front() {
+        let operation = match self.pending.front().filter(|_| !self.is_ahead) {
             Some(edit) => Operation::Edit { key, edit: edit.clone() },
             None => Operation::Read { key },
         };
@@ -133,7 +137,8 @@ impl Document {
     }
 
     /// Handles the answer to the request from the moment `at`. The screen shows the node's text,
-    /// unless the author has edited since: places in those edits refer to the old screen.
+    /// unless the author has edited since: places in those edits refer to the old screen. It
+    /// also stays as it is while the node lacks updates that the author has seen.
     ///
     /// # Errors
     /// If the key holds another type of data, or an unexpected outcome.
@@ -154,7 +159,8 @@ impl Document {
             Outcome::Elements(elements) if !context.is_empty() => elements,
             other => return Err(other),
         };
-        if at == Typed(self.typed) {
+        self.is_ahead = !self.context.is_subset(context);
+        if at == Typed(self.typed) && self.pending.is_empty() && !self.is_ahead {
             self.cursor.follow(&self.screen, &shown);
             self.screen = shown;
             self.context.merge(context);
@@ -250,6 +256,23 @@ mod tests {
         assert_eq!(other.text().len(), 3);
         let (_, read, at) = other.next();
         assert!(other.answered(&read, at, Outcome::Counted(1), &context).is_err());
+    }
+
+    #[test]
+    fn a_lagging_node_changes_no_screen_and_gets_no_edit() {
+        let (mut node, mut lagging, mut one) = (Node::new(), Node::new(), author());
+        one.insert(0, "hello world");
+        node.sync(&mut one);
+        lagging.0.clone_from(&node.0);
+        one.insert(0, "DRAFT ");
+        node.sync(&mut one);
+        lagging.sync(&mut one);
+        assert_eq!(one.text(), "DRAFT hello world");
+        one.erase(6, 6);
+        assert!(!lagging.answer(&mut one), "it only reads");
+        assert!(!node.answer(&mut one) && one.text() == "DRAFT world");
+        node.sync(&mut one);
+        assert_eq!((one.text(), one.pending().len()), ("DRAFT world".into(), 0));
     }
 
     proptest! {

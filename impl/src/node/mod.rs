@@ -326,6 +326,7 @@ fn submitter<F>(
     let (submitter, submitted) =
         Submitter::new(cluster.limits.queue, cluster.directory(), status, sockets.waker());
     submitter.limit_waiting(cluster.limits.waiting);
+    submitter.limit_datagrams(cluster.limits.datagram);
     (submitter, submitted)
 }
 

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use crate::admin::Board;
 use crate::config::{Named, Port};
+use crate::refusals;
 use crate::submission::Submitter;
 use holdfast_models::vocabulary::ReplicaId;
 
@@ -41,13 +42,10 @@ pub(super) fn follow(
             let is_complete = names.iter().all(Named::is_found);
             std::thread::sleep(if is_complete { LOOKED_UP_EVERY } else { AWAITED_EVERY });
             for name in &mut names {
-                // A name without an address keeps the last one: its replica may be starting.
-                let Ok(Some(address)) = name.look_up() else { continue };
-                if address.is_ipv4() == own.is_ipv4() {
-                    tracing::info!(replica = name.replica.0, %address, "a replica has a new address");
-                } else {
-                    tracing::error!(%address, %own, "a replica cannot be reached: IPv4 and IPv6");
-                }
+                let found =
+                    name.look_up_from(own).inspect_err(|it| refusals::warn_rarely(None, it));
+                let Ok(Some(address)) = found else { continue };
+                tracing::info!(replica = name.replica.0, %address, "a replica has a new address");
                 match name.port {
                     Port::Peers => relocate(name.replica, address),
                     Port::Client => submitter.relocate(name.replica, address),

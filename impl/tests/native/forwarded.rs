@@ -65,6 +65,14 @@ fn a_reply_reaches_its_client_from_any_replica() {
     assert_eq!(answer, Ok(Outcome::Done));
 }
 
+#[test]
+fn a_follower_gets_answers_although_the_leader_knows_only_its_old_port() {
+    let three = Three::with(SingleLeader::majority(3), |config| config.deadline = PATIENCE);
+    let old = std::net::UdpSocket::bind("127.0.0.1:0").expect("a port is free");
+    three.cluster.submitters[0].relocate(ReplicaId(1), old.local_addr().expect("it is bound"));
+    assert_eq!(three.connect(1).ask("SET x 1"), "+OK");
+}
+
 /// The gateway is configured as for locking, for a log, and for a user's own protocol.
 #[test]
 fn native_clients_get_an_abort_as_the_refusal_that_they_retry() {

@@ -32,7 +32,6 @@ fn responses_are_in_the_order_of_commands() {
     push(&mut pipeline, "GET x");
     push(&mut pipeline, "GET y");
     assert_eq!(started(&mut pipeline), [Place(0), Place(1)]);
-    let found = |text| Ok(Outcome::Found(Some(Value::from(text))));
     assert_eq!(pipeline.answer(Place(1), 0, found("second")), None);
     assert!(pipeline.pop().is_none());
     assert_eq!(pipeline.answer(Place(0), 0, found("first")), None);
@@ -185,4 +184,90 @@ fn an_update_waits_for_an_earlier_read_of_a_collection() {
         pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()));
     }
     assert_eq!(started(&mut pipeline), [Place(0)]);
+}
+
+fn found(text: &str) -> Answered {
+    Ok(Outcome::Found(Some(Value::from(text))))
+}
+
+/// Answers a read at a log position.
+fn read_at(pipeline: &mut Pipeline, place: u64, position: u64) {
+    pipeline.mark(Place(place), position);
+    pipeline.answer(Place(place), 0, found(&position.to_string()));
+}
+
+#[test]
+fn reads_that_show_an_older_state_than_an_earlier_one_run_again_together() {
+    let mut pipeline = Pipeline::default();
+    for words in ["GET latest", "GET a", "GET b", "GET c", "SET a 1"] {
+        push(&mut pipeline, words);
+    }
+    assert_eq!(started(&mut pipeline), [0, 1, 2, 3].map(Place));
+    for (place, position) in [(1, 4), (2, 5), (3, 4), (0, 5)] {
+        read_at(&mut pipeline, place, position);
+    }
+    assert_eq!(started(&mut pipeline), [Place(1), Place(3)], "the update waits");
+    read_at(&mut pipeline, 3, 6);
+    read_at(&mut pipeline, 1, 6);
+    assert_eq!(started(&mut pipeline), [Place(2)]);
+    // A lagging replica cannot make a read run for ever.
+    read_at(&mut pipeline, 2, 3);
+    let responses = Vec::from_iter(std::iter::from_fn(|| pipeline.pop()).map(|(it, _)| it));
+    assert_eq!(responses, ["5", "6", "3", "6"].map(Response::bulk));
+    assert_eq!(started(&mut pipeline), [Place(4)]);
+}
+
+#[test]
+fn reads_without_marks_run_one_after_another() {
+    let mut pipeline = Pipeline { reads_alone: true, ..Pipeline::default() };
+    for words in ["GET a", "GET b", "SET a 1", "SET b 1"] {
+        push(&mut pipeline, words);
+    }
+    for place in [0, 1] {
+        assert_eq!(started(&mut pipeline), [Place(place)]);
+        pipeline.answer(Place(place), 0, found("1"));
+    }
+    assert_eq!(started(&mut pipeline), [Place(2), Place(3)]);
+}
+
+#[test]
+fn a_condition_that_fails_on_a_stale_copy_is_tried_again_after_an_update() {
+    let mut pipeline = Pipeline::default();
+    push(&mut pipeline, "SET x new XX");
+    started(&mut pipeline);
+    let mut answer = |answered| {
+        pipeline.see(Place(0), LogPosition(1), true);
+        pipeline.answer(Place(0), 0, answered).unwrap_or_default()
+    };
+    let swap = |from: &str, to: &str| Operation::CompareAndSet {
+        key: "x".into(),
+        expected: Some(from.into()),
+        value: to.into(),
+    };
+    assert_eq!(answer(Ok(Outcome::Found(None))), [swap("", "")]);
+    assert_eq!(answer(Ok(Outcome::Swapped(false))), [Operation::Read { key: "x".into() }]);
+    assert_eq!(answer(found("old")), [swap("old", "new")]);
+    assert_eq!(answer(Ok(Outcome::Swapped(true))), []);
+    assert_eq!(pipeline.pop(), Some((Response::OK, Ending::Open)));
+}
+
+#[test]
+fn only_values_that_a_client_is_shown_count_as_seen() {
+    let siblings = || Ok(Outcome::Siblings(vec!["a".into(), "b".into()]));
+    for (words, answered, is_seen) in [
+        ("GET x", found("a"), true),
+        ("SIBLINGS x", siblings(), true),
+        ("GET x", siblings(), false),
+        ("GETDEL x", siblings(), false),
+        ("EXISTS x", found("a"), false),
+        ("STRLEN x", found("a"), false),
+    ] {
+        let mut pipeline = Pipeline::default();
+        let mut planner = Planner::new(false).leaderless(true);
+        pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()));
+        let Some(Start::Ask(place, asked)) = pipeline.start(Instant::now()) else { panic!() };
+        assert_eq!(asked, [Operation::Read { key: "x".into() }], "{words}");
+        assert_eq!(pipeline.show(place, &Context::default(), &answered), is_seen, "{words}");
+        assert_eq!(pipeline.answer(place, 0, answered), None, "{words} changes nothing");
+    }
 }

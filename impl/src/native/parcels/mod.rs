@@ -28,8 +28,8 @@ use backlog::Backlog;
 /// The longest datagram that is sent whole: the least MTU of IPv6, without headers.
 const WHOLE: usize = 1_280 - 48 - 32;
 
-/// The bytes of a piece. The rest of its datagram identifies it.
-const PIECE: usize = WHOLE - 48;
+/// The bytes of a piece's datagram that identify it.
+const PIECE_HEADER: usize = 48;
 
 /// Messages leave the backlog while fewer bytes than this wait for their first transmission.
 const READY: usize = 32 << 10;
@@ -55,6 +55,8 @@ pub(crate) type Whom = (SocketAddr, Option<ReplicaId>);
 /// Long messages to and from all peers.
 pub(crate) struct Parcels {
     started: Instant,
+    /// The longest datagram that is sent whole.
+    whole: usize,
     peers: BTreeMap<Whom, Peer>,
     /// Peers with pieces or acknowledgements to send.
     active: BTreeSet<Whom>,
@@ -75,7 +77,12 @@ struct Peer {
 
 impl Parcels {
     pub(crate) fn new() -> Self {
-        Self { started: time::now(), peers: BTreeMap::new(), active: BTreeSet::new() }
+        Self { started: time::now(), whole: WHOLE, peers: BTreeMap::new(), active: BTreeSet::new() }
+    }
+
+    /// The same for a network that drops datagrams of more than `longest` bytes.
+    pub(crate) fn within(self, longest: usize) -> Self {
+        Self { whole: self.whole.min(longest), ..self }
     }
 
     fn moment(&self, now: Instant) -> Moment {
@@ -83,13 +90,16 @@ impl Parcels {
     }
 
     fn peer(&mut self, whom: Whom, now: Instant) -> Option<&mut Peer> {
-        let is_new_client = whom.1.is_none() && !self.peers.contains_key(&whom);
-        if is_new_client && !self.make_room(now) {
+        let is_new = !self.peers.contains_key(&whom);
+        if is_new && whom.1.is_some() {
+            // The replica has left its earlier addresses.
+            self.peers.retain(|other, peer| other.1 != whom.1 || now < peer.used_at + REMEMBERED);
+        } else if is_new && !self.make_room(now) {
             return None;
         }
         let peer = self.peers.entry(whom).or_insert_with(|| Peer {
             backlog: Backlog::default(),
-            leaving: leaving(whom),
+            leaving: leaving(whom, self.whole - PIECE_HEADER),
             arriving: arriving(whom),
             arrived: 0,
             understands: false,
@@ -127,10 +137,10 @@ impl Parcels {
     ) {
         let length = postcard::serialize_with_flavor(body, Size::default()).unwrap_or(LONGEST);
         let understands = || self.peers.get(&whom).is_some_and(|peer| peer.understands);
-        let may_be_whole = length <= WHOLE || length <= MAX_DATAGRAM && !understands();
+        let may_be_whole = length <= self.whole || length <= MAX_DATAGRAM && !understands();
         let datagram = may_be_whole.then(seal).flatten().filter(|it| it.len() <= MAX_DATAGRAM);
         let (moment, is_short) =
-            (self.moment(now), datagram.as_ref().is_some_and(|it| it.len() <= WHOLE));
+            (self.moment(now), datagram.as_ref().is_some_and(|it| it.len() <= self.whole));
         let Some(peer) = (!is_short).then(|| self.peer(whom, now)).flatten() else {
             return datagram
                 .iter()
@@ -244,8 +254,8 @@ impl Peer {
 
 /// A client has one request outstanding, but a node forwards those of all its clients, so it needs
 /// many messages in flight.
-fn leaving((_, replica): Whom) -> Leaving {
-    let mut leaving = Leaving::new(PIECE).numbered_after(nanoseconds());
+fn leaving((_, replica): Whom, piece: usize) -> Leaving {
+    let mut leaving = Leaving::new(piece).numbered_after(nanoseconds());
     if replica.is_some() {
         leaving.widen();
     }

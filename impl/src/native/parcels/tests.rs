@@ -134,7 +134,8 @@ fn messages_of_two_starts_stay_apart_in_whichever_order_their_clocks_are() {
 fn a_message_that_is_joined_from_two_is_dropped() {
     let (one, other) = (encode(&filled(b'A')), encode(&filled(b'B')));
     assert_eq!(decode(&one), Some(filled(b'A')));
-    assert_eq!(decode(&[&one[..PIECE], &other[PIECE..]].concat()), None);
+    let piece = WHOLE - PIECE_HEADER;
+    assert_eq!(decode(&[&one[..piece], &other[piece..]].concat()), None);
 }
 
 #[test]
@@ -188,4 +189,16 @@ fn only_the_latest_message_of_a_client_waits_and_not_for_long() {
     assert!(backlog.is_empty(), "it is in transit");
     backlog.add(&taken[0], 9, None, at(1_400));
     assert!(!backlog.is_empty(), "it has arrived, but is still wanted");
+}
+
+#[test]
+fn pieces_respect_a_lower_limit_on_datagrams() {
+    let (mut parcels, now) = (Parcels::new().within(900), Instant::now());
+    parcels.take_in(whom(1), Body::UNDERSTOOD, now);
+    let pieces = sent(&mut parcels, 1_000, now);
+    let key = crate::native::ClientKey::derive("cluster", None).encrypting(true);
+    assert_eq!(pieces.len(), 2);
+    for piece in pieces {
+        assert!(key.seal(&piece.expect("it is not sent whole")).len() <= 900);
+    }
 }

@@ -52,6 +52,15 @@ impl Plan {
             (None, None) => Self::Answer(unexpected()),
         }
     }
+
+    /// A copy of the plan, if it only reads keys and so may run again.
+    pub(crate) fn copy_of_read(&self) -> Option<Self> {
+        match self {
+            Self::Task(task) => (!task.is_update()).then(|| Self::Task(task.clone())),
+            Self::Transaction(it) => it.read_key().map(|_| Self::Transaction(it.clone())),
+            Self::Answer(_) | Self::Connection(..) | Self::Look(_) | Self::Wait(_) => None,
+        }
+    }
 }
 
 /// What a command wants of the local store.

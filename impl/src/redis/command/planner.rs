@@ -25,6 +25,9 @@ pub(crate) struct Planner {
     /// refused then.
     is_elsewhere: bool,
     is_watching: bool,
+    /// Whether `MULTI` was refused, and neither `EXEC` nor `DISCARD` has followed. Libraries send a
+    /// whole transaction before they read any response, so its commands must not run.
+    is_refusing: bool,
     /// The node's cache. Without one, there are no scripts.
     scripts: Option<Scripts>,
     /// Whether the connection's scripts may write.
@@ -41,6 +44,7 @@ impl Planner {
             expiry: Expiry::NoLog,
             longest: MAX_VALUE,
             has_collections: false,
+            is_leaderless: false,
             database: Database::FIRST,
         };
         Self {
@@ -49,6 +53,7 @@ impl Planner {
             queue: None,
             is_elsewhere: false,
             is_watching: false,
+            is_refusing: false,
             scripts: None,
             may_write: true,
             name: "",
@@ -59,6 +64,11 @@ impl Planner {
     #[must_use]
     pub(crate) fn expiring(self, expiry: Expiry) -> Self {
         Self { scope: Scope { expiry, ..self.scope }, ..self }
+    }
+
+    /// Sets whether any replica coordinates updates.
+    pub(crate) fn leaderless(self, is_leaderless: bool) -> Self {
+        Self { scope: Scope { is_leaderless, ..self.scope }, ..self }
     }
 
     /// Sets the maximum length of values.
@@ -99,6 +109,7 @@ impl Planner {
             (Planned::Plan(plan @ Plan::Connection(Local::Reset | Local::Quit, _)), _) => {
                 (self.queue, self.scope.database, self.is_elsewhere, self.is_watching) =
                     Default::default();
+                self.is_refusing = false;
                 plan
             }
             (Planned::Invalid(response), None) => Plan::Answer(response),
@@ -106,6 +117,7 @@ impl Planner {
                 Planned::Plan(plan @ (Plan::Answer(_) | Plan::Connection(..) | Plan::Wait(_))),
                 None,
             ) => plan,
+            (Planned::Plan(_), _) if self.is_refusing => Plan::Answer(in_refused_transaction()),
             (_, _) if self.is_elsewhere => Plan::Answer(out_of_range(self.scope.databases())),
             (Planned::Plan(Plan::Task(task)), None) if self.transacts => self.plan_task(task),
             // A compare-and-set would keep the TTL.
@@ -114,11 +126,9 @@ impl Planner {
             {
                 self.plan_task(task)
             }
+            (Planned::Plan(Plan::Task(task)), None) => Plan::Task(task.guarded(self.scope)),
             (Planned::Plan(plan), None) => plan,
-            (_, _) if !self.transacts => Plan::Answer(Response::Error(format!(
-                "NOTSUPPORTED {}: under this protocol each key changes on its own",
-                self.name.to_ascii_uppercase()
-            ))),
+            (planned, _) if !self.transacts => self.unsupported(&planned),
             (Planned::Script(command, arguments), _) => self.plan_script(command, arguments, bytes),
             (Planned::Multi, queue @ None) => {
                 *queue = Some(Queue::new(self.scope.database));
@@ -145,6 +155,19 @@ impl Planner {
             (Planned::Invalid(response), Some(queue)) => queue.answer(response, bytes),
             (Planned::Plan(plan), Some(queue)) => queue.take(self.name, plan, bytes),
         }
+    }
+
+    /// Refuses a command of transactions or scripts in a store that has none.
+    fn unsupported(&mut self, planned: &Planned) -> Plan {
+        self.is_refusing = match planned {
+            Planned::Multi => true,
+            Planned::Exec | Planned::Discard => false,
+            _ => self.is_refusing,
+        };
+        Plan::Answer(Response::Error(format!(
+            "NOTSUPPORTED {}: under this protocol each key changes on its own",
+            self.name.to_ascii_uppercase()
+        )))
     }
 
     fn plan_task(&self, task: Task) -> Plan {
@@ -232,6 +255,11 @@ impl Planner {
 /// known whether `EXEC` succeeds.
 fn not_after_watch(name: &str) -> Response {
     Response::Error(format!("NOTSUPPORTED {name} in a transaction with watched keys"))
+}
+
+fn in_refused_transaction() -> Response {
+    let text = "NOTSUPPORTED MULTI was refused, so commands are refused until EXEC or DISCARD";
+    Response::Error(text.to_owned())
 }
 
 fn no_scripts() -> Response {

@@ -65,7 +65,7 @@ impl Session {
     }
 
     /// The next requests. One that concerns all keys or the connection goes alone.
-    fn draw(&mut self, transacts: bool) -> Vec<Vec<Words>> {
+    fn draw(&mut self) -> Vec<Vec<Words>> {
         self.keys.renew(|_| self.random.per_mille(50));
         let mut requests = Vec::new();
         for _ in 0..self.habits.pipelined {
@@ -73,15 +73,13 @@ impl Session {
             self.values += 1;
             let value =
                 format!("{}.{}{}", self.habits.id, self.values, "-".repeat(self.habits.padding));
-            let mut request = request(command, &self.keys, (&value, &self.token), &mut self.random);
+            let request = request(command, &self.keys, (&value, &self.token), &mut self.random);
             if matches!(
                 command.meaning,
                 Meaning::FlushAll | Meaning::FlushDb | Meaning::Quit | Meaning::Reset
             ) {
                 return vec![request];
             }
-            // The other commands of a transaction would be executed one by one.
-            request.truncate(if transacts { usize::MAX } else { 1 });
             requests.push(request);
         }
         requests
@@ -180,7 +178,7 @@ impl<P: Subject> Simulation<P> {
             return self.after(Duration::from_millis(20), What::Session(index));
         };
         let session = &mut self.sessions[index];
-        (session.sent, session.sent_at) = (session.draw(P::TRANSACTS), self.now);
+        (session.sent, session.sent_at) = (session.draw(), self.now);
         if session.sent[0][0][0].starts_with("flush") {
             session.flush = Some(self.reference.flushes.len());
             self.reference.flushes.push(self.now..Moment(u64::MAX));

@@ -97,7 +97,7 @@ impl Desk {
                 if is_in_vain {
                     std::thread::sleep(LOOKED_AT_EVERY);
                 }
-                while desk.lock().document.pending().len() == 0 && Instant::now() < next_look {
+                while !desk.lock().document.next().1.is_update() && Instant::now() < next_look {
                     std::thread::sleep(Duration::from_millis(2));
                 }
             }

@@ -3,14 +3,16 @@
 //! Only a transaction can tell a value's type. So a command that meets a marked value starts again
 //! as a transaction. `GETDEL` and `GETEX` would have changed the key by then, so they first *probe*
 //! it with a read. They are not always transactions, because the increments of a busy counter would
-//! starve them.
+//! starve them. Without a leader, `GETDEL` probes too, so that it deletes no siblings, which it could
+//! not return.
 
 use holdfast_models::vocabulary::{Outcome, Refusal, Value};
 
-use super::{Form, Task};
+use super::{Form, Freshness, Task};
 use crate::native::Failure;
 use crate::redis::codec::Response;
 use crate::redis::command::failure::failed;
+use crate::redis::command::gather::value;
 use crate::redis::command::scope::Scope;
 use crate::redis::command::step::{Answered, Step};
 use crate::redis::command::tag::is_marked;
@@ -26,7 +28,7 @@ pub(super) struct Guard {
 impl Task {
     /// Adds a guard to the task, if it needs one in this scope.
     pub(in crate::redis::command) fn guarded(self, scope: Scope) -> Self {
-        let is_needed = scope.has_collections
+        let is_needed = (scope.has_collections || scope.is_leaderless && self.needs_probe())
             && matches!(&self.form, Form::Each(each) if each.gather.depends_on_type());
         Self {
             guard: is_needed.then(|| Guard {
@@ -54,6 +56,9 @@ impl Task {
     /// Notes that the next answer comes from a replica that lags.
     pub(crate) fn distrust(&mut self) {
         self.guard.iter_mut().for_each(|guard| guard.is_stale = true);
+        if let Form::Change { read: read @ Freshness::Assumed, .. } = &mut self.form {
+            *read = Freshness::Doubted;
+        }
     }
 
     pub(super) fn on_probed(&mut self, answers: &[Answered]) -> Step {
@@ -61,14 +66,23 @@ impl Task {
         match answers {
             [Err(Failure::Refused(Refusal::Conflict))] => Step::Replan,
             [Err(failure)] => Step::Answer(failed(*failure)),
+            [Ok(siblings @ Outcome::Siblings(_))] => Step::Answer(value(siblings.clone())),
+            _ if self.scope().is_some_and(|scope| scope.is_leaderless) => self.begin(),
             _ if self.guard.is_some_and(|guard| guard.is_stale) => Step::Replan,
             _ if answers.iter().any(may_be_collection) => Step::Replan,
             _ => self.begin(),
         }
     }
 
-    /// The next step, if one of the task's final answers may be about a collection.
+    /// The next step, if one of the task's final answers may be about a collection, or has siblings
+    /// that the probe has missed.
     pub(super) fn on_possible_collection(&self, answers: &[Answered]) -> Option<Step> {
+        if self.scope()?.is_leaderless {
+            let text =
+                "INDETERMINATE the key got siblings during the command, which has deleted them";
+            let has_siblings = matches!(answers, [Ok(Outcome::Siblings(_))]);
+            return has_siblings.then(|| Step::Answer(Response::Error(text.to_owned())));
+        }
         self.guard.filter(|_| answers.iter().any(may_be_collection))?;
         let text = "INDETERMINATE the key became a hash or sorted set during the command, which may have changed it";
         Some(if self.needs_probe() {

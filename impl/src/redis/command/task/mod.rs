@@ -61,6 +61,7 @@ enum Form {
         edit: Edit,
         tries: u8,
         pending: Option<Response>,
+        read: Freshness,
     },
     /// A command of collections, with the arguments after its keys.
     Typed(Typed, Vec<Vec<u8>>),
@@ -72,6 +73,17 @@ enum Form {
     },
     /// A command that drops all watched keys, with its response.
     Unwatch(Response),
+}
+
+/// Whether the read of a read-modify-write command may be trusted if its condition fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Freshness {
+    Assumed,
+    /// The replica's copy may lag.
+    Doubted,
+    /// An update of the key has been answered since the command began. Its token makes the next
+    /// read wait for all earlier updates.
+    Confirmed,
 }
 
 /// The keys that a command may touch. Without any, it concerns all.
@@ -89,6 +101,10 @@ impl<'a> Footprint<'a> {
 
     pub(crate) const fn of_read(key: &'a Key) -> Self {
         Self { keys: std::slice::from_ref(key), is_update: false }
+    }
+
+    pub(crate) const fn is_update(self) -> bool {
+        self.is_update
     }
 
     /// Whether its command may start before `earlier` has finished: both read or both update, and
@@ -114,7 +130,7 @@ impl Task {
     }
 
     pub(super) fn change(key: Key, edit: Edit) -> Self {
-        let form = Form::Change { edit, tries: 0, pending: None };
+        let form = Form::Change { edit, tries: 0, pending: None, read: Freshness::Assumed };
         Self { keys: vec![key], is_update: true, ..Self::of(form) }
     }
 
@@ -180,6 +196,20 @@ impl Task {
     /// Notes the causal context of the answer that comes next.
     pub(crate) fn show(&mut self, context: &Context) {
         self.shown.clone_from(context);
+    }
+
+    /// Whether the client learns the values in this answer, or has had them replaced. Only then may
+    /// its next write replace them.
+    pub(crate) fn reveals(&self, answered: &Answered) -> bool {
+        let lists_all =
+            matches!(&self.form, Form::Each(it) if matches!(it.gather, Gather::Siblings));
+        match answered {
+            _ if self.is_update && !self.is_probing() => true,
+            Ok(Outcome::Found(None)) => true,
+            Ok(Outcome::Siblings(_)) => lists_all,
+            Ok(_) => self.returns_values(),
+            Err(_) => false,
+        }
     }
 
     /// The keys that the task may access, and whether it writes.
@@ -355,8 +385,8 @@ impl Task {
             {
                 Step::Answer(response.clone())
             }
-            Form::Change { pending: pending @ Some(_), .. } => {
-                *pending = None;
+            Form::Change { pending, read, .. } if matches!(outcomes[..], [Outcome::Swapped(_)]) => {
+                (*pending, *read) = (None, Freshness::Confirmed);
                 self.read()
             }
             Form::Change { .. } => self.compare_and_set(outcomes.into_iter().next()),
@@ -386,18 +416,27 @@ impl Task {
         Step::Ask(std::mem::take(wanted).into_iter().map(include).collect())
     }
 
-    fn compare_and_set(&mut self, read: Option<Outcome>) -> Step {
-        let (Form::Change { edit, tries, pending }, Some(key)) =
+    fn compare_and_set(&mut self, found: Option<Outcome>) -> Step {
+        let (Form::Change { edit, tries, pending, read }, Some(key)) =
             (&mut self.form, self.keys.first())
         else {
             return Step::Answer(unexpected());
         };
-        let expected = match read {
+        let expected = match found {
             Some(Outcome::Found(expected)) => expected,
             Some(other) => return Step::Answer(value(other)),
             None => return Step::Answer(unexpected()),
         };
         match edit.apply(expected.as_ref()) {
+            // This update changes nothing, whatever the key holds.
+            Edited::Leave(_) if *read == Freshness::Doubted => {
+                let (key, value) = (key.clone(), Value::from(""));
+                Step::Ask(vec![Operation::CompareAndSet {
+                    key,
+                    expected: Some(value.clone()),
+                    value,
+                }])
+            }
             Edited::Leave(response) => Step::Answer(response),
             Edited::Put(..) if *tries == MOST_TRIES => Step::Answer(Response::Error(format!(
                 "TRYAGAIN concurrent updates changed the key {MOST_TRIES} times, nothing was changed"
