@@ -65,6 +65,11 @@ pub(super) struct Pipeline {
     settled_mark: u64,
     /// Whether a read waits for all earlier commands.
     pub(super) reads_alone: bool,
+    /// Whether a command has failed since the last success. Then even such reads overlap, so that a
+    /// dead peer costs them one deadline together. Those that succeed run again.
+    is_failing: bool,
+    /// The causal contexts that responses have revealed, until the session takes them.
+    pub(super) revealed: Vec<(Key, Context)>,
 }
 
 struct Entry {
@@ -111,6 +116,8 @@ struct Running {
     weight: usize,
     /// When the command began, or when it last waited for something other than the cluster.
     since: Instant,
+    /// The causal contexts that its response reveals, unless that is an error.
+    shown: Vec<(Key, Context)>,
 }
 
 /// The work for a command that starts.
@@ -230,7 +237,7 @@ impl Pipeline {
             | Plan::Look(_)
             | Plan::Wait(_) => return (at == 0).then_some(at),
         };
-        if self.reads_alone && at > self.settled && !footprint.is_update() {
+        if self.reads_alone && !self.is_failing && at > self.settled && !footprint.is_update() {
             return None;
         }
         let may_start = self.entries.iter().take(at).all(|earlier| match &earlier.stage {
@@ -318,6 +325,9 @@ impl Pipeline {
                 None
             }
             Step::Answer(response) => {
+                if response.code().is_none() || running.task.footprint().is_update() {
+                    self.revealed.append(&mut running.shown);
+                }
                 // If there is no room for more watched keys, the connection stops watching all
                 // keys, and the client gets an error.
                 let response = if running.task.put_watched(&mut self.watched) {
@@ -349,12 +359,12 @@ impl Pipeline {
         running.task.known()
     }
 
-    /// Notes the causal context of a command's next answer. Returns whether its client gets to see
-    /// the values in that context.
-    pub(super) fn show(&mut self, place: Place, context: &Context, answered: &Answered) -> bool {
-        let Some(Stage::Running(running)) = self.stage(place) else { return false };
-        running.task.show(context);
-        running.task.reveals(answered)
+    /// Notes the key and the causal context of a command's next answer.
+    pub(super) fn show(&mut self, place: Place, shown: (Key, Context), answered: &Answered) {
+        if let Some(Stage::Running(running)) = self.stage(place) {
+            running.task.show(&shown.1);
+            running.shown.extend(running.task.reveals(answered).then_some(shown));
+        }
     }
 
     /// Notes the log position of a command's next answer, and whether that answer may be
@@ -416,7 +426,7 @@ fn begun(mut task: Task, place: Place, since: Instant) -> (Stage, Option<Start>)
     match task.begin() {
         Step::Ask(operations) => {
             let (answers, missing) = (vec![None; operations.len()], operations.len());
-            let running = Running { task, answers, missing, weight: 0, since };
+            let running = Running { task, answers, missing, weight: 0, since, shown: Vec::new() };
             (Stage::Running(running), Some(Start::Ask(place, operations)))
         }
         Step::Replan => (Stage::New(Plan::after(&task), None), Some(Start::Answered)),

@@ -10,7 +10,9 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{ClientId, Operation, ReplicaId, ReplicaSet, Reply, Token};
+use holdfast_models::vocabulary::{
+    ClientId, Operation, Refusal, ReplicaId, ReplicaSet, Reply, Token,
+};
 
 use super::clients::ClientIds;
 use super::connection::Connection;
@@ -24,6 +26,7 @@ use super::scans::Looks;
 use super::sweep::Sweep;
 use super::wanted::{Finished, Owner, Wanted};
 use super::{Config, GatewayError};
+use crate::native::Failure;
 use crate::redis::codec::Response;
 use crate::redis::command::{
     Cursors, Database, Ended, Ending, Expiry, Facts, Job, Local, Plan, Scripts, Session, Ticket,
@@ -312,8 +315,13 @@ impl Work {
         let coordination = self.config.service.coordination;
         let known = connection.pipeline.known(place).cloned();
         let deadline = Some(connection.pipeline.since(place, false, now) + self.config.deadline);
-        if self.read_order() == ReadOrder::Token {
-            connection.pipeline.mark(place, seen.0.0);
+        match self.read_order() {
+            ReadOrder::Token => connection.pipeline.mark(place, seen.0.0),
+            ReadOrder::Serial => connection.pipeline.mark(place, 0),
+            ReadOrder::Position | ReadOrder::Arrival => {}
+        }
+        for (key, context) in connection.pipeline.revealed.drain(..) {
+            connection.session.shown.note(key, context);
         }
         for (index, operation) in operations.into_iter().enumerate() {
             let owner = Owner { connection: connection.session.id, place, index };
@@ -333,10 +341,8 @@ impl Work {
         let Finished { owner, answered, seen, shown, updated } = finished;
         let session = &mut connection.session;
         self.note(session, seen, updated);
-        if let Some((key, context)) = shown
-            && connection.pipeline.show(owner.place, &context, &answered)
-        {
-            session.shown.note(key, context);
+        if let Some(shown) = shown {
+            connection.pipeline.show(owner.place, shown, &answered);
         }
         self.arrivals += 1;
         let order = self.read_order();
@@ -345,8 +351,11 @@ impl Work {
             ReadOrder::Token => session.seen.0.0,
             ReadOrder::Arrival | ReadOrder::Serial => self.arrivals,
         };
-        if answered.is_ok() {
-            connection.pipeline.mark(owner.place, mark);
+        match answered {
+            Ok(_) => connection.pipeline.mark(owner.place, mark),
+            // The command tries again.
+            Err(Failure::Refused(Refusal::Conflict)) => {}
+            Err(_) => connection.pipeline.fail(owner.place),
         }
         // Without a common log, no answer shows how old the replica's copy is.
         let is_stale = order == ReadOrder::Token || self.config.transacts && seen < session.seen;

@@ -123,7 +123,8 @@ pub trait Hosted:
         self
     }
 
-    /// Whether a read, or a transaction that only reads, may miss updates that other clients have completed.
+    /// Whether a read, or a transaction that only reads, may miss updates that other clients have
+    /// completed.
     fn reads_may_lag(&self) -> bool {
         false
     }

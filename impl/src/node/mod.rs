@@ -188,7 +188,8 @@ impl Node {
         let (submitter, submitted) = submitter(cluster, me, boot, &sockets);
         let board = Arc::new(Board::default());
         let others = cluster.names.iter().filter(|name| name.replica != me).cloned().collect();
-        names::follow(others, sockets.relocator(), submitter.clone(), (Arc::clone(&board), own))
+        let sources = (own, member.client.map_or(own, |it| member.own(it)));
+        names::follow(others, sockets.relocator(), submitter.clone(), Arc::clone(&board), sources)
             .map_err(bound("peers", own))?;
         if let Some(address) = member.admin.map(|address| member.own(address)) {
             let listener = TcpListener::bind(address).map_err(bound("admin", address))?;

@@ -19,12 +19,14 @@ const AWAITED_EVERY: Duration = Duration::from_secs(1);
 
 /// Starts a thread that resolves the host names repeatedly until the node stops, and passes changed
 /// addresses to the driver and the gateway. Names that do not resolve yet are reported to the
-/// board, for `/readyz`. `own` is the address from which the node sends.
+/// board, for `/readyz`. The node sends from its own `peers` and `client` addresses, which may
+/// differ in their IP version.
 pub(super) fn follow(
     mut names: Vec<Named>,
     relocate: impl Fn(ReplicaId, SocketAddr) + Send + 'static,
     submitter: Submitter,
-    (board, own): (Arc<Board>, SocketAddr),
+    board: Arc<Board>,
+    (peers, client): (SocketAddr, SocketAddr),
 ) -> std::io::Result<()> {
     if names.is_empty() {
         return Ok(());
@@ -42,6 +44,7 @@ pub(super) fn follow(
             let is_complete = names.iter().all(Named::is_found);
             std::thread::sleep(if is_complete { LOOKED_UP_EVERY } else { AWAITED_EVERY });
             for name in &mut names {
+                let own = if name.port == Port::Peers { peers } else { client };
                 let found =
                     name.look_up_from(own).inspect_err(|it| refusals::warn_rarely(None, it));
                 let Ok(Some(address)) = found else { continue };

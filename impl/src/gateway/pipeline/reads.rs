@@ -20,7 +20,8 @@ pub(in crate::gateway) enum ReadOrder {
     Token,
     /// The order of arrival, where the node's own replica answers every read.
     Arrival,
-    /// There are no marks, because reads ask several replicas. They run one after another.
+    /// Reads ask several replicas, so they run one after another. One that overlaps all the same
+    /// gets the mark 0.
     Serial,
 }
 
@@ -45,11 +46,19 @@ impl Pipeline {
         }
     }
 
+    /// Notes that an operation of a command has failed. Its response shows no state, and is final.
+    pub(in crate::gateway) fn fail(&mut self, place: Place) {
+        if let Some(entry) = self.index(place).and_then(|at| self.entries.get_mut(at)) {
+            (entry.again, entry.marks) = (None, None);
+        }
+    }
+
     /// Makes the responses of the first commands final, up to one that has to run again. All later
     /// reads that are outdated then run again with it.
     pub(super) fn settle(&mut self) {
         while let Some(entry) = self.entries.get_mut(self.settled) {
             if entry.is_below(self.settled_mark) {
+                self.is_failing = false;
                 let mark = self.settled_mark;
                 let outdated = self.entries.iter_mut().filter(|entry| entry.is_below(mark));
                 return outdated.for_each(Entry::repeat);
@@ -57,7 +66,7 @@ impl Pipeline {
             if !matches!(entry.stage, Stage::Answered(..)) {
                 return;
             }
-            entry.again = None;
+            (entry.again, self.is_failing) = (None, entry.marks.is_none() && entry.keys > 0);
             self.settled_mark = entry.marks.as_ref().map_or(self.settled_mark, |it| *it.end());
             self.settled += 1;
         }

@@ -3,6 +3,7 @@
 use holdfast_models::vocabulary::{Key, Outcome, Value};
 
 use super::*;
+use crate::native::Failure;
 use crate::redis::command::{Expiry, Planner};
 
 fn push(pipeline: &mut Pipeline, words: &str) {
@@ -218,14 +219,14 @@ fn reads_that_show_an_older_state_than_an_earlier_one_run_again_together() {
 }
 
 #[test]
-fn reads_without_marks_run_one_after_another() {
+fn serial_reads_run_one_after_another() {
     let mut pipeline = Pipeline { reads_alone: true, ..Pipeline::default() };
     for words in ["GET a", "GET b", "SET a 1", "SET b 1"] {
         push(&mut pipeline, words);
     }
     for place in [0, 1] {
         assert_eq!(started(&mut pipeline), [Place(place)]);
-        pipeline.answer(Place(place), 0, found("1"));
+        read_at(&mut pipeline, place, 1);
     }
     assert_eq!(started(&mut pipeline), [Place(2), Place(3)]);
 }
@@ -261,13 +262,49 @@ fn only_values_that_a_client_is_shown_count_as_seen() {
         ("GETDEL x", siblings(), false),
         ("EXISTS x", found("a"), false),
         ("STRLEN x", found("a"), false),
+        ("APPEND x !", siblings(), false),
     ] {
         let mut pipeline = Pipeline::default();
         let mut planner = Planner::new(false).leaderless(true);
         pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()));
         let Some(Start::Ask(place, asked)) = pipeline.start(Instant::now()) else { panic!() };
         assert_eq!(asked, [Operation::Read { key: "x".into() }], "{words}");
-        assert_eq!(pipeline.show(place, &Context::default(), &answered), is_seen, "{words}");
+        pipeline.show(place, ("x".into(), Context::default()), &answered);
         assert_eq!(pipeline.answer(place, 0, answered), None, "{words} changes nothing");
+        assert_eq!(!pipeline.revealed.is_empty(), is_seen, "{words}");
     }
+}
+
+#[test]
+fn a_read_of_two_keys_reveals_neither_if_one_fails() {
+    let mut pipeline = Pipeline::default();
+    push(&mut pipeline, "MGET a b");
+    started(&mut pipeline);
+    pipeline.show(Place(0), ("a".into(), Context::default()), &found("1"));
+    pipeline.answer(Place(0), 0, found("1"));
+    pipeline.answer(Place(0), 1, Err(Failure::Unanswered));
+    assert!(pipeline.pop().is_some() && pipeline.revealed.is_empty());
+}
+
+#[test]
+fn serial_reads_fail_together_and_those_that_succeed_run_again() {
+    let mut pipeline = Pipeline { reads_alone: true, ..Pipeline::default() };
+    for words in ["GET dead", "GET a", "GET lost", "GET b", "GET c"] {
+        push(&mut pipeline, words);
+    }
+    let fail = |pipeline: &mut Pipeline, place| {
+        pipeline.fail(Place(place));
+        pipeline.answer(Place(place), 0, Err(Failure::Unanswered));
+    };
+    assert_eq!(started(&mut pipeline), [Place(0)]);
+    fail(&mut pipeline, 0);
+    assert_eq!(started(&mut pipeline), [1, 2, 3, 4].map(Place));
+    for place in [1, 3, 4] {
+        pipeline.mark(Place(place), 0);
+        read_at(&mut pipeline, place, place);
+    }
+    fail(&mut pipeline, 2);
+    assert_eq!(started(&mut pipeline), [Place(3)]);
+    read_at(&mut pipeline, 3, 5);
+    assert_eq!(started(&mut pipeline), [Place(4)]);
 }

@@ -28,8 +28,8 @@ use backlog::Backlog;
 /// The longest datagram that is sent whole: the least MTU of IPv6, without headers.
 const WHOLE: usize = 1_280 - 48 - 32;
 
-/// The bytes of a piece's datagram that identify it.
-const PIECE_HEADER: usize = 48;
+/// The bytes of a piece's datagram that identify and seal it.
+const PIECE_HEADER: usize = 56;
 
 /// Messages leave the backlog while fewer bytes than this wait for their first transmission.
 const READY: usize = 32 << 10;

@@ -197,7 +197,7 @@ fn pieces_respect_a_lower_limit_on_datagrams() {
     parcels.take_in(whom(1), Body::UNDERSTOOD, now);
     let pieces = sent(&mut parcels, 1_000, now);
     let key = crate::native::ClientKey::derive("cluster", None).encrypting(true);
-    assert_eq!(pieces.len(), 2);
+    assert!(pieces.iter().any(|it| matches!(it, Some(Body::Piece { count: 2, .. }))));
     for piece in pieces {
         assert!(key.seal(&piece.expect("it is not sent whole")).len() <= 900);
     }

@@ -104,7 +104,11 @@ impl Planner {
     pub(crate) fn plan(&mut self, arguments: Arguments) -> Plan {
         let bytes = arguments.iter().map(Vec::len).sum();
         self.name = arguments.first().and_then(|name| find(name)).map_or("", |it| it.name);
-        match (plan_alone(arguments, self.scope), &mut self.queue) {
+        let planned = plan_alone(arguments, self.scope);
+        if matches!(planned, Planned::Multi | Planned::Exec | Planned::Discard) {
+            self.is_refusing = !self.transacts && matches!(planned, Planned::Multi);
+        }
+        match (planned, &mut self.queue) {
             (Planned::Plan(Plan::Connection(Local::Select, words)), _) => self.select(words, bytes),
             (Planned::Plan(plan @ Plan::Connection(Local::Reset | Local::Quit, _)), _) => {
                 (self.queue, self.scope.database, self.is_elsewhere, self.is_watching) =
@@ -128,7 +132,7 @@ impl Planner {
             }
             (Planned::Plan(Plan::Task(task)), None) => Plan::Task(task.guarded(self.scope)),
             (Planned::Plan(plan), None) => plan,
-            (planned, _) if !self.transacts => self.unsupported(&planned),
+            (_, _) if !self.transacts => Plan::Answer(without_a_log(self.name)),
             (Planned::Script(command, arguments), _) => self.plan_script(command, arguments, bytes),
             (Planned::Multi, queue @ None) => {
                 *queue = Some(Queue::new(self.scope.database));
@@ -155,19 +159,6 @@ impl Planner {
             (Planned::Invalid(response), Some(queue)) => queue.answer(response, bytes),
             (Planned::Plan(plan), Some(queue)) => queue.take(self.name, plan, bytes),
         }
-    }
-
-    /// Refuses a command of transactions or scripts in a store that has none.
-    fn unsupported(&mut self, planned: &Planned) -> Plan {
-        self.is_refusing = match planned {
-            Planned::Multi => true,
-            Planned::Exec | Planned::Discard => false,
-            _ => self.is_refusing,
-        };
-        Plan::Answer(Response::Error(format!(
-            "NOTSUPPORTED {}: under this protocol each key changes on its own",
-            self.name.to_ascii_uppercase()
-        )))
     }
 
     fn plan_task(&self, task: Task) -> Plan {
@@ -255,6 +246,11 @@ impl Planner {
 /// known whether `EXEC` succeeds.
 fn not_after_watch(name: &str) -> Response {
     Response::Error(format!("NOTSUPPORTED {name} in a transaction with watched keys"))
+}
+
+fn without_a_log(name: &str) -> Response {
+    let name = name.to_ascii_uppercase();
+    Response::Error(format!("NOTSUPPORTED {name}: under this protocol each key changes on its own"))
 }
 
 fn in_refused_transaction() -> Response {

@@ -3,8 +3,8 @@
 //! Only a transaction can tell a value's type. So a command that meets a marked value starts again
 //! as a transaction. `GETDEL` and `GETEX` would have changed the key by then, so they first *probe*
 //! it with a read. They are not always transactions, because the increments of a busy counter would
-//! starve them. Without a leader, `GETDEL` probes too, so that it deletes no siblings, which it could
-//! not return.
+//! starve them. Without a leader, `GETDEL` probes too, so that it deletes no siblings, which it
+//! could not return.
 
 use holdfast_models::vocabulary::{Outcome, Refusal, Value};
 

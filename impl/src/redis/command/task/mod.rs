@@ -201,13 +201,12 @@ impl Task {
     /// Whether the client learns the values in this answer, or has had them replaced. Only then may
     /// its next write replace them.
     pub(crate) fn reveals(&self, answered: &Answered) -> bool {
-        let lists_all =
-            matches!(&self.form, Form::Each(it) if matches!(it.gather, Gather::Siblings));
+        let Form::Each(each) = &self.form else { return false };
         match answered {
-            _ if self.is_update && !self.is_probing() => true,
+            _ if self.is_update => !self.is_probing(),
             Ok(Outcome::Found(None)) => true,
-            Ok(Outcome::Siblings(_)) => lists_all,
-            Ok(_) => self.returns_values(),
+            Ok(Outcome::Siblings(_)) => matches!(each.gather, Gather::Siblings),
+            Ok(_) => each.gather.returns_values(),
             Err(_) => false,
         }
     }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::predicates::{Moment, all_cells, cells, events};
 use crate::machine::event::{Change, Stamp};
-use crate::{Cell, Element, Propagation, Replica, Text};
+use crate::{Cell, Element, Propagation, Replica, Text, Topology};
 use holdfast_cluster::judging::durable_of;
 use holdfast_contract::consistency::{OperationId, Record};
 use holdfast_contract::vocabulary::{Dot, Edit, Key, Operation, Outcome, Place, Value};
@@ -28,7 +28,8 @@ pub(crate) fn removes_knowingly(view: &Moment<'_>, before: &Replica, after: &Rep
     let mut with_events = before.durable.delivered.clone();
     events(after).for_each(|event| with_events.insert(event.dot));
     // A ring or a star relays a state if the event is gone.
-    let merges_a_state = !after.durable.delivered.is_subset(&with_events);
+    let merges_a_state = view.protocol().topology != Topology::AllToAll
+        && !after.durable.delivered.is_subset(&with_events);
     was_shown.difference(&is_shown).all(|gone| {
         if !exchanges_events(view) || merges_a_state {
             // States do not name their updates. The replica has taken the removal itself, or learns

@@ -93,11 +93,12 @@ impl Turn<'_> {
         }
         // An outsider has missed the changes since it left, and may be about to join again. A
         // leader that was added since has the earlier changes, which an impostor would overwrite.
-        // Unless leaders wait for all, those changes may have been overwritten rightly.
+        // Where a new leader may lack committed entries, it may have overwritten them rightly.
+        let keeps_commits = self.policy.waits_for_all() || self.policy.election == Election::Fenced;
         let last_change = self.replica.last_change();
         let mut marks = message.marks().into_iter().take_while(|it| it.position <= last_change);
         let conflicts = marks.any(|it| log.agrees_with(it) == Some(false));
-        self.policy.waits_for_all() && is_behind && conflicts
+        keeps_commits && is_behind && conflicts
     }
 
     /// Prepares to follow a `candidate` that has this replica's vote, but that it does not know as
@@ -123,9 +124,9 @@ impl Turn<'_> {
     ///   not in `members`, without adopting its epoch. There are two exceptions. The sender may be
     ///   the `leader` of the current epoch. Or the sender may have joined lately, which is assumed
     ///   if `m.commit > last_position`, and either `ack` is `all` or the log has no entry that
-    ///   removes the sender. A replica that is itself no member drops the message only if `ack` is
-    ///   `all`, `m.commit ≤ last_position`, and the message conflicts with its log at or before the
-    ///   last membership change, or the base if there is none.
+    ///   removes the sender. A replica that is itself no member drops the message only with
+    ///   `ack all` or `election fenced`. It does so if `m.commit ≤ last_position`, and the message
+    ///   conflicts with its log at or before the last membership change, or else the base.
     /// - `election anyone`, `election best-reachable`, `election fenced`: a leader that drops a
     ///   message from a non-member *replicates* to the sender if `m.epoch` is earlier. Otherwise it
     ///   adopts `m.epoch`, and at once runs its election timeout (rule 2.1). A leader also
