@@ -234,15 +234,8 @@ impl Specified for SingleLeader {
         }
         let is_ordered = self.orders_updates(under) && under.can_measure_ttls();
         (self.safeguards == Safeguards::ALL)
-            .then(|| if is_ordered { reference } else { lossy(under) })
+            .then(|| if is_ordered { reference } else { self.lossy(under) })
     }
-}
-
-/// The reference for a log that may lose or undo updates.
-#[doc(hidden)]
-#[must_use]
-pub fn lossy(under: &Conditions) -> Reference {
-    under.lossy()
 }
 
 impl SingleLeader {
@@ -258,6 +251,23 @@ impl SingleLeader {
     fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
             && (under.fences_forgotten_messages() || self.needs_no_binding(under.faults().forgets))
+    }
+
+    /// The reference for this log if it may lose updates. Where replicas can diverge, one may apply
+    /// an entry to another state than its leader did, so that a refused condition holds there.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn lossy(&self, under: &Conditions) -> Reference {
+        if self.may_diverge(under) {
+            Reference::new(Consistency::LossyWithRetries)
+        } else {
+            under.lossy()
+        }
+    }
+
+    fn may_diverge(&self, under: &Conditions) -> bool {
+        let reasons = self.limited_by(&under.for_limits(self.members));
+        reasons.iter().any(|it| it.property == CONVERGENCE && it.when != TOO_FEW_ARE_LEFT)
     }
 
     /// Whether every leader continues the acknowledged updates of its predecessors.
@@ -360,8 +370,6 @@ impl SingleLeader {
     #[doc(hidden)]
     #[must_use]
     pub fn promises_recovery(&self, under: &Conditions) -> bool {
-        let reasons = self.limited_by(&under.for_limits(self.members));
-        self.promises_progress(under)
-            && reasons.iter().all(|it| it.property != CONVERGENCE || it.when == TOO_FEW_ARE_LEFT)
+        self.promises_progress(under) && !self.may_diverge(under)
     }
 }

@@ -35,6 +35,15 @@ const LOSSES: &[Limit<Leaderless>] = &[
         &[(DURABILITY, "query-misses-a-hint")],
     ),
     Limit::new(
+        "r",
+        "with siblings, a deletion reads a quorum that lacks the value, and so deletes nothing",
+        |it, faults| {
+            let may_miss = it.has_disjoint_quorums() || it.is_sloppy(faults);
+            may_miss && it.spreads_siblings() && faults.deletions
+        },
+        &[(DURABILITY, "deletion-misses-a-sibling")],
+    ),
+    Limit::new(
         "agreement",
         "a plain write bypasses Paxos, and a round for the same key replaces it",
         |it, _| it.agreement == Agreement::Conditional,

@@ -106,6 +106,13 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Limits";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 15;
 
+    "deletion-misses-a-sibling"
+        "Does a value stay deleted if siblings are kept, and the deletion reads only a replica that lacks it?"
+        Leaderless { versions: Versions::Siblings, anti_entropy: AntiEntropy::Ranges, ..quorums(1, 1, 2) },
+        Environment::CALM.in_order(), &[client(&[write("x", "1", 0), take("x", 1)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 6;
+
     "deletion-is-not-written-back"
         "Does a value stay deleted if a deletion finds a tombstone at one replica, and does not write it back?"
         Leaderless { write_back: WriteBack::Nobody, ..STRICT },

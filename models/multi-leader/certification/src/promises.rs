@@ -14,7 +14,7 @@ use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY,
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_single_leader::promises::{UNLESS_LIMITED, lossy};
+use holdfast_single_leader::promises::UNLESS_LIMITED;
 use holdfast_single_leader::recovering::Side;
 use holdfast_single_leader::{self as single_leader, Election, ReadRule, SingleLeader};
 
@@ -144,7 +144,7 @@ impl Specified for Certification {
             self.log.orders_updates(under) && !self.reads_dirty() && under.can_measure_ttls();
         (self.safeguards == Safeguards::ALL
             && self.log.safeguards == single_leader::Safeguards::ALL)
-            .then(|| if is_ordered { reference } else { lossy(under) })
+            .then(|| if is_ordered { reference } else { self.log.lossy(under) })
     }
 }
 

@@ -311,6 +311,24 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         reached ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
 
+    "only-the-old-leader-can-win"
+        "Is a leader elected if candidates do not ask the old one for its vote, but only that one has the longest log?"
+        SingleLeader { election: Election::Fenced, replicas: 4, members: ReplicaSet::first(4), ..ALL }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[0, 2]),
+                Stage::Send(Ask::Write("x", "1"), 0),
+                Stage::Isolate(&[0]),
+                Stage::Send(Ask::Write("x", "2"), 0),
+                Stage::TimeOut(1, "Suspect"),
+                Stage::Copy(2),
+                Stage::Crash(2, Crash::Forgetful),
+            ]),
+            0,
+        )])];
+        reached EVERY_CLIENT_IS_DONE;
+        holds REPLICAS_ARE_WELL_FORMED, REPLICAS_RECOVER;
+
     "voter-meets-a-newcomer"
         "Does a write succeed at a new member that wins an election, although one voter has missed its addition?"
         SingleLeader { election: Election::Fenced, replicas: 3, members: ReplicaSet::first(2), ..ALL }, IN_ORDER,

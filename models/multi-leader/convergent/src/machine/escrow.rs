@@ -45,7 +45,7 @@ impl Turn<'_> {
     /// 2. Let `rights` be this replica's escrow quota. Give the sender what it lacks or half of the
     ///    quota, whichever is more: `min(rights, max(m.lacking, rights / 2))`. To do so, create and
     ///    send an event as for a client's update (rule 1.3). The event's change is `Give`, with the
-    ///    new total of quota given to the sender.
+    ///    new total of quota given to the sender. That total stops at 2⁶⁴ − 1.
     pub(crate) fn on_want(&mut self, from: ReplicaId, want: Want) {
         let Want { key, lacking, given, author } = want;
         let counter = self.cell(&key).counter;

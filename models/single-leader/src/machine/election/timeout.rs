@@ -76,7 +76,12 @@ impl Turn<'_> {
         }
         let unsuspected = self.replica.leader.map_or(members, |it| members.without(it));
         let asks_all = !matches!(election, Election::BestReachable | Election::Fenced);
-        self.spread_epoch(if asks_all { self.peers() } else { unsuspected });
+        // The old leader may be the only one that can win, so it must not stay an epoch behind.
+        let spreads_later =
+            election == Election::Fenced && self.replica.durable.epoch > FIRST_EPOCH;
+        if !spreads_later {
+            self.spread_epoch(if asks_all { self.peers() } else { unsuspected });
+        }
         match election {
             Election::Appointed { .. } => {}
             Election::Never | Election::Anyone => {
@@ -86,6 +91,9 @@ impl Turn<'_> {
             Election::BestReachable | Election::Fenced => self.ask_for_votes(unsuspected),
             Election::Majority => self.ask_for_votes(self.voters()),
             Election::PreVote => self.ask_for_pre_votes(),
+        }
+        if spreads_later {
+            self.spread_epoch(unsuspected);
         }
     }
 
@@ -102,6 +110,8 @@ impl Turn<'_> {
     /// # Other settings
     /// - `witnesses`, `arbiters`: on an election timeout, these members spread their epoch (rule
     ///   2.10) as outsiders do.
+    /// - `election fenced`: a candidate spreads the epoch (rule 2.10) after it has entered its new
+    ///   one, unless it has just left epoch 1.
     fn spread_epoch(&mut self, informed: ReplicaSet) {
         let epoch = self.replica.durable.epoch;
         let others = ReplicaSet::first(self.policy.replicas).difference(informed).without(self.me);

@@ -176,7 +176,8 @@ impl Postconditions<'_> {
             && was.given(me, to) <= want.given
             && self.policy.neighbours(me).contains(to);
         let own = u64::try_from(was.rights(me)).unwrap_or(0);
-        let gifts = if is_due { want.lacking.min(own)..=own } else { 0..=0 };
+        let room = u64::MAX - was.given(me, to);
+        let gifts = if is_due { want.lacking.min(own).min(room)..=own } else { 0..=0 };
         demand(
             is.given(me, to).checked_sub(was.given(me, to)).is_some_and(|it| gifts.contains(&it)),
             "transfer the escrow rights that another replica lacks, once",
