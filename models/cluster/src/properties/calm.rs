@@ -234,12 +234,19 @@ fn progress<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<()
     let changes = if is_changed && is_whole { open_changes(view) } else { Vec::new() };
     calm.serves_whoever_times_out_first(|calm| {
         let served = calm.serve(&changes);
-        if served.is_ok() || !may_be_wiped(view) {
+        let is_wiped = may_be_wiped(view);
+        if served.is_ok() || !is_wiped && (calm.rules.suffice)(&calm.view(), calm.side) {
             return served;
         }
         // A replica may have found out only now that it must recover, and cannot help.
         calm.side = calm.run.running();
-        if calm.find_side(view) { calm.serve(&changes) } else { Ok(()) }
+        if calm.find_side(view) {
+            calm.serve(&changes)
+        } else if is_wiped {
+            Ok(())
+        } else {
+            served
+        }
     })
 }
 
@@ -280,12 +287,13 @@ fn is_weakened<P: Protocol>(view: &View<'_, P>) -> bool {
         || may_be_wiped(view)
 }
 
-/// Whether every change of members was refused, and none would have removed a lost replica.
+/// Whether every scripted change of members was refused, and none would remove a lost replica.
 fn rightly_changed_nothing<P: Protocol>(view: &View<'_, P>) -> bool {
-    view.history().operations().all(|(_, record)| match record.operation {
+    let asked = Vec::from_iter(scripts(view).filter_map(change).map(Ask::operation));
+    let mut records = view.history().operations().filter(|(_, it)| asked.contains(&it.operation));
+    records.all(|(_, record)| match record.operation {
         Operation::RemoveReplica(id) => record.is_refused() && !view.is_gone(id),
-        Operation::AddReplica(_) => record.is_refused(),
-        _ => true,
+        _ => record.is_refused(),
     })
 }
 

@@ -77,11 +77,9 @@ impl Turn<'_> {
         let unsuspected = self.replica.leader.map_or(members, |it| members.without(it));
         let asks_all = !matches!(election, Election::BestReachable | Election::Fenced);
         // The old leader may be the only one that can win, so it must not stay an epoch behind.
-        let spreads_later =
-            election == Election::Fenced && self.replica.durable.epoch > FIRST_EPOCH;
-        if !spreads_later {
-            self.spread_epoch(if asks_all { self.peers() } else { unsuspected });
-        }
+        let is_late = election == Election::Fenced && self.replica.durable.epoch > FIRST_EPOCH;
+        let told_later = if is_late { members.difference(unsuspected) } else { ReplicaSet::EMPTY };
+        self.spread_epoch(if asks_all { self.peers() } else { unsuspected.union(told_later) });
         match election {
             Election::Appointed { .. } => {}
             Election::Never | Election::Anyone => {
@@ -92,9 +90,7 @@ impl Turn<'_> {
             Election::Majority => self.ask_for_votes(self.voters()),
             Election::PreVote => self.ask_for_pre_votes(),
         }
-        if spreads_later {
-            self.spread_epoch(unsuspected);
-        }
+        self.spread_epoch(ReplicaSet::first(self.policy.replicas).difference(told_later));
     }
 
     /// Sends the current epoch to all replicas but those that an election will inform.
@@ -110,8 +106,8 @@ impl Turn<'_> {
     /// # Other settings
     /// - `witnesses`, `arbiters`: on an election timeout, these members spread their epoch (rule
     ///   2.10) as outsiders do.
-    /// - `election fenced`: a candidate spreads the epoch (rule 2.10) after it has entered its new
-    ///   one, unless it has just left epoch 1.
+    /// - `election fenced`: if the old leader is a member, a candidate sends it the epoch (rule
+    ///   2.10) only after it has entered its new one. It sends none if it has just left epoch 1.
     fn spread_epoch(&mut self, informed: ReplicaSet) {
         let epoch = self.replica.durable.epoch;
         let others = ReplicaSet::first(self.policy.replicas).difference(informed).without(self.me);
