@@ -1,10 +1,11 @@
 //! Carries messages from the node's event loop to the thread that serves clients (the *gateway*).
 
+use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{ClientId, Key, LogPosition, Reply};
+use holdfast_models::vocabulary::{ClientId, Key, LogPosition, ReplicaId, Reply};
 
 use super::pipeline::Place;
 use crate::hosted::Contents;
@@ -51,8 +52,13 @@ pub(super) struct Looking {
     pub(super) look: Inspection,
     /// The position that the store must have applied, if there is a log.
     pub(super) needed: LogPosition,
+    /// The writes that the store must have, if there are home regions.
+    pub(super) written: Written,
     pub(super) deadline: Instant,
 }
+
+/// The time and key of one write for each home region.
+pub(super) type Written = BTreeMap<ReplicaId, (u64, Key)>;
 
 /// The number of a lane. It is never used again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -434,13 +434,28 @@ impl Requests {
             self.counters.count(Counter::Failures);
         }
         self.counters.latencies().add(time::now().saturating_duration_since(pending.since));
-        self.finished.push(Finished { owner: pending.owner, answered, seen, shown, updated });
+        let written = updated.and(pending.request.operation.key()).cloned();
+        self.finished.push(Finished {
+            owner: pending.owner,
+            answered,
+            seen,
+            shown,
+            updated,
+            written,
+        });
     }
 
     fn fail(&mut self, owner: Owner, failure: Failure) {
         self.counters.count(Counter::Failures);
         let (answered, seen) = (Err(failure), Token::default());
-        self.finished.push(Finished { owner, answered, seen, shown: None, updated: None });
+        self.finished.push(Finished {
+            owner,
+            answered,
+            seen,
+            shown: None,
+            updated: None,
+            written: None,
+        });
     }
 
     /// Retries operations, lets others time out, and gives free client ids to waiting ones.

@@ -9,10 +9,11 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_models::vocabulary::Refusal;
+use holdfast_models::multi_leader::home_region::Record;
+use holdfast_models::vocabulary::{Key, Map, Refusal, Token};
 
-use super::mailbox::{Letter, Looking, Mailbox};
-use crate::hosted::Contents;
+use super::mailbox::{Letter, Looking, Mailbox, Written};
+use crate::hosted::{Contents, Facts};
 use crate::native::Failure;
 use crate::redis::command::{Cursors, Plan, failed};
 use crate::submission::Submitter;
@@ -43,11 +44,43 @@ pub(super) struct Looks {
     cursors: Cursors,
     /// The commands that found the store behind, each with the time of its next attempt.
     paused: VecDeque<(Instant, Looking)>,
+    /// With home regions, the key and time of the latest write that each home has acknowledged
+    /// through this node. A home's writes arrive in order.
+    written: Written,
 }
 
 impl Looks {
     pub(super) const fn new(mailbox: Arc<Mailbox>, submitter: Submitter, cursors: Cursors) -> Self {
-        Self { mailbox, submitter, cursors, paused: VecDeque::new() }
+        Self { mailbox, submitter, cursors, paused: VecDeque::new(), written: Written::new() }
+    }
+
+    /// Notes that a home region has acknowledged a write of `key` at this time.
+    pub(super) fn on_written(&mut self, key: Key, Token(time): Token) {
+        let home = self.submitter.homes(&key).and_then(|homes| homes.iter().next());
+        if let Some(home) = home
+            && self.written.get(&home).is_none_or(|(before, _)| *before < time.0)
+        {
+            self.written.insert(home, (time.0, key));
+        }
+    }
+
+    /// The writes of home regions that a command which begins now has to see.
+    pub(super) fn written(&self) -> Written {
+        self.written.clone()
+    }
+
+    /// Whether one of the `written` keys has yet to arrive. A write that was lost with its home's
+    /// disk never does.
+    fn lacks(&self, written: &Written, records: &Map<Key, Record>) -> bool {
+        let status = self.submitter.status();
+        let Facts::Regions(facts) = status.facts() else { return false };
+        written.iter().any(|(home, (time, key))| {
+            let latest = records.get(key).and_then(|it| it.versions.last_key_value());
+            latest.is_none_or(|(stamp, _)| stamp.time < *time)
+                && *home != status.replica
+                && !facts.suspected.contains(home)
+                && facts.closed.iter().all(|(region, closed)| region != home || closed < time)
+        })
     }
 
     /// Asks the driver for the store.
@@ -66,7 +99,8 @@ impl Looks {
         store: Option<&Contents>,
         now: Instant,
     ) -> Option<Plan> {
-        let lags = matches!(store, Some(Contents::Log(it)) if it.applied.position < looking.needed);
+        let lags = matches!(store, Some(Contents::Log(it)) if it.applied.position < looking.needed)
+            || matches!(store, Some(Contents::Regions(it)) if self.lacks(&looking.written, it));
         if lags && now + PAUSE < looking.deadline {
             self.paused.push_back((now + PAUSE, looking));
             return None;

@@ -43,6 +43,8 @@ pub(super) struct Finished {
     pub(super) shown: Option<(Key, Context)>,
     /// The update's position, for `WAIT`. It is `None` for other operations.
     pub(super) updated: Option<Updated>,
+    /// The key that such an update has changed, if it names one.
+    pub(super) written: Option<Key>,
 }
 
 /// An operation to execute.

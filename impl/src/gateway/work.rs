@@ -26,11 +26,12 @@ use super::scans::Looks;
 use super::sweep::Sweep;
 use super::wanted::{Finished, Owner, Wanted};
 use super::{Config, GatewayError};
+use crate::hosted::{self, Coordination};
 use crate::native::Failure;
 use crate::redis::codec::Response;
 use crate::redis::command::{
-    Cursors, Database, Ended, Ending, Expiry, Facts, Job, Local, Plan, Scripts, Session, Ticket,
-    Topology, Updated, Wait,
+    Cursors, Database, Ended, Ending, Expiry, Facts, Job, Local, Plan, Scripts, Session, Shown,
+    Ticket, Topology, Updated, Wait,
 };
 use crate::submission::{Addresses, Status, Submitter};
 use crate::time;
@@ -217,7 +218,15 @@ impl Work {
                     let Session { id, seen, .. } = connection.session;
                     let (needed, deadline) =
                         (seen.max(self.acknowledged).0, now + self.config.deadline);
-                    self.looks.ask(Looking { connection: id, place, look, needed, deadline });
+                    let written = self.looks.written();
+                    self.looks.ask(Looking {
+                        connection: id,
+                        place,
+                        look,
+                        needed,
+                        written,
+                        deadline,
+                    });
                 }
                 Start::Transaction(place, transaction, room, deadline) => {
                     let Session { id, seen, .. } = connection.session;
@@ -338,11 +347,17 @@ impl Work {
         finished: Finished,
         now: Instant,
     ) {
-        let Finished { owner, answered, seen, shown, updated } = finished;
+        let Finished { owner, answered, seen, shown, updated, written } = finished;
         let session = &mut connection.session;
         self.note(session, seen, updated);
-        if let Some(shown) = shown {
-            connection.pipeline.show(owner.place, shown, &answered);
+        if let Some((key, mut context)) = shown {
+            if updated.is_some() && self.config.service.coordination == Coordination::Anyone {
+                context = Shown::shortened(context);
+            }
+            connection.pipeline.show(owner.place, (key, context), &answered);
+        }
+        if let (Some(key), hosted::Facts::Regions(_)) = (written, self.status.facts()) {
+            self.looks.on_written(key, seen);
         }
         self.arrivals += 1;
         let order = self.read_order();

@@ -18,9 +18,6 @@ use crate::config::{Patience, Timers};
 /// them.
 const BULK: usize = 8 << 10;
 
-/// The maximum number of gaps in the causal context that a client sends.
-const MOST_GAPS: usize = 4_096;
-
 /// A nonce that no recovery has, because theirs begin with the time of day.
 const COMPARING: u64 = 0;
 
@@ -195,9 +192,8 @@ impl Hosted for Convergent {
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
-        let is_plausible = request.terms.context.iter().all(|context| {
-            Plausible { policy: self }.context(context) && context.is_within(u64::MAX, MOST_GAPS)
-        });
+        let is_plausible =
+            request.terms.context.iter().all(|context| Plausible { policy: self }.context(context));
         if is_plausible && self.supports(request) { Ok(()) } else { Err(Refusal::Unsupported) }
     }
 

@@ -15,9 +15,6 @@ use crate::config::{Patience, Timers};
 /// A bound on updates of one register: at a million a second it is reached after nine years.
 const LATEST_UPDATE: u64 = 1 << 48;
 
-/// The maximum number of gaps in the causal context that a client sends.
-const MOST_GAPS: usize = 64;
-
 impl Hosted for Leaderless {
     type Observer = Observer;
 
@@ -157,7 +154,7 @@ impl Hosted for Leaderless {
         let is_plausible = request.terms.context.iter().all(|context| {
             context.is_empty()
                 || context.replicas().all(|id| id.0 < self.replicas)
-                    && context.is_within(LATEST_UPDATE, MOST_GAPS)
+                    && context.is_within(LATEST_UPDATE, usize::MAX)
         });
         if is_plausible && self.supports(request) { Ok(()) } else { Err(Refusal::Unsupported) }
     }

@@ -106,7 +106,7 @@ impl Hosted for SingleLeader {
     fn learners(participant: &Participant) -> ReplicaSet {
         let Participant::Replica(replica) = participant else { return ReplicaSet::EMPTY };
         let Role::Leader(leader) = &replica.role else { return ReplicaSet::EMPTY };
-        leader.learners
+        leader.learners.difference(replica.members)
     }
 
     fn last_request(participant: &Participant, client: ClientId) -> Option<RequestId> {

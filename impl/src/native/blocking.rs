@@ -5,7 +5,8 @@ use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::{
-    ClientId, Context, Operation, Outcome, ReplicaId, Reply, Request, RequestId, Terms, Token,
+    ClientId, Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId,
+    Terms, Token,
 };
 
 use crate::hosted::Coordination;
@@ -170,6 +171,25 @@ impl Client {
                 return self.finish(result, attempts.whom(), context);
             }
         }
+    }
+
+    /// Reads whether a convergent replica has the updates in `known`. If it refused an update for
+    /// that reason, another copy of the request might still take effect later.
+    pub(crate) fn require(
+        &mut self,
+        key: &Key,
+        known: &Context,
+        patience: Duration,
+    ) -> Result<(), Failure> {
+        self.numbers = Some(self.open(Instant::now() + patience).ok_or(Failure::Unreachable)?);
+        if self.coordination != Coordination::Keeper {
+            return Ok(());
+        }
+        let heard = self.perform(Operation::Read { key: key.clone() }, patience)?;
+        // Counters and sets come without a context.
+        let is_told = heard.outcome == Outcome::Found(None) || !heard.context.is_empty();
+        let is_behind = is_told && !known.is_subset(&heard.context);
+        if is_behind { Err(Failure::Refused(Refusal::Behind)) } else { Ok(()) }
     }
 
     /// Handles an answer to request `id`. Others are ignored.

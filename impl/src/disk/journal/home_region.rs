@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_models::encoding::last_field;
-use holdfast_models::multi_leader::home_region::{Answered, Durable, Entry, Record};
+use holdfast_models::multi_leader::home_region::{Answered, Durable, Entry, Record, Stamp};
 use holdfast_models::vocabulary::{ClientId, Key, ReplicaId};
 use serde::{Deserialize, Serialize};
 
@@ -17,22 +17,67 @@ pub struct RegionChange {
     time: u64,
     applied: BTreeMap<ReplicaId, u64>,
     closed: BTreeMap<ReplicaId, u64>,
-    records: Entries<Key, Record>,
+    records: Vec<(Key, RecordChange)>,
     answered: Entries<ClientId, Answered>,
     entries: Entries<u64, Entry>,
     #[serde(deserialize_with = "last_field")]
     doubt: Option<u64>,
 }
 
+/// The difference between two records of a key. The first two variants are encoded like the
+/// `Option` that 0.6.0 wrote. That release fails to decode the third, instead of ignoring it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+enum RecordChange {
+    Removed,
+    Replaced(Record),
+    /// `added` has only the new versions. Snapshot reads keep many while a region is down.
+    Amended {
+        added: Record,
+        dropped: Vec<Stamp>,
+    },
+}
+
+/// A record with at most this many versions is written whole.
+const FEW_VERSIONS: usize = 16;
+
+impl RecordChange {
+    fn between(before: Option<&Record>, after: Option<&Record>) -> Self {
+        let Some(after) = after else { return Self::Removed };
+        let Some(before) = before.filter(|_| after.versions.len() > FEW_VERSIONS) else {
+            return Self::Replaced(after.clone());
+        };
+        let new = after.versions.iter().filter(|(at, it)| before.versions.get(at) != Some(it));
+        let added = Record { versions: new.map(|(at, it)| (*at, it.clone())).collect(), ..*after };
+        let dropped = before.versions.keys().filter(|at| !after.versions.contains_key(at));
+        Self::Amended { added, dropped: dropped.copied().collect() }
+    }
+
+    fn applied_to(self, before: Option<&Record>) -> Result<Option<Record>, String> {
+        match self {
+            Self::Removed => Ok(None),
+            Self::Replaced(record) => Ok(Some(record)),
+            Self::Amended { added, dropped } => {
+                let mut versions = before.ok_or("a change of a missing record")?.versions.clone();
+                dropped.iter().for_each(|at| drop(versions.remove(at)));
+                versions.extend(added.versions);
+                Ok(Some(Record { versions, ..added }))
+            }
+        }
+    }
+}
+
 impl Journal for Durable {
     type Change = RegionChange;
 
     fn change(&self, later: &Self) -> RegionChange {
+        let records = self.records.differences(&later.records).map(|(key, record)| {
+            (key.clone(), RecordChange::between(self.records.get(key), record))
+        });
         RegionChange {
             time: later.time,
             applied: later.applied.clone(),
             closed: later.closed.clone(),
-            records: entries(&self.records, &later.records),
+            records: records.collect(),
             answered: entries(&self.answered, &later.answered),
             entries: entries(&self.entries, &later.entries),
             doubt: later.doubt,
@@ -41,11 +86,16 @@ impl Journal for Durable {
 
     fn changed(self, change: RegionChange) -> Result<Self, String> {
         let RegionChange { time, applied, closed, records, answered, entries, doubt } = change;
+        let mut all = self.records;
+        for (key, change) in records {
+            let record = change.applied_to(all.get(&key))?;
+            all.set(key, record);
+        }
         Ok(Self {
             time,
             applied,
             closed,
-            records: with(self.records, records),
+            records: all,
             answered: with(self.answered, answered),
             entries: with(self.entries, entries),
             doubt,

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use holdfast_models::vocabulary::{Context, Key};
+use holdfast_models::vocabulary::{Context, Dot, Key};
 
 /// The maximum number of keys whose context is kept. A write to a key whose context was dropped
 /// creates a sibling.
@@ -42,6 +42,18 @@ impl Shown {
         self.contexts.insert(key, context);
     }
 
+    /// What is worth keeping of the `context` of an acknowledged leaderless update. The update has
+    /// replaced all else in it, and each write of another client would add a gap.
+    pub(crate) fn shortened(context: Context) -> Context {
+        if context.is_within(u64::MAX, MOST_GAPS) {
+            return context;
+        }
+        context
+            .replicas()
+            .map(|replica| Dot { replica, counter: context.latest(replica) })
+            .collect()
+    }
+
     /// The context of `key`.
     #[must_use]
     pub fn of(&self, key: &Key) -> Context {
@@ -51,7 +63,7 @@ impl Shown {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::vocabulary::{Dot, ReplicaId};
+    use holdfast_models::vocabulary::ReplicaId;
 
     use super::*;
 

@@ -162,8 +162,8 @@ impl Conditions {
             || self.repeats_requests() && outlives_a_boot && self.restarts();
         faults.repeated_edits = self.retries_elsewhere()
             && self.asks(|it| matches!(it, Operation::Add { .. } | Operation::Edit { .. }));
-        faults.deletions =
-            self.asks(|it| matches!(it, Operation::Delete { .. } | Operation::Take { .. }));
+        faults.takes = self.asks(|it| matches!(it, Operation::Take { .. }));
+        faults.deletions = faults.takes || self.asks(|it| matches!(it, Operation::Delete { .. }));
         faults.mixed_types = self.mixes_types();
         let is_hit = |id: &ReplicaId| {
             preparation(self.clients).iter().any(|stage| match *stage {

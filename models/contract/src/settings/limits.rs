@@ -82,6 +82,8 @@ pub struct Faults {
     pub repeated_edits: bool,
     /// Whether clients may delete keys.
     pub deletions: bool,
+    /// Whether such a deletion may be a `Take`, which first reads the key.
+    pub takes: bool,
     /// Whether clients may update one key as a register, a counter, a set or a text in turn.
     pub mixed_types: bool,
     /// How many machines may be lost for good.
@@ -131,7 +133,7 @@ impl Faults {
     /// and a restored disk.
     #[must_use]
     pub fn usual() -> [Self; 3] {
-        let common = Self { timeouts: true, deletions: true, ..Self::default() };
+        let common = Self { timeouts: true, deletions: true, takes: true, ..Self::default() };
         [
             Self { restarts: true, power_failures: true, ..common },
             Self { lost_machines: 1, ..common },

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
 use super::{ClientId, ReplicaId, RequestId};
 
@@ -65,49 +65,116 @@ pub struct Dot {
 /// Causal context: the updates of a register that a client or replica has seen. A version vector,
 /// and dots beyond it (dotted version vectors, Preguiça et al. 2010).
 ///
-/// Dots that the vector covers, or that directly follow it, are merged into the vector. Equal sets
-/// of updates therefore compare equal.
+/// Dots that the vector covers, or that directly follow it, are merged into the vector, and other
+/// consecutive dots form a run. Equal sets of updates therefore compare equal, and a dot that never
+/// arrives costs one entry.
 #[cfg_attr(feature = "model-checking", derive(holdfast_derive::Rename))]
-#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Deserialize)]
+#[serde(from = "Encoded<BTreeMap<ReplicaId, u64>>")]
 #[doc(alias("version vector", "vector clock"))]
 pub struct Context {
     vector: BTreeMap<ReplicaId, u64>,
+    /// The first dot of each run, with the last counter.
+    beyond: BTreeMap<Dot, u64>,
+}
+
+/// A context in messages, in tokens and on disk.
+#[derive(Serialize, Deserialize)]
+#[serde(rename = "Context")]
+struct Encoded<V> {
+    vector: V,
     beyond: BTreeSet<Dot>,
+}
+
+/// Up to this many dots beyond the vector are listed one by one, which is all that 0.6.0 accepts
+/// from a client. Of more, only the ends of each run are listed.
+const MOST_LISTED: u64 = 4_096;
+
+/// Added to the replica id of a dot that ends a run. No replica has such an id, so 0.6.0 refuses
+/// the context instead of misreading it.
+const END_OF_RUN: u8 = 128;
+
+impl Serialize for Context {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let lengths = self.beyond.iter().map(|(first, last)| last - first.counter + 1);
+        let is_short = lengths.fold(0, u64::saturating_add) <= MOST_LISTED;
+        let mut beyond = BTreeSet::from_iter(self.beyond.keys().copied());
+        for (&Dot { replica, counter }, &last) in &self.beyond {
+            if is_short {
+                beyond.extend((counter..=last).map(|counter| Dot { replica, counter }));
+            } else if last > counter {
+                beyond.insert(Dot { replica: ReplicaId(replica.0 | END_OF_RUN), counter: last });
+            }
+        }
+        Encoded { vector: &self.vector, beyond }.serialize(serializer)
+    }
+}
+
+impl From<Encoded<BTreeMap<ReplicaId, u64>>> for Context {
+    fn from(Encoded { vector, beyond }: Encoded<BTreeMap<ReplicaId, u64>>) -> Self {
+        let mut context = Self { vector, beyond: BTreeMap::new() };
+        for dot in &beyond {
+            let last = Dot { replica: ReplicaId(dot.replica.0 & !END_OF_RUN), ..*dot };
+            let first = beyond.range(..=last).next_back().filter(|it| it.replica == last.replica);
+            context.insert_run(*first.unwrap_or(&last), last.counter);
+        }
+        context
+    }
 }
 
 impl Context {
     /// Whether `dot` has been seen.
     #[must_use]
     pub fn contains(&self, dot: Dot) -> bool {
-        dot.counter <= self.counter(dot.replica) || self.beyond.contains(&dot)
+        self.contains_run(dot, dot.counter)
+    }
+
+    fn contains_run(&self, first: Dot, last: u64) -> bool {
+        last <= self.counter(first.replica)
+            || self.run_before(first).is_some_and(|(_, end)| last <= end)
+    }
+
+    /// The last run of the same replica that begins at `dot` or before it.
+    fn run_before(&self, dot: Dot) -> Option<(Dot, u64)> {
+        let (first, last) = self.beyond.range(..=dot).next_back()?;
+        (first.replica == dot.replica).then_some((*first, *last))
     }
 
     /// Adds `dot`.
     pub fn insert(&mut self, dot: Dot) {
-        if self.contains(dot) {
+        self.insert_run(dot, dot.counter);
+    }
+
+    /// Adds the dots from `first` up to the counter `last`, and joins the runs that they touch.
+    fn insert_run(&mut self, mut first: Dot, mut last: u64) {
+        if self.contains_run(first, last) {
             return;
         }
-        if self.next(dot.replica) == dot {
-            self.vector.insert(dot.replica, dot.counter);
-            self.compact();
+        let after = Dot { counter: last.saturating_add(1), ..first };
+        while let Some((start, end)) = self.run_before(after)
+            && first.counter <= end.saturating_add(1)
+        {
+            self.beyond.remove(&start);
+            (first, last) = (first.min(start), last.max(end));
+        }
+        if first <= self.next(first.replica) {
+            self.vector.insert(first.replica, last);
         } else {
-            self.beyond.insert(dot);
+            self.beyond.insert(first, last);
         }
     }
 
     /// Adds everything that `other` has seen.
     pub fn merge(&mut self, other: &Self) {
-        for (replica, counter) in &other.vector {
-            let own = self.vector.entry(*replica).or_default();
-            *own = (*own).max(*counter);
+        for (&replica, &last) in &other.vector {
+            self.insert_run(Dot { replica, counter: 1 }, last);
         }
-        self.beyond.extend(&other.beyond);
-        self.compact();
+        other.beyond.iter().for_each(|(first, last)| self.insert_run(*first, *last));
     }
 
     /// The replicas whose updates it contains.
     pub fn replicas(&self) -> impl Iterator<Item = ReplicaId> {
-        self.vector.keys().copied().chain(self.beyond.iter().map(|dot| dot.replica))
+        self.vector.keys().copied().chain(self.beyond.keys().map(|dot| dot.replica))
     }
 
     /// Whether nothing has been seen.
@@ -120,7 +187,7 @@ impl Context {
     #[must_use]
     pub fn is_subset(&self, other: &Self) -> bool {
         self.vector.iter().all(|(replica, counter)| *counter <= other.counter(*replica))
-            && self.beyond.iter().all(|dot| other.contains(*dot))
+            && self.beyond.iter().all(|(first, last)| other.contains_run(*first, *last))
     }
 
     /// The first update of `replica` that has not been seen.
@@ -138,35 +205,22 @@ impl Context {
     /// The counter of the latest update of `replica` that has been seen, or 0.
     #[must_use]
     pub fn latest(&self, replica: ReplicaId) -> u64 {
-        let beyond = self.beyond.iter().filter(|dot| dot.replica == replica);
-        beyond.map(|dot| dot.counter).fold(self.counter(replica), u64::max)
+        let run = self.run_before(Dot { replica, counter: u64::MAX });
+        run.map_or_else(|| self.counter(replica), |(_, last)| last)
     }
 
-    /// Whether no counter exceeds `counter`, and at most `gaps` dots are beyond the vector. Use it
-    /// to validate an untrusted context.
+    /// Whether no counter exceeds `counter`, and at most `gaps` runs of consecutive dots are beyond
+    /// the vector. Use it to validate an untrusted context.
     #[must_use]
     pub fn is_within(&self, counter: u64, gaps: usize) -> bool {
-        let beyond = self.beyond.iter().map(|dot| dot.counter);
-        let mut counters = self.vector.values().copied().chain(beyond);
-        self.beyond.len() <= gaps && counters.all(|reached| reached <= counter)
+        let mut counters = self.vector.values().chain(self.beyond.values());
+        self.beyond.len() <= gaps && counters.all(|reached| *reached <= counter)
     }
 
     /// Whether it contains an update without all earlier ones of that replica.
     #[must_use]
     pub fn has_gaps(&self) -> bool {
         !self.beyond.is_empty()
-    }
-
-    /// Merges consecutive dots into the vector. One pass is enough, because the dots are sorted.
-    fn compact(&mut self) {
-        for dot in std::mem::take(&mut self.beyond) {
-            let reached = self.counter(dot.replica);
-            if reached.checked_add(1) == Some(dot.counter) {
-                self.vector.insert(dot.replica, dot.counter);
-            } else if dot.counter > reached {
-                self.beyond.insert(dot);
-            }
-        }
     }
 }
 
@@ -187,7 +241,9 @@ impl fmt::Display for Dot {
 impl fmt::Display for Context {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let vector = self.vector.iter().map(|(replica, upto)| format!("{}.1-{upto}", replica.0));
-        let beyond = self.beyond.iter().map(Dot::to_string);
+        let beyond = self.beyond.iter().map(|(first, last)| {
+            if first.counter == *last { first.to_string() } else { format!("{first}-{last}") }
+        });
         write!(f, "{{{}}}", vector.chain(beyond).collect::<Vec<_>>().join(", "))
     }
 }
@@ -267,6 +323,18 @@ mod tests {
         let context: Context = [dot(0, 1), dot(0, 3)].into_iter().collect();
         assert!(context.is_within(3, 1) && context.is_within(4, 2));
         assert!(!context.is_within(2, 1) && !context.is_within(3, 0));
+    }
+
+    #[test]
+    fn runs_are_joined_in_any_order() {
+        let of = |set: u16| (1..=7).filter(move |it| set & (1 << it) != 0).map(|it| dot(0, it));
+        for (one, other) in (0..1_u16 << 14).map(|both| (both >> 7 << 1, (both & 127) << 1)) {
+            let mut merged = Context::from_iter(of(one));
+            merged.merge(&of(other).rev().collect());
+            assert_eq!(merged, of(one | other).collect());
+            assert!(of(254).filter(|it| merged.contains(*it)).eq(of(one | other)));
+            assert_eq!(merged.is_subset(&of(one).collect()), other & !one == 0);
+        }
     }
 
     #[test]

@@ -39,7 +39,7 @@ const LOSSES: &[Limit<Leaderless>] = &[
         "with siblings, a deletion reads a quorum that lacks the value, and so deletes nothing",
         |it, faults| {
             let may_miss = it.has_disjoint_quorums() || it.is_sloppy(faults);
-            may_miss && it.spreads_siblings() && faults.deletions
+            may_miss && it.spreads_siblings() && faults.takes
         },
         &[(DURABILITY, "deletion-misses-a-sibling")],
     ),

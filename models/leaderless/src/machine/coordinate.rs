@@ -47,6 +47,9 @@ impl Turn<'_> {
     /// - `agreement everything`, `agreement conditional`: the coordinator of a new request (rule
     ///   2.1) starts Paxos (rule 6.1) instead of the query phase. With `everything` it does so for
     ///   every operation, and with `conditional` for every operation except `Write` and `Delete`.
+    ///   But a `Read` or `Take` of a key of which the coordinator stores nothing begins with the
+    ///   query phase, and starts Paxos only if `found` is not empty. Otherwise nothing has been
+    ///   chosen, and a round would leave a promise and a tombstone for every absent key.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let author = Author { client, request: request.id };
         if self.is_duplicate(author) {
@@ -57,7 +60,10 @@ impl Turn<'_> {
             return self.on_request_without_key(author, &request);
         };
         self.add_pending(author, &request);
-        if self.needs_agreement(&request.operation) {
+        let only_looks =
+            matches!(request.operation, Operation::Read { .. } | Operation::Take { .. })
+                && self.held(&key).is_empty();
+        if self.needs_agreement(&request.operation) && !only_looks {
             self.prepare(author, request.operation, &key);
         } else if let Some(value) = self.written_without_query(&request.operation) {
             self.write(author, request.operation, &key, value);
@@ -80,7 +86,7 @@ impl Turn<'_> {
     }
 
     /// Whether the settings have `operation` decided by Paxos.
-    fn needs_agreement(&self, operation: &Operation) -> bool {
+    pub(crate) fn needs_agreement(&self, operation: &Operation) -> bool {
         match (self.policy.agreement, operation) {
             (Agreement::Nothing, _) => false,
             (Agreement::Everything, _) => true,

@@ -104,6 +104,9 @@ impl Turn<'_> {
             .collect();
         let (operation, key) = (operation.clone(), key.clone());
         self.observe(&found);
+        if self.needs_agreement(&operation) && !found.is_empty() {
+            return self.prepare(author, operation, &key);
+        }
         let wanted = Wanted::Homes(self.write_quorum(author));
         if let Some(outcome) = self.earlier_outcome(author, &operation, &found) {
             return self.store(author, operation, found, wanted, outcome);

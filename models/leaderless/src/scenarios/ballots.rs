@@ -65,10 +65,11 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Ballots";
 
     "plain-write-beside-a-read" [C36]
         "Does a plain write survive a concurrent read that uses Paxos?"
-        Leaderless { agreement: Agreement::Conditional, ..ONE_COPY }, ONCE, WRITE_AND_READ_TWICE;
+        Leaderless { agreement: Agreement::Conditional, ..ONE_COPY }, ONCE,
+        &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[read("x", 1), read("x", 1)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 16, LINEARIZABLE 17;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 16, LINEARIZABLE 20;
 
     "proposal-is-given-up"
         "Can a reader see a proposed value after the coordinator abandoned the proposal?"

@@ -90,7 +90,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Limits";
         Leaderless { agreement: Agreement::Conditional, ..PAIR }, IN_ORDER,
         &[client(&[write("x", "1", 0), write("x", "2", 0)]), client(&[read("x", 1)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 10;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 16;
 
     "failed-write-replaces-a-later-one"
         "Does a write survive an earlier one whose client was told that it failed?"

@@ -23,10 +23,10 @@ impl SingleLeader {
             AckRule::Followers(count) => {
                 heard.intersection(replica.members).len() > usize::from(count)
             }
-            AckRule::All => leader.in_sync.is_subset(heard),
+            AckRule::All => leader.awaited(replica.members).is_subset(heard),
             AckRule::InSync { at_least } => {
                 leader.surely_in_sync().len() >= usize::from(at_least)
-                    && leader.in_sync.is_subset(heard)
+                    && leader.awaited(replica.members).is_subset(heard)
             }
             // Leave out the arbiters, which vote but acknowledge no entries.
             AckRule::Majority => self.can_decide(replica, heard.difference(self.arbiters)),

@@ -201,8 +201,8 @@ pub struct Leader {
     /// [`crate::Election::PreVote`], that timer never fires. The set then covers the time since the
     /// last heartbeat if [`crate::Joining::AsLearner`] is set, and is empty otherwise.
     pub heard: ReplicaSet,
-    /// The replicas that are copying the log before they become members. The set is not replicated,
-    /// so a new leader starts without learners.
+    /// The replicas that are copying the log before they become members, or before they return to
+    /// the in-sync set. The set is not replicated, so a new leader starts without learners.
     pub learners: ReplicaSet,
     /// Whether the leader has fallen back to asynchronous replication, because acknowledgements
     /// timed out.

@@ -56,6 +56,10 @@ impl Clients {
         Self { expected, all, counters, latest: 0, unread: None, updates: 0, answers: 0 }
     }
 
+    pub(super) const fn count(&self) -> usize {
+        self.all.len()
+    }
+
     pub(super) fn keys(&self) -> Vec<Key> {
         self.counters.iter().map(|it| it.key.clone()).collect()
     }

@@ -6,6 +6,7 @@
 
 mod clients;
 mod replicas;
+mod transactions;
 
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -17,6 +18,7 @@ use holdfast_search::silence::{message, silently};
 
 use clients::Clients;
 use replicas::{InPlace, Replicas};
+use transactions::Transactions;
 
 /// The first leader, if the protocol has one, and the replica that falls behind.
 const FIRST: ReplicaId = ReplicaId(0);
@@ -206,8 +208,17 @@ impl Run {
         }
         self.begin("Every key is read.");
         self.clients.read_all();
-        let is_read = self.until(PATIENCE, true, |it| it.clients.are_done())?;
-        is_read.then_some(()).ok_or_else(|| "No progress: a read is never answered".to_owned())
+        if !self.until(PATIENCE, true, |it| it.clients.are_done())? {
+            return Err("No progress: a read is never answered".to_owned());
+        }
+        if ending == Ending::Heal { self.transact(updates) } else { Ok(()) }
+    }
+
+    fn transact(&mut self, keys: usize) -> Result<(), String> {
+        self.begin("Large transactions conflict on one key.");
+        let last_client = self.clients.count() as u64;
+        let mut transactions = Transactions { replicas: &mut *self.replicas, last_client };
+        if transactions.are_supported()? { transactions.check(keys) } else { Ok(()) }
     }
 
     fn inflict(&mut self, fault: Fault) {

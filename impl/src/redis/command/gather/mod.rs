@@ -100,6 +100,8 @@ pub(super) enum Gather {
     Custom,
     /// The value before a change.
     Former,
+    /// This value, which a deletion removes.
+    Taken(Value),
     /// The deadline of a key.
     Deadline(TimeForm),
     /// The first response if the value was written, else the second.
@@ -115,7 +117,8 @@ impl Gather {
             | Self::Siblings
             | Self::Members
             | Self::Custom
-            | Self::Former => true,
+            | Self::Former
+            | Self::Taken(_) => true,
             Self::Present
             | Self::Length
             | Self::Type
@@ -153,6 +156,7 @@ impl Gather {
             }
             Self::Values => Response::Array(outcomes.into_iter().map(value).collect()),
             Self::Done => Response::OK,
+            Self::Taken(found) => Response::bulk(found.as_bytes()),
             Self::Siblings => siblings(key, outcomes, shown),
             Self::Type => kind(outcomes, shown),
             Self::Members => {

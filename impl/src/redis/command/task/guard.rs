@@ -6,13 +6,14 @@
 //! starve them. Without a leader, `GETDEL` probes too, so that it deletes no siblings, which it
 //! could not return.
 
-use holdfast_models::vocabulary::{Outcome, Refusal, Value};
+use holdfast_models::vocabulary::{Operation, Outcome, Refusal, Value};
 
 use super::{Form, Freshness, Task};
 use crate::native::Failure;
 use crate::redis::codec::Response;
+use crate::redis::command::each::Each;
 use crate::redis::command::failure::failed;
-use crate::redis::command::gather::value;
+use crate::redis::command::gather::{Gather, value};
 use crate::redis::command::scope::Scope;
 use crate::redis::command::step::{Answered, Step};
 use crate::redis::command::tag::is_marked;
@@ -67,11 +68,21 @@ impl Task {
             [Err(Failure::Refused(Refusal::Conflict))] => Step::Replan,
             [Err(failure)] => Step::Answer(failed(*failure)),
             [Ok(siblings @ Outcome::Siblings(_))] => Step::Answer(value(siblings.clone())),
+            [Ok(Outcome::Found(Some(found)))] if !self.shown.is_empty() => self.delete_only(found),
             _ if self.scope().is_some_and(|scope| scope.is_leaderless) => self.begin(),
             _ if self.guard.is_some_and(|guard| guard.is_stale) => Step::Replan,
             _ if answers.iter().any(may_be_collection) => Step::Replan,
             _ => self.begin(),
         }
+    }
+
+    /// Deletes the value that the probe has found, and leaves siblings that have arrived since.
+    fn delete_only(&mut self, found: &Value) -> Step {
+        let deletions = self.keys.iter().map(|key| Operation::Delete { key: key.clone() });
+        let gather = Gather::Taken(found.clone());
+        self.form = Form::Each(Box::new(Each::new(deletions.collect(), gather)));
+        self.known = Some(self.shown.clone());
+        self.begin()
     }
 
     /// The next step, if one of the task's final answers may be about a collection, or has siblings

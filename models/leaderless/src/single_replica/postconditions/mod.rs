@@ -7,8 +7,9 @@ mod coordinating;
 mod recovering;
 mod serving;
 
-use holdfast_cluster::Handled;
-use holdfast_contract::vocabulary::Key;
+use holdfast_cluster::{Handled, demand};
+use holdfast_contract::protocol::Input;
+use holdfast_contract::vocabulary::{Key, Operation};
 
 pub(super) use coordinating::counted;
 
@@ -28,6 +29,13 @@ struct Postconditions<'a> {
 pub(super) fn are_done(step: &Handled<'_, Leaderless>) -> Verdict {
     let Some((was, is)) = step.replicas() else { return recovering::starts(step) };
     let postconditions = Postconditions { step, policy: step.protocol, was, is };
+    if let Some(Input::Request { request, .. }) = step.input
+        && let Operation::Read { key } = &request.operation
+        && was.durable.registers.get(key).is_none()
+        && was.durable.hints.is_empty()
+    {
+        demand(was.durable == is.durable, "store nothing for a read of a key that it lacks")?;
+    }
     postconditions.serves()?;
     postconditions.coordinates()?;
     postconditions.recovers()

@@ -43,6 +43,10 @@ impl Leading<'_> {
     ///    the commit index and the first entry of this epoch:
     ///    `matched ≥ max(commit_position, epoch_start)`. If so, add it back to the in-sync set, in
     ///    the way that the setting `eviction` specifies.
+    /// 3. Under steady load, a distant follower is always behind the commit index. So if a member
+    ///    is not added in step 2, but *keeps up* (rule 7.3), put it into `learners`. A *commit*
+    ///    then waits for it as if it were in sync. It leaves `learners` when it is added, no
+    ///    longer keeps up, or its timer fires.
     ///
     /// # Other settings
     /// - `eviction never`: the leader evicts no follower. If a controller has taken one out of the
@@ -59,6 +63,10 @@ impl Leading<'_> {
     ///   `ack in-sync=N`.
     pub(crate) fn on_evict(&mut self, follower: ReplicaId) {
         self.effects.arm.push(Timer::Evict(follower));
+        if self.replica.members.intersection(self.leader.learners).contains(follower) {
+            self.leader.learners = self.leader.learners.without(follower);
+            return self.advance_commit_index();
+        }
         if !self.leader.in_sync.contains(follower) {
             // ignored: the follower has already been evicted.
             return;
@@ -86,7 +94,10 @@ impl Leading<'_> {
     /// leader would wait for it for ever.
     pub(crate) fn consider_in_sync(&mut self, follower: ReplicaId) {
         let committed = self.replica.commit_position;
-        if self.leader.in_sync.contains(follower) || !self.replica.members.contains(follower) {
+        // Without eviction, only a controller takes a replica out of the set.
+        let may_return =
+            self.policy.eviction != Eviction::Never || self.policy.controller().is_some();
+        if !may_return || !self.replica.members.contains(follower) {
             return;
         }
         let needed = if self.policy.has(Safeguard::CaughtUpBeforeInSync) {
@@ -94,18 +105,17 @@ impl Leading<'_> {
         } else {
             committed
         };
-        if self.leader.matched(follower) < needed {
-            return;
-        }
         let joined = self.leader.in_sync.with(follower);
         match self.policy.eviction {
+            _ if joined == self.leader.in_sync || self.leader.matched(follower) < needed => {}
             Eviction::Deposed | Eviction::Local => self.leader.in_sync = joined,
-            // Without eviction, only a controller takes a replica out of the set.
-            Eviction::Never if self.policy.controller().is_none() => {}
             Eviction::Never | Eviction::Registered => {
                 self.effects.send.extend(self.leader.propose(self.policy, joined))
             }
         }
+        let is_returning = !self.leader.in_sync.contains(follower) && self.keeps_up(follower);
+        let others = self.leader.learners.without(follower);
+        self.leader.learners = if is_returning { others.with(follower) } else { others };
     }
 }
 
@@ -179,6 +189,11 @@ impl Turn<'_> {
 }
 
 impl Leader {
+    /// The in-sync set, and those of the `members` that are about to return to it.
+    pub(crate) const fn awaited(&self, members: ReplicaSet) -> ReplicaSet {
+        self.in_sync.union(self.learners.intersection(members))
+    }
+
     /// Proposes a new in-sync set, unless an earlier proposal is still unanswered, and returns the
     /// message to send. Until the controller answers, the leader waits for the replicas of both
     /// sets, and only the old set counts towards the minimum size.
@@ -215,5 +230,6 @@ impl Leader {
         let Registry { version, in_sync, .. } = *registry;
         self.registry = RegistryView { version, in_sync, proposed: None };
         self.in_sync = in_sync;
+        self.learners = self.learners.difference(in_sync);
     }
 }

@@ -114,7 +114,8 @@ impl Leading<'_> {
     fn could_commit(&self, answering: ReplicaSet, members: ReplicaSet) -> bool {
         let joined = members.difference(self.replica.members);
         let in_sync = self.leader.in_sync.intersection(members).union(joined);
-        let are_in_sync = in_sync.difference(answering).is_empty();
+        let are_in_sync =
+            in_sync.union(self.leader.learners.intersection(members)).is_subset(answering);
         match self.policy.ack {
             AckRule::Asynchronous | AckRule::Majority => true,
             AckRule::Followers(count) => {
@@ -284,8 +285,8 @@ impl Leader {
     /// removed ones.
     pub(crate) fn wait_for_members(&mut self, before: ReplicaSet) {
         let after = self.tip.members;
-        self.learners = self.learners.difference(after);
-        self.in_sync =
-            self.in_sync.union(after.difference(before)).difference(before.difference(after));
+        let (added, removed) = (after.difference(before), before.difference(after));
+        self.learners = self.learners.difference(added.union(removed));
+        self.in_sync = self.in_sync.union(added).difference(removed);
     }
 }

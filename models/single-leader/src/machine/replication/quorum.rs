@@ -106,7 +106,7 @@ impl Leading<'_> {
 
     /// The last position that the whole in-sync set has stored.
     fn held_in_sync(&self) -> LogPosition {
-        let followers = self.leader.in_sync.without(self.me);
+        let followers = self.leader.awaited(self.replica.members).without(self.me);
         self.held_by(followers.len(), followers)
     }
 

@@ -107,10 +107,10 @@ impl<L> Turn<'_, L> {
     /// # Rule 5.1: Compact the log, each time it has been applied to `exposed`, and also on `Heartbeat` if the leader is the only member
     /// 1. If `compacts_to` is empty, and `exposed` is at least `compact-after` entries beyond
     ///    `snapshot`, set `compacts_to := exposed`.
-    /// 2. Once `exposed` is at least `compact-keeping` entries beyond `compacts_to`, set
-    ///    `snapshot := compacts_to`, clear `compacts_to`, drop the entries that the new snapshot
-    ///    covers, and persist. A leader persists lazily, because the dropped entries stay on its
-    ///    disk until the snapshot is synced.
+    /// 2. Once `compacts_to` is committed, and `exposed` is at least `compact-keeping` entries
+    ///    beyond it, set `snapshot := compacts_to`, clear `compacts_to`, drop the entries that the
+    ///    new snapshot covers, and persist. A leader persists lazily, because the dropped entries
+    ///    stay on its disk until the snapshot is synced.
     ///
     /// # Other settings
     /// - `compact-after N`, `compact-keeping N`: a replica chooses its next snapshot once it has
@@ -121,15 +121,14 @@ impl<L> Turn<'_, L> {
         let replica = &mut *self.replica;
         let applied = replica.exposed.applied.position;
         let base = replica.durable.log.base().position;
-        let is_enough = applied.0 - base.0 >= limit
-            && applied <= replica.commit_position
-            && !self.policy.is_joint(replica, applied);
+        let is_enough = applied.0 - base.0 >= limit && !self.policy.is_joint(replica, applied);
         if replica.compacts_to.is_none() && is_enough {
             replica.compacts_to = Some(replica.exposed.clone());
         }
-        let keeping = self.policy.compact_keeping;
-        let is_followed =
-            |store: &mut StateMachine| applied.0 - store.applied.position.0 >= keeping;
+        let (keeping, committed) = (self.policy.compact_keeping, replica.commit_position);
+        let is_followed = |store: &mut StateMachine| {
+            store.applied.position <= committed && applied.0 - store.applied.position.0 >= keeping
+        };
         let Some(store) = replica.compacts_to.take_if(is_followed) else { return };
         replica.durable.log.compact_to(store.applied.position);
         replica.durable.snapshot = store;

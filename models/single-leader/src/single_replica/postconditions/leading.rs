@@ -31,6 +31,7 @@ impl Postconditions<'_> {
                 demand(is_heard && is.heard.is_empty(), "count the answers since the last check")
             }
             Some(Input::Message { from, message }) if *from != self.step.me => {
+                self.needs_no_pause((was, is), *from, message)?;
                 self.hears((was, is), *from, message)
             }
             Some(Input::Request { from, request }) => self.takes_up((was, is), *from, request),
@@ -47,6 +48,32 @@ impl Postconditions<'_> {
         let is_limited = self.policy.ack_timeout != crate::AckTimeout::Block;
         let is_armed = self.step.armed.contains(&Timer::AckTimeout);
         demand(!is_new || !is_limited || is_armed, "restart the timer for acknowledgements")
+    }
+
+    /// Under steady load, some entries are always on their way to a follower. That must not keep it
+    /// out of the in-sync set, nor the leader asynchronous.
+    fn needs_no_pause(
+        &self,
+        (was, is): (&Leader, &Leader),
+        from: ReplicaId,
+        message: &Message,
+    ) -> Verdict {
+        let Some(&Progress { matched, next, .. }) = is.followers.get(&from) else { return Ok(()) };
+        let log = &self.is.durable.log;
+        let is_close = matches!(message, Message::Appended { .. })
+            && self.others().contains(from)
+            && was.matched(from) < matched
+            && log.base().position <= matched
+            && log.last_position() < next;
+        if !is_close {
+            return Ok(());
+        }
+        let is_awaited = is.in_sync.union(is.learners).contains(from);
+        demand(is_awaited, "wait for a follower that lacks only the entries in flight")?;
+        let is_first = self.others().iter().all(|id| was.matched(id) <= was.matched(from));
+        let is_enough = self.policy.ack == AckRule::Followers(1)
+            && (matched <= is.synced || !self.policy.awaits_own_disk());
+        demand(!(is_first && is_enough && is.degraded), "wait for acknowledgements again")
     }
 
     /// A leader gives up its epoch only unheard, removed, or to hand over.

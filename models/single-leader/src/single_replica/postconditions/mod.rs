@@ -109,6 +109,13 @@ impl Postconditions<'_> {
                 log.entries().is_empty() && is.durable.snapshot.registers().next().is_none();
             return demand(is_empty, "stay without data");
         }
+        let applied = is.exposed.applied.position;
+        let is_due = applied > was.exposed.applied.position
+            && policy.compact_after.is_some_and(|limit| applied.0 - base.position.0 >= limit)
+            && base == was.durable.log.base()
+            && policy.ack_timeout != crate::AckTimeout::Expose
+            && !policy.is_joint(is, applied);
+        demand(!is_due || is.compacts_to.is_some(), "choose its next snapshot")?;
         let compacts = base.position > was.durable.log.base().position
             && was.durable.log.agrees_with(base) == Some(true);
         demand(!compacts || !policy.is_joint(was, base.position), "keep a joint change in its log")
