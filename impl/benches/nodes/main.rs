@@ -1,5 +1,5 @@
 //! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or
-//! `architectures`, `alone`, `locks`, `memory`, `restart`, `staleness`.
+//! `architectures`, `alone`, `locks`, `memory`, `restart`, `sizes`, `staleness`.
 //!
 //! `--write` puts the table into the manual, and the counts of stale reads into
 //! `checks/recorded/staleness.json`.
@@ -15,6 +15,7 @@ mod memory;
 mod report;
 mod resp;
 mod restart;
+mod sizes;
 mod speaker;
 mod staleness;
 mod systems;
@@ -52,6 +53,8 @@ enum Measure {
     Memory(memory::Memory),
     /// Measures the time from a crash of all replicas to the next acknowledged write.
     Restart(restart::Restart),
+    /// Compares the time of each command at its largest size with that at a tenth of it.
+    Sizes,
     /// Counts stale reads with quorums that do not overlap. Simulated: the same on every machine.
     Staleness(staleness::Staleness),
 }
@@ -72,6 +75,7 @@ fn main() -> ExitCode {
         Measure::Locks(locks) => told("locks", locks.run(&folder)),
         Measure::Memory(memory) => told("memory", memory.run(&folder)),
         Measure::Restart(restart) => told("restart", restart.run(&folder)),
+        Measure::Sizes => told("sizes", sizes::run(&folder)),
         Measure::Staleness(staleness) => staleness.run().and_then(|counts| {
             print!("{counts}");
             if write { counts.write() } else { Ok(()) }

@@ -70,6 +70,8 @@ pub struct Client {
     /// The replica that issued the client id.
     opened_by: ReplicaId,
     coordination: Coordination,
+    /// The updates that this replica has shown, if it is convergent.
+    held: Context,
     buffer: Vec<u8>,
     parcels: Parcels,
 }
@@ -106,6 +108,7 @@ impl Client {
             numbers: None,
             opened_by: at,
             coordination: Coordination::Leader,
+            held: Context::default(),
             buffer,
             parcels: Parcels::new(),
         })
@@ -139,6 +142,12 @@ impl Client {
     ) -> Result<Heard, Failure> {
         let deadline = Instant::now() + patience;
         let is_update = operation.is_update();
+        if let (Some(key), Some(known)) = (operation.key(), &terms.context)
+            && is_update
+            && !known.is_empty()
+        {
+            self.require(key, known, deadline)?;
+        }
         let (body, id) = self.request(operation, terms, deadline)?;
         let mut context = Context::default();
         let coordination = self.coordination;
@@ -173,23 +182,26 @@ impl Client {
         }
     }
 
-    /// Reads whether a convergent replica has the updates in `known`. If it refused an update for
-    /// that reason, another copy of the request might still take effect later.
-    pub(crate) fn require(
-        &mut self,
-        key: &Key,
-        known: &Context,
-        patience: Duration,
-    ) -> Result<(), Failure> {
-        self.numbers = Some(self.open(Instant::now() + patience).ok_or(Failure::Unreachable)?);
-        if self.coordination != Coordination::Keeper {
-            return Ok(());
+    /// Makes sure that the convergent replica which gets the next update has the updates in
+    /// `known`. Its refusal would leave open whether another copy of the request takes effect.
+    fn require(&mut self, key: &Key, known: &Context, deadline: Instant) -> Result<(), Failure> {
+        loop {
+            if self.numbers.is_none_or(|numbers| numbers.are_used_up()) {
+                self.numbers = Some(self.open(deadline).ok_or(Failure::Unreachable)?);
+            }
+            if self.coordination != Coordination::Keeper || known.is_subset(&self.held) {
+                return Ok(());
+            }
+            let patience = deadline.saturating_duration_since(Instant::now());
+            let heard = self.perform(Operation::Read { key: key.clone() }, patience)?;
+            // Counters and sets come without a context.
+            let is_told = heard.outcome == Outcome::Found(None) || !heard.context.is_empty();
+            match (is_told, known.is_subset(&heard.context)) {
+                (false, _) => return Ok(()),
+                (true, false) => return Err(Failure::Refused(Refusal::Behind)),
+                (true, true) => {}
+            }
         }
-        let heard = self.perform(Operation::Read { key: key.clone() }, patience)?;
-        // Counters and sets come without a context.
-        let is_told = heard.outcome == Outcome::Found(None) || !heard.context.is_empty();
-        let is_behind = is_told && !known.is_subset(&heard.context);
-        if is_behind { Err(Failure::Refused(Refusal::Behind)) } else { Ok(()) }
     }
 
     /// Handles an answer to request `id`. Others are ignored.
@@ -287,6 +299,8 @@ impl Client {
                     // The replica that issued the client id is silent: the next update gets an id
                     // from another.
                     self.numbers = None;
+                } else if self.coordination == Coordination::Keeper {
+                    self.held.merge(&context);
                 }
                 Ok(Heard { outcome, from, token: self.token, context })
             }
@@ -339,6 +353,7 @@ impl Client {
                     && !numbers.are_used_up()
                 {
                     (self.at, self.opened_by, self.coordination) = (from, from, coordination);
+                    self.held = Context::default();
                     return Some(numbers);
                 }
             }

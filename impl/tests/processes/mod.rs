@@ -16,6 +16,7 @@ mod faults;
 mod forgetful_disk;
 mod growth;
 mod home_region;
+mod largest;
 mod leaderless;
 mod leaders;
 mod locking;

@@ -176,10 +176,7 @@ impl<P: Subject> Plan<P> {
         }
         if P::EXPIRES && random.per_mille(600) {
             self.lockers = 4;
-            // Flushing the store would free every lock.
-            self.sessions
-                .iter_mut()
-                .for_each(|it| it.commands.retain(|command| !command.name.starts_with("flush")));
+            self.spare_other_clients();
         }
         for _ in 0..random.below(3) {
             let replica = random.per_mille(500).then(|| any_of(random, members));
@@ -203,6 +200,23 @@ impl<P: Subject> Plan<P> {
         }
         self.faults.sort_by_key(|(at, _)| *at);
         self
+    }
+
+    /// Adds clients that share keys, in most plans that have room for them.
+    pub(crate) fn shared(mut self) -> Self {
+        let has_room = self.narrow.is_none() && self.limits.store == Limits::default().store;
+        if has_room && Random::new(Random::new(self.seed ^ 0x5a7e).next()).per_mille(800) {
+            self.sharers = 4;
+            self.spare_other_clients();
+        }
+        self
+    }
+
+    /// Flushing the store would delete locks and shared keys.
+    fn spare_other_clients(&mut self) {
+        for habits in &mut self.sessions {
+            habits.commands.retain(|command| !command.name.starts_with("flush"));
+        }
     }
 
     /// Rolls a disk back. Both of its histories may begin with a restart of all nodes, and each may

@@ -21,6 +21,7 @@ mod commands;
 mod convergent;
 mod cost;
 mod draw;
+mod editors;
 mod fault;
 mod flush;
 mod home_region;

@@ -16,6 +16,7 @@ use holdfast_models::single_leader::SingleLeader;
 use super::cluster::{SIMULATED, UNDECIDED};
 use super::judge::{Verdict, run};
 use super::plan::Plan;
+use super::policies::of_design;
 use super::shrink::shrunk;
 use super::subject::{Subject, deployed};
 use super::{assert_each, number, sample};
@@ -34,6 +35,8 @@ enum Mode {
     Search,
     /// The plan is not [extended](Plan::extended).
     Regression,
+    /// The plan is extended, but no clients [share keys](Plan::shared).
+    ExtendedRegression,
 }
 
 /// The violation in the run of a seed, if there is one. Half of the seeds are for the single
@@ -55,11 +58,15 @@ fn broken_with<P: Subject>(seed: u64, policies: Policies, mode: Mode) -> Option<
         Policies::Default => Plan::<P>::of_nodes(seed),
         Policies::Any => Plan::of_any_policy(seed),
     };
-    let plan = if mode == Mode::Regression { plan } else { plan.extended() };
+    let plan = match mode {
+        Mode::Regression => plan,
+        Mode::ExtendedRegression => plan.extended(),
+        Mode::Usual | Mode::Search => plan.extended().shared(),
+    };
     let (verdict, undecided) = (run(&plan, &[]), UNDECIDED.take());
     if undecided > 0 {
         crate::support::skipped(
-            &format!("{undecided} locks of SEED={seed}"),
+            &format!("{undecided} keys of SEED={seed}"),
             "the reference could not decide their histories",
         );
     }
@@ -89,9 +96,8 @@ fn whole_nodes_make_progress_under_any_policy() {
 fn every_design_ends_with_equal_copies_after_repeated_outages() {
     fn of<P: Subject>(seed: u64) -> Vec<Option<String>> {
         let broken = |design: &Design<P>| {
-            let lines = P::table().differences(&design.settings);
-            let lines = lines.iter().filter(|(name, _)| !P::ABSENT.contains(name));
-            let lines = Vec::from_iter(lines.map(|(name, value)| (*name, value.as_str())));
+            let lines = of_design(design);
+            let lines = Vec::from_iter(lines.iter().map(|(name, value)| (*name, value.as_str())));
             let plan = Plan::<P>::of_outages(seed, deployed(design.settings.replicas(), &lines));
             assert!(plan.keeps(PROGRESS) && plan.converges(), "{} is excused", design.name);
             let Verdict::Broken(reason) = run(&plan, &[]) else { return None };
@@ -152,27 +158,27 @@ fn rare_policies_are_kept() {
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_locking_coordinator_on_an_old_copy_presumes_no_abort() {
-    assert_eq!(broken(540_958, Policies::Default, Mode::Search), None);
+    assert_eq!(broken(540_958, Policies::Default, Mode::ExtendedRegression), None);
 }
 
 /// The copy is from the follower's first boot, when it had met only one peer.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_follower_that_has_never_voted_reports_no_divergence() {
-    assert_eq!(broken(13_000_124, Policies::Any, Mode::Search), None);
+    assert_eq!(broken(13_000_124, Policies::Any, Mode::ExtendedRegression), None);
 }
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn an_earlier_release_joins_after_a_flush_once_it_is_upgraded() {
-    assert_eq!(broken(20_270_102_229, Policies::Any, Mode::Search), None);
+    assert_eq!(broken(20_270_102_229, Policies::Any, Mode::ExtendedRegression), None);
 }
 
 /// Two peers hold different updates under one id, and merging does not make them equal.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn convergent_replicas_do_not_differ_silently() {
-    assert_eq!(broken(550_912, Policies::Any, Mode::Search), None);
+    assert_eq!(broken(550_912, Policies::Any, Mode::ExtendedRegression), None);
 }
 
 #[test]

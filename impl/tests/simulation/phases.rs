@@ -258,7 +258,8 @@ fn audit<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) {
     world.sessions.iter_mut().for_each(|session| session.is_stopped = true);
     (0..world.sites.len()).for_each(|site| heal(world, site, "is healed"));
     if !world.run_until(BOUND * 10, |world| {
-        world.stop_lockers() && world.sessions.iter().all(|session| session.sent.is_empty())
+        world.stop_lockers() & world.stop_sharers()
+            && world.sessions.iter().all(|session| session.sent.is_empty())
     }) {
         world.violate("no response: a client waits".to_owned());
     }
@@ -287,7 +288,9 @@ fn audit<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) {
         world.reference.keys().iter().map(|key| super::commands::read(key)).collect();
     reads.push(words(&format!("get {COUNTER}")));
     let Some(id) = members.iter().last() else { return };
-    if let Err(reason) = world.audit_locks(index(id)) {
+    if let Err(reason) =
+        world.audit_locks(index(id)).and_then(|()| world.audit_shared_keys(index(id)))
+    {
         return world.violate(reason);
     }
     for reads in reads.chunks(16) {

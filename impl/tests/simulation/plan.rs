@@ -46,6 +46,8 @@ pub(crate) struct Plan<P> {
     pub(crate) sessions: Vec<Habits>,
     /// The number of further Redis clients, which compete for locks.
     pub(crate) lockers: usize,
+    /// The number of further Redis clients, which share their keys.
+    pub(crate) sharers: usize,
     /// What the operator does, with the earliest time of each.
     pub(crate) procedures: Vec<(Duration, Procedure)>,
     /// A replica that a second operator lets join during the first procedure.
@@ -111,6 +113,7 @@ impl<P: Subject> Plan<P> {
             clients,
             sessions: Vec::new(),
             lockers: 0,
+            sharers: 0,
             procedures: Vec::new(),
             joins_meanwhile: None,
             lines: Lines::new(),
@@ -180,6 +183,7 @@ impl<P: Subject> Plan<P> {
         lines.extend(
             (self.lockers > 0).then(|| format!("{} clients compete for locks", self.lockers)),
         );
+        lines.extend((self.sharers > 0).then(|| format!("{} clients share keys", self.sharers)));
         let mut events: Vec<_> =
             self.faults.iter().map(|(at, fault)| (at, fault.to_string())).collect();
         events.extend(self.procedures.iter().map(|(at, procedure)| (at, told(*procedure))));

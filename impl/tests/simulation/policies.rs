@@ -1,6 +1,6 @@
 //! Random policies: any that a cluster file may have.
 
-use holdfast_models::settings::Deployment;
+use holdfast_models::settings::{Deployment, Design};
 use holdfast_node::random::Random;
 
 use super::chance::any;
@@ -63,7 +63,14 @@ pub(crate) fn drawn<P: Subject>(
     }
 }
 
-fn values(setting: &str, names: &[&'static str]) -> Vec<&'static str> {
+/// The lines under `[policies]` with which nodes run a design.
+pub(crate) fn of_design<P: Subject>(design: &Design<P>) -> Vec<(&'static str, String)> {
+    let mut lines = P::table().differences(&design.settings);
+    lines.retain(|(name, _)| !P::ABSENT.contains(name));
+    lines
+}
+
+pub(crate) fn values(setting: &str, names: &[&'static str]) -> Vec<&'static str> {
     if !names.is_empty() {
         return names.to_vec();
     }

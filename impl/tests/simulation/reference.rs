@@ -1,8 +1,8 @@
 //! The reference model for Redis clients: a store on one machine, written from the manual of Redis.
 //!
 //! Each key has one client, so its commands have one order, however long the run is. Only
-//! `FLUSHALL` of another client and expiry leave open what a key holds, so each key has a few
-//! possible values.
+//! `FLUSHALL` of another client, expiry and requests with an unknown outcome leave open what a key
+//! holds, so each key has a few possible values.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -47,7 +47,12 @@ struct Known {
     possible: BTreeSet<Option<Item>>,
     during: Range<Moment>,
     command: String,
+    /// Later requests that may take effect at any time, in any order, but at most once each.
+    open: Vec<Vec<Words>>,
 }
+
+/// The number of open requests whose orders are tried.
+const MOST_OPEN: usize = 5;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Item {
@@ -101,9 +106,21 @@ impl Reference {
         !self.is_void && !self.excused.contains(key)
     }
 
-    /// Stops judging a key.
-    pub(crate) fn forget(&mut self, key: &str) {
-        self.keys.remove(key);
+    /// Notes a request with an unknown outcome, after which its client only reads its keys.
+    pub(crate) fn leave_open(&mut self, request: &[Words], during: Range<Moment>) {
+        for key in keys_in(request) {
+            let known = self.keys.entry(key.clone()).or_insert_with(|| Known {
+                possible: [None].into(),
+                during: during.clone(),
+                command: String::new(),
+                open: Vec::new(),
+            });
+            known.open.push(request.to_vec());
+            // `RENAME` is the one request whose effect on a key depends on another key.
+            if known.open.len() > MOST_OPEN || request[0][0] == "rename" {
+                self.excused.insert(key.clone());
+            }
+        }
     }
 
     /// The keys whose values are known.
@@ -113,7 +130,8 @@ impl Reference {
 
     /// The keys that certainly hold one string, with that string.
     pub(crate) fn values(&self) -> impl Iterator<Item = (&str, &str)> {
-        let certain = self.keys.iter().filter(|(_, known)| known.possible.len() == 1);
+        let certain =
+            self.keys.iter().filter(|(_, it)| it.possible.len() == 1 && it.open.is_empty());
         certain.filter_map(|(key, known)| {
             Some((key.as_str(), known.possible.first()?.as_ref()?.text.as_str()))
         })
@@ -183,7 +201,12 @@ impl Reference {
             let possible = stores.iter().map(|store| store[key].clone()).collect();
             self.keys.insert(
                 key.clone(),
-                Known { possible, during: during.clone(), command: command.clone() },
+                Known {
+                    possible,
+                    during: during.clone(),
+                    command: command.clone(),
+                    open: Vec::new(),
+                },
             );
         }
         Ok(())
@@ -198,6 +221,26 @@ impl Reference {
 
     /// What a key may hold when a command is executed.
     fn possible(&self, key: &str, during: &Range<Moment>) -> BTreeSet<Option<Item>> {
+        let open = self.keys.get(key).map_or(&[][..], |it| &it.open);
+        let start = self.possible_before_open(key, during).into_iter();
+        let mut pending = Vec::from_iter(start.map(|item| (item, 0_u8)));
+        let mut reached = BTreeSet::new();
+        while let Some((item, used)) = pending.pop() {
+            if !reached.insert((item.clone(), used)) {
+                continue;
+            }
+            let expires = item.as_ref().is_some_and(|it| it.expires_soon == Some(true));
+            pending.extend(expires.then_some((None, used)));
+            for (at, request) in open.iter().enumerate().filter(|(at, _)| used & (1 << at) == 0) {
+                let mut store = Store::from([(key.to_owned(), item.clone())]);
+                execute(&mut store, request);
+                pending.push((store.remove(key).flatten(), used | 1 << at));
+            }
+        }
+        reached.into_iter().map(|(item, _)| item).collect()
+    }
+
+    fn possible_before_open(&self, key: &str, during: &Range<Moment>) -> BTreeSet<Option<Item>> {
         let Some(Known { possible, during: last, .. }) = self.keys.get(key) else {
             return [None].into();
         };
@@ -205,8 +248,7 @@ impl Reference {
             return [None].into();
         }
         let may_be_gone =
-            self.flushes.iter().any(|flush| last.start <= flush.end && flush.start <= during.end)
-                || possible.iter().flatten().any(|item| item.expires_soon == Some(true));
+            self.flushes.iter().any(|flush| last.start <= flush.end && flush.start <= during.end);
         possible.iter().cloned().chain(may_be_gone.then_some(None)).collect()
     }
 }

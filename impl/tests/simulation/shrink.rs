@@ -80,6 +80,9 @@ fn candidates<P: Subject>(plan: &Plan<P>) -> Vec<Plan<P>> {
     if plan.lockers > 0 {
         with(&|plan| plan.lockers = 0);
     }
+    if plan.sharers > 0 {
+        with(&|plan| plan.sharers = 0);
+    }
     if plan.narrow.is_some() {
         with(&|plan| plan.narrow = None);
     }

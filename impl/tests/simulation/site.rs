@@ -105,6 +105,7 @@ struct Node<P: Subject> {
     reported_at: Moment,
     /// Why the node cannot serve clients, as `/readyz` says.
     hindrance: Option<&'static str>,
+    stored: u64,
 }
 
 struct Gateway {
@@ -289,6 +290,7 @@ impl<P: Subject> Site<P> {
             native,
             reported_at: Moment(0),
             hindrance: Some("starting"),
+            stored: 0,
         })
     }
 
@@ -439,7 +441,9 @@ impl<P: Subject> Site<P> {
             transmit,
         })?;
         if now >= node.reported_at + REPORTED_EVERY {
-            (node.hindrance, node.reported_at) = (main.driver.report(submitter, 0).hindrance, now);
+            let report = main.driver.report(submitter, 0);
+            (node.hindrance, node.stored, node.reported_at) =
+                (report.hindrance, report.stored.bytes, now);
         }
         gateway.serve_clients(now);
         let wait =
@@ -503,6 +507,11 @@ impl<P: Subject> Site<P> {
     /// The number of boots on its disk, if it runs.
     pub(crate) fn boot(&self) -> Option<u64> {
         self.node().map(|node| node.main.driver.boot())
+    }
+
+    /// The bytes of its latest snapshot and of the log after it, at the last report.
+    pub(crate) fn stored(&self) -> u64 {
+        self.node().map_or(0, |node| node.stored)
     }
 
     /// The node's epoch, if it runs.

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use holdfast_models::consistency::{Guarantee, History};
-use holdfast_models::leaderless::{AntiEntropy, Leaderless, Register};
+use holdfast_models::leaderless::{Agreement, AntiEntropy, Leaderless, Register};
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::{Convergent, Propagation, Topology};
 use holdfast_models::multi_leader::home_region::{Durable, HomeRegion};
@@ -11,12 +11,13 @@ use holdfast_models::multi_leader::locking::{self, Locking};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::settings::limits::{Faults, PROGRESS};
 use holdfast_models::settings::{Deployed, Deployment};
-use holdfast_models::single_leader::{AckRule, Election, Participant, Rejoin, SingleLeader};
+use holdfast_models::single_leader::{AckRule, Election, Participant, Rejoin, Role, SingleLeader};
 use holdfast_models::vocabulary::{Key, Map, Operation, ReplicaId, ReplicaSet, Value, is_majority};
 use holdfast_node::config::{Chosen, Family};
 use holdfast_node::hosted::Hosted;
 use holdfast_node::node::restoring::{blank_in_doubt, successor};
 use holdfast_node::random::Random;
+use holdfast_reference::{Consistency, Freshness, Overwrites, Reference};
 
 use crate::simulation::plan::{self, Asked, Plan};
 use crate::simulation::{convergent, terms};
@@ -62,6 +63,27 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
         self.gives_up()
             .iter()
             .all(|it| it.property == PROGRESS || it.scenario == "survivors-cannot-commit")
+    }
+
+    /// What the manual promises to the connections of Redis clients, if the settings are
+    /// [as safe as usual](Self::is_as_safe_as_usual).
+    fn reference(&self) -> Reference {
+        Reference::new(Consistency::LINEARIZABLE).with_one_log()
+    }
+
+    /// Whether, without faults, a value stays until a client that has seen it replaces it.
+    fn keeps_unseen_values(&self) -> bool {
+        false
+    }
+
+    /// Whether each replica with data stores every key.
+    fn copies_everything(&self) -> bool {
+        true
+    }
+
+    /// Whether a timeout has made the replica go on without another one.
+    fn has_timed_out(_: &Self::Replica) -> bool {
+        false
     }
 
     /// Whether no limit of the protocol withholds `guarantee` under the `faults` of a plan.
@@ -230,6 +252,12 @@ impl Subject for SingleLeader {
         self.election == Election::PreVote
     }
 
+    fn has_timed_out(participant: &Participant) -> bool {
+        let Participant::Replica(replica) = participant else { return false };
+        let Role::Leader(leader) = &replica.role else { return false };
+        leader.degraded || !replica.members.is_subset(leader.surely_in_sync())
+    }
+
     fn keeps_data(&self, replica: ReplicaId) -> bool {
         !self.without_data().contains(replica)
     }
@@ -285,6 +313,24 @@ impl Subject for Leaderless {
         self.anti_entropy == AntiEntropy::Ranges
     }
 
+    fn reference(&self) -> Reference {
+        let linearizable = Reference::new(Consistency::LINEARIZABLE).with_one_log();
+        let has_paxos = self.agreement != Agreement::Nothing;
+        if has_paxos { linearizable } else { linearizable.with_takes_in_two_steps() }
+    }
+
+    fn keeps_unseen_values(&self) -> bool {
+        self.keeps_siblings()
+    }
+
+    fn copies_everything(&self) -> bool {
+        self.copies == self.replicas
+    }
+
+    fn has_timed_out(replica: &Self::Replica) -> bool {
+        !replica.durable.hints.is_empty()
+    }
+
     /// Whichever replicas a key has, enough of them are left.
     fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
         let needed = self.write_quorum.max(self.read_quorum).max(self.copies / 2 + 1);
@@ -330,6 +376,10 @@ impl Subject for Convergent {
 
     fn family(self) -> Family {
         Family::Convergent(self)
+    }
+
+    fn reference(&self) -> Reference {
+        Reference::new(Consistency::Convergent(Overwrites::Applied))
     }
 
     fn serves(&self, core: ReplicaSet, _: ReplicaSet) -> bool {
@@ -410,6 +460,15 @@ impl Subject for Certification {
         Family::Certification(self)
     }
 
+    fn reference(&self) -> Reference {
+        let consistency = Consistency::SnapshotIsolation(Freshness::Session);
+        Reference::new(consistency).with_one_log().with_atomic_updates()
+    }
+
+    fn has_timed_out(replica: &Self::Replica) -> bool {
+        SingleLeader::has_timed_out(&replica.log)
+    }
+
     fn serves(&self, core: ReplicaSet, members: ReplicaSet) -> bool {
         log_commits(&self.log, core, members)
     }
@@ -467,6 +526,14 @@ impl Subject for HomeRegion {
 
     fn family(self) -> Family {
         Family::HomeRegion(self)
+    }
+
+    fn reference(&self) -> Reference {
+        Reference::new(Consistency::Serializable(Freshness::Session))
+    }
+
+    fn has_timed_out(replica: &Self::Replica) -> bool {
+        !replica.suspected.is_empty()
     }
 
     fn serves(&self, core: ReplicaSet, _: ReplicaSet) -> bool {

@@ -4,6 +4,7 @@ use holdfast_contract::consistency::{History, OperationId, Phase};
 use holdfast_contract::vocabulary::{LogPosition, Operation, Outcome, Refusal, ReplicaId};
 
 use crate::model::{Freshness, Reference, Verdict, WrongAnswer};
+use crate::store::keys;
 use crate::ttl::{NEVER, Timing};
 
 /// A request with its answer.
@@ -23,12 +24,21 @@ pub(crate) struct Call<'a> {
     pub(crate) is_final: bool,
     /// Whether the request is an update that never acts on an earlier snapshot.
     pub(crate) is_atomic: bool,
+    is_pipelined: bool,
 }
 
 impl Call<'_> {
-    /// Whether this call was answered before `other` began.
+    /// Whether this call was answered before `other` began, or comes before it in a pipeline.
     pub(crate) fn precedes(&self, other: &Self) -> bool {
-        self.returned < other.invoked
+        self.returned < other.invoked || self.is_pipelined && self.is_queued_before(other)
+    }
+
+    fn is_queued_before(&self, other: &Self) -> bool {
+        let (one, next) = (self.operation, other.operation);
+        self.id.session == other.id.session
+            && self.id.index < other.id.index
+            && self.outcome.is_some()
+            && (is_read(one) || is_read(next) || keys(one).iter().any(|it| keys(next).contains(it)))
     }
 
     /// Whether a snapshot with this `freshness` has to include what `earlier` has written or seen.
@@ -85,6 +95,7 @@ pub(crate) fn calls<'a>(history: &'a History, reference: &Reference) -> Vec<Call
             is_final: recovered.is_some(),
             is_atomic: reference.certifies_single_keys
                 && !matches!(record.operation, Operation::Read { .. } | Operation::Transact { .. }),
+            is_pipelined: reference.has_pipelines,
         });
     }
     calls.sort_by_key(|it| (it.returned, it.position));

@@ -63,6 +63,7 @@ pub struct Reference {
     pub(crate) has_dirty_reads: bool,
     pub(crate) certifies_single_keys: bool,
     pub(crate) takes_in_two_steps: bool,
+    pub(crate) has_pipelines: bool,
     pub(crate) recovered: Option<(Phase, u64)>,
 }
 
@@ -78,6 +79,7 @@ impl Reference {
             has_dirty_reads: false,
             certifies_single_keys: false,
             takes_in_two_steps: false,
+            has_pipelines: false,
             recovered: None,
         }
     }
@@ -107,6 +109,13 @@ impl Reference {
     #[must_use]
     pub const fn with_takes_in_two_steps(self) -> Self {
         Self { takes_in_two_steps: true, ..self }
+    }
+
+    /// States that a client may send requests before earlier ones are answered. Those that get an
+    /// answer take effect in their order, except for updates that have no key in common.
+    #[must_use]
+    pub const fn with_pipelines(self) -> Self {
+        Self { has_pipelines: true, ..self }
     }
 
     /// Sets by how much the slowest and the fastest wall clock are ahead of the history's time.

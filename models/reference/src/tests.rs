@@ -353,3 +353,24 @@ fn a_flush_empties_only_its_own_database() {
         assert_eq!(allows(ATOMIC, &earlier, [read(1, 0, Some("1")), read(1, 0, None)]), allowed);
     }
 }
+
+#[test]
+fn a_pipeline_keeps_its_order_except_among_updates_of_different_keys() {
+    let write = |key: &str| (Operation::Write { key: key.into(), value: "1".into() }, Done);
+    let read = |key: &str, is_there: bool| {
+        (Operation::Read { key: key.into() }, Outcome::Found(is_there.then(|| "1".into())))
+    };
+    let allows = |reference: Reference, pipelines: [Vec<(Operation, Outcome)>; 2]| {
+        let (mut history, mut answers) = (History::new(2), Vec::new());
+        for (session, pipeline) in pipelines.into_iter().enumerate() {
+            answers
+                .extend(pipeline.into_iter().map(|(it, got)| (history.invoke(session, it), got)));
+        }
+        answers.into_iter().for_each(|(id, outcome)| history.complete(id, outcome));
+        reference.check(&history) == Verdict::Allowed
+    };
+    let backwards = || [vec![write("x")], vec![read("x", true), read("x", false)]];
+    assert!(allows(ATOMIC, backwards()) && !allows(ATOMIC.with_pipelines(), backwards()));
+    let overtaken = [vec![write("x"), write("y")], vec![read("y", true), read("x", false)]];
+    assert!(allows(ATOMIC.with_pipelines(), overtaken));
+}

@@ -236,11 +236,6 @@ fn execute(arguments: CommandLine, cluster: cluster::Replicas) -> Result<(), Pro
         Command::Bench(bench) => return bench.execute(&cluster, patience),
     };
     let mut client = connect()?;
-    if let (Some(key), Some(known)) = (operation.key(), &terms.context)
-        && !known.is_empty()
-    {
-        client.require(key, known, patience)?;
-    }
     if with_siblings {
         read_siblings(&mut client, terms, operation, patience)
     } else {

@@ -2,6 +2,7 @@ use holdfast_models::leaderless::{Agreement, Deletion, Fallback, Leaderless, Ver
 use holdfast_models::multi_leader::convergent::{Convergent, Propagation, SetRule, TextRule};
 use holdfast_models::multi_leader::home_region::{Disaster, HomeRegion, Homing, ReadRule};
 use holdfast_models::multi_leader::locking::{Conflict, LockLife, Locking};
+use holdfast_models::settings::Deployed;
 use holdfast_models::single_leader::{Persistence, SingleLeader, Truncation};
 
 use super::run::{Recorded, compacting, runs};
@@ -136,4 +137,23 @@ fn a_difference_of_another_state_is_refused() {
     let change = run[run.len() - 2].0.change(&run[run.len() - 1].0);
     let first = run[0].0.clone();
     assert!(first.changed(change).is_err());
+}
+
+#[test]
+fn a_write_does_not_store_the_other_versions_of_its_key_again() {
+    use holdfast_models::multi_leader::home_region::{Record, Stamp};
+    use holdfast_models::protocol::{Effects, Protocol};
+    use holdfast_models::vocabulary::{Epoch, ReplicaId, Timestamp};
+
+    let (policy, home, epoch) = (HomeRegion::of_nodes(3), ReplicaId(0), Epoch(1));
+    let with = |times: std::ops::Range<u64>| {
+        let version = |time| (Stamp { epoch, time, home }, Some("v".repeat(100).as_str().into()));
+        let mut durable = policy.start(home, None, Timestamp(0), &mut Effects::none()).durable;
+        durable
+            .records
+            .insert("k".into(), Record { home, epoch, versions: times.map(version).collect() });
+        durable
+    };
+    assert!(assert_exact(&with(1..500), &with(3..501)) < 200);
+    assert_exact(&with(1..500), &with(499..501));
 }

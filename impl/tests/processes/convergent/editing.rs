@@ -110,6 +110,9 @@ fn siblings_after_a_partition_are_returned_and_resolved_with_a_token() {
     assert_eq!(at(0, &["put", "x", "1"]), done);
     assert_eq!(at(2, &["put", "x", "2"]), done);
     assert_eq!(at(2, &["add", "s", "a"]), done);
+    let (_, printed) = at(0, &["get", "--siblings", "x"]);
+    let (code, said) = at(2, &["put", "x", "3", "--context", printed.lines().last().unwrap_or("")]);
+    assert!(code == Some(1) && said.contains("nothing was changed"), "{code:?} {said}");
     relay.heal();
     processes.wait("all hold the same", have_converged);
     let (code, printed) = at(1, &["get", "x"]);

@@ -4,6 +4,7 @@ pub(crate) mod crowd;
 mod faults;
 mod locks;
 mod session;
+mod sharers;
 
 use std::cell::Cell;
 use std::cmp::Reverse;
@@ -29,6 +30,7 @@ use super::subject::Subject;
 use faults::Repair;
 use locks::Locks;
 use session::Session;
+use sharers::Sharers;
 
 pub(crate) struct Simulation<P: Subject> {
     pub(crate) plan: Plan<P>,
@@ -45,6 +47,7 @@ pub(crate) struct Simulation<P: Subject> {
     pub(crate) sessions: Vec<Session>,
     pub(crate) reference: Reference,
     locks: Locks,
+    sharers: Sharers,
     /// Datagrams that have arrived at the operator.
     pub(crate) for_operator: Vec<Vec<u8>>,
     /// The bytes of all datagrams to gateways.
@@ -97,12 +100,13 @@ pub(crate) enum What {
     Client(usize),
     Session(usize),
     Locker(usize),
+    Sharer(usize),
 }
 
 thread_local! {
     /// The time of all runs on this thread.
     pub(crate) static SIMULATED: Cell<Duration> = const { Cell::new(Duration::ZERO) };
-    /// The number of locks on this thread whose histories the reference could not decide.
+    /// The number of histories on this thread that the reference could not decide.
     pub(crate) static UNDECIDED: Cell<usize> = const { Cell::new(0) };
 }
 
@@ -144,6 +148,7 @@ impl<P: Subject> Simulation<P> {
             sessions: plan.sessions.iter().map(Session::new).collect(),
             reference: Reference::default(),
             locks: Locks::new(plan),
+            sharers: Sharers::new(plan),
             for_operator: Vec::new(),
             forwarded: 0,
             repair: None,
@@ -167,6 +172,7 @@ impl<P: Subject> Simulation<P> {
         (0..plan.clients.len()).for_each(|client| world.after(SPAN, What::Client(client)));
         (0..plan.sessions.len()).for_each(|session| world.after(SPAN, What::Session(session)));
         (0..plan.lockers).for_each(|locker| world.after(SPAN, What::Locker(locker)));
+        (0..plan.sharers).for_each(|sharer| world.after(SPAN, What::Sharer(sharer)));
         world
     }
 
@@ -227,6 +233,7 @@ impl<P: Subject> Simulation<P> {
         }
         (0..self.sessions.len()).for_each(|session| self.read_responses(session));
         (0..self.plan.lockers).for_each(|locker| self.read_lock(locker));
+        (0..self.plan.sharers).for_each(|sharer| self.read_shared(sharer));
     }
 
     pub(crate) fn after(&mut self, duration: Duration, what: What) {
@@ -274,6 +281,7 @@ impl<P: Subject> Simulation<P> {
             What::Client(client) => self.go_on(client),
             What::Session(session) => self.send_commands(session),
             What::Locker(locker) => self.use_lock(locker),
+            What::Sharer(sharer) => self.share(sharer),
         }
     }
 

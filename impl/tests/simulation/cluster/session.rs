@@ -96,6 +96,15 @@ impl Link {
         self.connection.buffers().requests.extend(bytes);
     }
 
+    pub(super) fn is_closed(&self) -> bool {
+        self.connection.is_closed()
+    }
+
+    /// Whether responses have arrived that [`Self::has`] has not read yet.
+    pub(super) fn has_news(&self) -> bool {
+        !self.connection.buffers().responses.is_empty()
+    }
+
     /// Whether `count` responses have arrived, or no more will.
     pub(super) fn has(&mut self, count: usize) -> bool {
         let bytes = std::mem::take(&mut self.connection.buffers().responses);
@@ -157,15 +166,19 @@ impl<P: Subject> Simulation<P> {
         Some(link.connection)
     }
 
+    /// Whether clients have to pause. As the manual says, they do during a restore until the other
+    /// replicas agree.
+    pub(super) const fn clients_wait(&self) -> bool {
+        self.clients_pause
+            || P::ACKNOWLEDGES_ALONE && matches!(self.repair, Some(Repair::Restore(_)))
+    }
+
     /// Lets a client send its next requests.
     pub(crate) fn send_commands(&mut self, index: usize) {
         if self.sessions[index].is_stopped {
             return;
         }
-        // As the manual says, clients pause during a restore until the others agree.
-        if self.clients_pause
-            || P::ACKNOWLEDGES_ALONE && matches!(self.repair, Some(Repair::Restore(_)))
-        {
+        if self.clients_wait() {
             return self.after(Duration::from_millis(100), What::Session(index));
         }
         let site = self.sessions[index].site;
@@ -233,7 +246,6 @@ impl<P: Subject> Simulation<P> {
                 self.violate(reason);
             }
         }
-        open.iter().for_each(|key| self.reference.forget(key));
         let session = &mut self.sessions[index];
         session.keys.renew(|key| open.contains(key));
         if moves && let Some(id) = session.link.take().map(|link| link.id) {
@@ -258,6 +270,7 @@ impl<P: Subject> Simulation<P> {
             response.filter(|_| keys_in(request).into_iter().all(|key| !open.contains(key)))
         else {
             open.extend(keys_in(request).into_iter().cloned());
+            self.reference.leave_open(request, session.sent_at..self.now);
             self.reference.increments.1 +=
                 i64::from(request[0].last().is_some_and(|key| key == COUNTER));
             return Ok(());

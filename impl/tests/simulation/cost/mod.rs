@@ -4,6 +4,7 @@
 //! link and the length of values.
 
 mod drills;
+mod healthy;
 mod outage;
 mod steady;
 mod transfers;

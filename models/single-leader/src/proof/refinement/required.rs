@@ -187,6 +187,12 @@ impl Step<'_, '_> {
             let is_unheard =
                 self.step.protocol.awaits_own_disk() && from != me && was.synced < position;
             let holders = self.holders(position);
+            // It also waits for a member that is returning to the in-sync set. Should that one fall
+            // silent, it is evicted like any other.
+            let learners = self.is.leader().map_or(ReplicaSet::EMPTY, |it| it.learners);
+            if !learners.intersection(is.members()).is_subset(holders) {
+                return;
+            }
             let holders = if is_unheard { holders.without(me) } else { holders };
             let things = &mut *self.things;
             let (epoch, quorum) = (things.epoch(is.epoch), things.quorum(holders, is, last));
