@@ -17,8 +17,7 @@ getex KEY ex 1000
 getset KEY VALUE
 setex KEY 1000 VALUE
 set KEY VALUE xx get keepttl
-rename KEY OTHER
-renamenx OTHER KEY
+setex OTHER 1000 VALUE ; rename OTHER THIRD ; renamenx THIRD OTHER ; del OTHER
 getdel KEY
 setnx KEY VALUE
 psetex KEY 1000000 SHORTER
@@ -65,15 +64,17 @@ fn expanded(word: &str, tenths: usize) -> String {
         |most, item: &dyn Fn(usize) -> String| Vec::from_iter((0..part(most)).map(item)).join(" ");
     match word {
         "KEY" => "k".repeat(part(4_096)),
-        "OTHER" => "o".repeat(part(4_096)),
+        // The longest keys between which `RENAME` moves any value.
+        "OTHER" => "o".repeat(part(2_048)),
+        "THIRD" => "t".repeat(part(2_048)),
         "VALUE" => "v".repeat(part(1 << 20)),
         "SHORTER" => "v".repeat(part(1 << 20) - 1),
         "SCRIPT" => {
             "redis.call('set',KEYS[1],ARGV[1])".to_owned() + &"-".repeat(part(128 << 10) - 33)
         }
-        // One transaction reads and writes 1,064,960 bytes at most.
-        "KEYS" => each(26_000, &|it| format!("{it:020}")),
-        "PAIRS" => each(26_000, &|it| format!("{it:020} {it:020}")),
+        // One transaction names 1,064,960 bytes at most, and `DEL` names each key twice.
+        "KEYS" => each(19_000, &|it| format!("{it:020}")),
+        "PAIRS" => each(19_000, &|it| format!("{it:020} {it:020}")),
         "TTLS" => {
             let script = "for\t_,key\tin\tipairs(KEYS)do\tredis.call('set',key,1,'ex',1000)end";
             let keys = expanded("KEYS", tenths);

@@ -3,7 +3,9 @@
 //! (its guard) is false.
 
 use holdfast_contract::protocol::Input;
-use holdfast_contract::vocabulary::{Epoch, LogMark, LogPosition, Outcome, Refusal, ReplicaId};
+use holdfast_contract::vocabulary::{
+    Epoch, LogMark, LogPosition, Outcome, Refusal, ReplicaId, ReplicaSet,
+};
 use holdfast_prove::refinement::{Side, Thing};
 
 use super::registry::is_stopped;
