@@ -15,6 +15,10 @@ use crate::config::{Patience, Timers};
 /// A bound on updates of one register: at a million a second it is reached after nine years.
 const LATEST_UPDATE: u64 = 1 << 48;
 
+/// The maximum number of gaps in the causal context that a client sends, since a write stores it.
+/// A key gets one gap for each period in which a coordinator's writes have reached no replica.
+const MOST_GAPS: usize = 4_096;
+
 impl Hosted for Leaderless {
     type Observer = Observer;
 
@@ -154,7 +158,7 @@ impl Hosted for Leaderless {
         let is_plausible = request.terms.context.iter().all(|context| {
             context.is_empty()
                 || context.replicas().all(|id| id.0 < self.replicas)
-                    && context.is_within(LATEST_UPDATE, usize::MAX)
+                    && context.is_within(LATEST_UPDATE, MOST_GAPS)
         });
         if is_plausible && self.supports(request) { Ok(()) } else { Err(Refusal::Unsupported) }
     }

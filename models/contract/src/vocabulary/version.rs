@@ -74,9 +74,11 @@ pub struct Dot {
 #[doc(alias("version vector", "vector clock"))]
 pub struct Context {
     vector: BTreeMap<ReplicaId, u64>,
-    /// The first dot of each run, with the last counter.
-    beyond: BTreeMap<Dot, u64>,
+    beyond: Runs,
 }
+
+/// The first dot of each run, with the last counter.
+type Runs = BTreeMap<Dot, u64>;
 
 /// A context in messages, in tokens and on disk.
 #[derive(Serialize, Deserialize)]
@@ -86,8 +88,8 @@ struct Encoded<V> {
     beyond: BTreeSet<Dot>,
 }
 
-/// Up to this many dots beyond the vector are listed one by one, which is all that 0.6.0 accepts
-/// from a client. Of more, only the ends of each run are listed.
+/// Up to this many dots beyond the vector are listed one by one, as in 0.6.0, whose editors could
+/// send as many. Of more, only the ends of each run are listed.
 const MOST_LISTED: u64 = 4_096;
 
 /// Added to the replica id of a dot that ends a run. No replica has such an id, so 0.6.0 refuses
@@ -96,8 +98,7 @@ const END_OF_RUN: u8 = 128;
 
 impl Serialize for Context {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let lengths = self.beyond.iter().map(|(first, last)| last - first.counter + 1);
-        let is_short = lengths.fold(0, u64::saturating_add) <= MOST_LISTED;
+        let is_short = self.is_short();
         let mut beyond = BTreeSet::from_iter(self.beyond.keys().copied());
         for (&Dot { replica, counter }, &last) in &self.beyond {
             if is_short {
@@ -215,6 +216,19 @@ impl Context {
     pub fn is_within(&self, counter: u64, gaps: usize) -> bool {
         let mut counters = self.vector.values().chain(self.beyond.values());
         self.beyond.len() <= gaps && counters.all(|reached| *reached <= counter)
+    }
+
+    fn is_short(&self) -> bool {
+        let lengths = self.beyond.iter().map(|(first, last)| last - first.counter + 1);
+        lengths.fold(0, u64::saturating_add) <= MOST_LISTED
+    }
+
+    /// The context, or only its vector if it has so many further dots that release 0.6.0 could not
+    /// decode them.
+    #[must_use]
+    pub fn abridged(&self) -> Self {
+        let beyond = if self.is_short() { self.beyond.clone() } else { Runs::new() };
+        Self { vector: self.vector.clone(), beyond }
     }
 
     /// Whether it contains an update without all earlier ones of that replica.
@@ -335,6 +349,13 @@ mod tests {
             assert!(of(254).filter(|it| merged.contains(*it)).eq(of(one | other)));
             assert_eq!(merged.is_subset(&of(one).collect()), other & !one == 0);
         }
+    }
+
+    #[test]
+    fn only_a_long_context_is_abridged() {
+        let with_a_gap = |last| Context::from_iter((3..=last).chain([1]).map(|it| dot(0, it)));
+        assert_eq!(with_a_gap(4_098).abridged(), with_a_gap(4_098));
+        assert_eq!(with_a_gap(4_099).abridged(), with_a_gap(0));
     }
 
     #[test]

@@ -48,8 +48,9 @@ impl Turn<'_> {
     ///   2.1) starts Paxos (rule 6.1) instead of the query phase. With `everything` it does so for
     ///   every operation, and with `conditional` for every operation except `Write` and `Delete`.
     ///   But a `Read` or `Take` of a key of which the coordinator stores nothing begins with the
-    ///   query phase, and starts Paxos only if `found` is not empty. Otherwise nothing has been
-    ///   chosen, and a round would leave a promise and a tombstone for every absent key.
+    ///   query phase, in which no fallback replica counts. If `found` is not empty, it then starts
+    ///   Paxos, instead of steps 2 to 5 of rule 2.3. Otherwise nothing has been chosen, and a round
+    ///   would leave a promise and a tombstone for every absent key.
     pub(crate) fn on_request(&mut self, client: ClientId, request: Request) {
         let author = Author { client, request: request.id };
         if self.is_duplicate(author) {

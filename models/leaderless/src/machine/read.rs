@@ -85,7 +85,9 @@ impl Turn<'_> {
         };
         let Some(key) = operation.key() else { return };
         let homes = self.homes(key);
-        let counts = |id: &&ReplicaId| self.policy.reads_from_stand_ins() || homes.contains(**id);
+        let stand_ins_count =
+            self.policy.reads_from_stand_ins() && !self.needs_agreement(operation);
+        let counts = |id: &&ReplicaId| stand_ins_count || homes.contains(**id);
         // An update waits for at least the configured read quorum. With fewer answers it could get
         // too low a version, and be lost.
         let quorum = if operation.is_update() {

@@ -1,7 +1,7 @@
 //! Scenarios with sloppy quorums and hinted handoff.
 
 use super::*;
-use crate::{Fallback, HintExpiry};
+use crate::{Agreement, Fallback, HintExpiry};
 
 /// Four replicas, of which `z` has the first three as homes; the last stands in for them.
 const fn standing_in(fallback: Fallback) -> Leaderless {
@@ -49,6 +49,13 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds REGISTERS_ARE_WELL_FORMED, READ_QUORUMS_MEET_WRITE_QUORUMS;
         violated SAFE 11;
+
+    "stand-ins-do-not-count-for-paxos"
+        "Does a Paxos read see an acknowledged write if its coordinator is a fallback replica without the key?"
+        Leaderless { fallback: Fallback::CountsForReads, agreement: Agreement::Everything, ..ONE_HOME },
+        suspicions(1, &[0]), &[client(&[write("x", "1", 1), read("x", 0)])];
+        reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
+        holds LINEARIZABLE;
 
     "stand-ins-are-not-asked"
         "Does a read see an acknowledged write if fallback replicas do not count toward r?"

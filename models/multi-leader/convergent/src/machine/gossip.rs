@@ -25,7 +25,7 @@ impl Turn<'_> {
         match self.policy.propagation {
             Propagation::Events | Propagation::States if self.replica.is_announcing() => {}
             Propagation::Events => {
-                let have = Message::Have(self.replica.durable.delivered.clone());
+                let have = Message::Have(self.replica.durable.delivered.abridged());
                 for source in self.sources().iter() {
                     self.send(source, have.clone());
                 }
@@ -49,7 +49,8 @@ impl Turn<'_> {
     /// missing ones, oldest first.
     ///
     /// # Core rule 2.4: On message `Have`
-    /// 1. Add the message's dots to `known[sender]`.
+    /// 1. Add the message's dots to `known[sender]`. A sender with more than 4,096 dots beyond its
+    ///    version vector leaves these out.
     /// 2. From `events`, choose up to `batch` events that the message does not list. To do so, go
     ///    through the origins in the order of their ids. Take each origin's events in order, and
     ///    stop at the first one that the sender could not apply. The sender can apply an event if

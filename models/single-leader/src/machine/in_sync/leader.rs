@@ -46,7 +46,8 @@ impl Leading<'_> {
     /// 3. Under steady load, a distant follower is always behind the commit index. So if a member
     ///    is not added in step 2, but *keeps up* (rule 7.3), put it into `learners`. A *commit*
     ///    then waits for it as if it were in sync. It leaves `learners` when it is added, no
-    ///    longer keeps up, or its timer fires.
+    ///    longer keeps up, or its timer fires. Under settings without that timer, a silent one
+    ///    blocks commits, like any follower that is in sync.
     ///
     /// # Other settings
     /// - `eviction never`: the leader evicts no follower. If a controller has taken one out of the
