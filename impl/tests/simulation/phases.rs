@@ -122,6 +122,9 @@ fn liveness<P: Subject>(
         ));
     }
     let fates = fates.join(", ");
+    // The oldest wire version carries only eight long messages in a round trip, so a replica may
+    // never catch up with the clients.
+    world.clients_pause = world.sites.iter().any(Site::is_old_release);
     trust_disks_if_needed(world, desk.members);
     if !world.run_until(BOUND, |world| world.repair.is_none() || needs_an_operator(world)) {
         world.violate(format!(
@@ -131,9 +134,6 @@ fn liveness<P: Subject>(
     if needs_an_operator(world) {
         return ControlFlow::Break(());
     }
-    // The oldest wire version carries only eight long messages in a round trip, so a replica may
-    // never catch up with the clients.
-    world.clients_pause = world.sites.iter().any(Site::is_old_release);
     finish_procedures(world, desk, &fates)?;
     world.clients_pause = false;
     // A store that may be full takes only deletions.

@@ -114,6 +114,9 @@ impl<P: Subject> Simulation<P> {
         }
         (self.sites[site].disk, self.sites[site].has_forgotten) = (disk, true);
         self.sites[site].losses += 1;
+        // The first leader cannot rule out that its first boot has run on such a copy.
+        let others = self.plan.policy.members().without(ReplicaId(0));
+        self.was_misled |= P::EXPIRES && site == 0 && !met.is_empty() && !others.is_subset(met);
         *self.sites[site].met.lock().expect("there is one thread") = met;
     }
 

@@ -53,7 +53,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Fallbacks";
     "stand-ins-do-not-count-for-paxos"
         "Does a Paxos read see an acknowledged write if its coordinator is a fallback replica without the key?"
         Leaderless { fallback: Fallback::CountsForReads, agreement: Agreement::Everything, ..ONE_HOME },
-        suspicions(1, &[0]), &[client(&[write("x", "1", 1), read("x", 0)])];
+        suspicions(1, &[0]), &[client(&[write("x", "1", 1), read("x", 0), read("x", 0)])];
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
