@@ -174,6 +174,12 @@ fn an_earlier_release_joins_after_a_flush_once_it_is_upgraded() {
     assert_eq!(broken(20_270_102_229, Policies::Any, Mode::ExtendedRegression), None);
 }
 
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_copy_from_before_all_peers_were_reached_raises_at_most_an_alarm() {
+    assert_eq!(broken(2_027_010_500_404, Policies::Any, Mode::Search), None);
+}
+
 /// Two peers hold different updates under one id, and merging does not make them equal.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]

@@ -120,9 +120,16 @@ impl<D: Disk, J: Journal> Store<D, J> {
         }
     }
 
+    /// The peers that the latest recorded boot has worked with.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reached_peers(&self) -> ReplicaSet {
+        self.starts.runs.connected().unwrap_or_default()
+    }
+
     /// The peers that must not get any updates yet, because their record is not synced.
     pub(crate) fn unconnected(&self) -> ReplicaSet {
-        self.starts.runs.connected().unwrap_or_default().difference(self.connected)
+        self.reached_peers().difference(self.connected)
     }
 
     /// The peers that applied flushes of a database when they were last heard, in this boot or an

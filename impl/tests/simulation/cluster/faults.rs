@@ -114,9 +114,12 @@ impl<P: Subject> Simulation<P> {
         }
         (self.sites[site].disk, self.sites[site].has_forgotten) = (disk, true);
         self.sites[site].losses += 1;
-        // The first leader cannot rule out that its first boot has run on such a copy.
-        let others = self.plan.policy.members().without(ReplicaId(0));
-        self.was_misled |= P::EXPIRES && site == 0 && !met.is_empty() && !others.is_subset(met);
+        // A peer that the copy's last boot had not reached cannot confirm that this boot has run on
+        // the original.
+        let others = self.plan.policy.members().without(self.sites[site].me);
+        let reached = store(&self.sites[site], CrashDamage::Kept).map(|it| it.reached_peers());
+        self.was_misled |=
+            P::EXPIRES && reached.is_some_and(|it| !it.is_empty() && !others.is_subset(it));
         *self.sites[site].met.lock().expect("there is one thread") = met;
     }
 
@@ -179,8 +182,13 @@ impl<P: Subject> Simulation<P> {
 
 /// What the disk of a site would hold after a crash.
 fn durable<P: Subject>(site: &Site<P>, damage: CrashDamage) -> Option<P::Durable> {
+    store(site, damage)?.durable().cloned()
+}
+
+/// The store on a copy of a site's disk, after a crash.
+fn store<P: Subject>(site: &Site<P>, damage: CrashDamage) -> Option<Store<FaultyDisk, P::Durable>> {
     let copy = site.disk.copy();
     // This also drops the error that is planned for the original.
     copy.crash(damage, &mut Random::new(0));
-    Store::open(copy, site.identity(), u64::MAX, Writing::AtOnce).ok()?.durable().cloned()
+    Store::open(copy, site.identity(), u64::MAX, Writing::AtOnce).ok()
 }
