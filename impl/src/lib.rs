@@ -12,6 +12,7 @@
 //!
 //! [`node`] starts all of these parts.
 
+mod access;
 pub mod admin;
 pub mod bounds;
 pub mod cli;

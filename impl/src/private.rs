@@ -44,10 +44,10 @@ pub(crate) fn new_file() -> OpenOptions {
     options
 }
 
-/// Whether every user of the machine can read the files of a folder.
+/// Whether every user of the machine can reach the files of a folder, whose names are known.
 pub(crate) fn is_open_to_all(folder: &Path) -> bool {
     #[cfg(unix)]
-    return std::fs::metadata(folder).is_ok_and(|of| of.permissions().mode() & 0o005 == 0o005);
+    return std::fs::metadata(folder).is_ok_and(|of| of.permissions().mode() & 0o001 != 0);
     #[cfg(not(unix))]
     false
 }

@@ -3,6 +3,7 @@
 mod dependencies;
 mod documents;
 mod formats;
+mod guards;
 mod kv;
 mod libraries;
 mod load;

@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 /// The minimum similarity of a suggestion.
 const ALIKE: f64 = 0.5;
+/// The number of letters that are compared, since each costs time for every letter of every name.
+const LONGEST: usize = 80;
 /// The maximum number of suggestions.
 const MOST: usize = 3;
 /// The maximum number of names that are listed if none is similar.
@@ -27,7 +29,7 @@ pub fn unknown<'a>(what: &str, asked: &str, names: impl IntoIterator<Item = &'a 
 
 /// The names most similar to `asked`, in decreasing similarity.
 fn nearest<'a>(asked: &str, names: impl IntoIterator<Item = &'a str>) -> Vec<&'a str> {
-    let asked = asked.to_lowercase();
+    let asked = String::from_iter(asked.chars().take(LONGEST)).to_lowercase();
     let mut scored: Vec<_> = names
         .into_iter()
         .map(|name| (likeness(&asked, &name.to_lowercase()), name))

@@ -18,6 +18,7 @@
 //! Stateright's Explorer can serve only one model, so this server is also what lets a user switch
 //! between scenarios.
 
+mod http;
 mod model;
 mod plain;
 mod open_scenario;
@@ -29,7 +30,6 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use serde_json::Value;
-use tiny_http::{Header, Method, Request, Response, Server};
 
 use crate::catalog::{Family, entries, families, find};
 use crate::designs::{Answer, Cell, Designs};
@@ -40,6 +40,7 @@ use crate::report::html::{designs, list};
 use crate::report::{marked, to_show};
 use crate::resources::Limits;
 use crate::scenarios::{explore, nearest};
+use http::{Content, Request};
 use open_scenario::{OpenScenario, in_turn};
 
 /// The usual port.
@@ -56,9 +57,6 @@ pub(crate) struct Explorer {
     listener: TcpListener,
     port: u16,
 }
-
-/// The content type and the body of a response.
-type Content = (&'static str, String);
 
 /// What the threads of a server share.
 struct OpenScenarios {
@@ -130,42 +128,15 @@ impl Explorer {
         let first = exhibit.map(|exhibit| (query(&exhibit), OpenScenario::open(exhibit, limits)));
         let worlds =
             OpenScenarios { families: families(), limits, first, opened: Mutex::default() };
-        let server = match Server::from_listener(self.listener, None) {
-            Ok(server) => server,
-            Err(error) => return Failure::Usage(format!("port {}: {error}", self.port)),
-        };
-        std::thread::scope(|scope| {
-            for request in server.incoming_requests() {
-                scope.spawn(|| worlds.respond(request));
-            }
-        });
-        Failure::Usage(format!("port {}: the server has ended", self.port))
+        http::serve(&self.listener, &|request| worlds.answer(request))
     }
 }
 
 impl OpenScenarios {
-    fn respond(&self, request: Request) {
-        let (code, (kind, content)) = match self.answer(&request) {
-            Ok(answer) => (200, answer),
-            Err(why) => (404, ("text/plain; charset=utf-8", why)),
-        };
-        let mut response = Response::from_string(content).with_status_code(code);
-        for (name, value) in [
-            ("Content-Type", kind),
-            ("X-Content-Type-Options", "nosniff"),
-            ("Cache-Control", "no-store"),
-        ] {
-            Header::from_bytes(name, value)
-                .into_iter()
-                .for_each(|header| response.add_header(header));
-        }
-        // Ignore errors, because the browser may have closed the connection.
-        let _ = request.respond(response);
-    }
-
-    fn answer(&self, request: &Request) -> Result<Content, String> {
-        let header = |name: &'static str| {
-            request.headers().iter().find(|it| it.field.equiv(name)).map(|it| it.value.as_str())
+    fn answer(&self, request: &Request<'_, '_>) -> Result<Content, String> {
+        let header = |name: &str| {
+            let found = request.headers.iter().find(|it| it.name.eq_ignore_ascii_case(name));
+            found.map(|it| std::str::from_utf8(it.value).unwrap_or_default())
         };
         // Prevent DNS rebinding, by which a foreign page could reach this port under its own host
         // name.
@@ -173,7 +144,8 @@ impl OpenScenarios {
         if host.is_some_and(|host| !["127.0.0.1", "localhost"].contains(&host)) {
             return Err("this server answers as 127.0.0.1 or localhost".to_owned());
         }
-        let (place, query) = request.url().split_once('?').unwrap_or((request.url(), ""));
+        let target = request.path.unwrap_or_default();
+        let (place, query) = target.split_once('?').unwrap_or((target, ""));
         let is_page = ["/", "/plain"].contains(&place);
         let referred = header("Referer")
             .and_then(|page| page.split_once('?'))
@@ -195,21 +167,21 @@ impl OpenScenarios {
             .split_once('/')
             .unwrap_or((place.get(1..).unwrap_or_default(), ""));
         let json = |value: Value| (JSON, value.to_string());
-        match (request.method(), room) {
-            (Method::Get, "") => Ok((HTML, world.exhibit.page(Source::Server(query)))),
-            (Method::Get, ".film") => Ok(json(film(&world.film(&indices(rest)?)?))),
-            (Method::Get, ".picture") => Ok(("image/svg+xml", world.picture(&indices(rest)?)?)),
-            (Method::Post, ".search") => match indices(rest)?.split_first() {
+        match (request.method.unwrap_or_default(), room) {
+            ("GET", "") => Ok((HTML, world.exhibit.page(Source::Server(query)))),
+            ("GET", ".film") => Ok(json(film(&world.film(&indices(rest)?)?))),
+            ("GET", ".picture") => Ok(("image/svg+xml", world.picture(&indices(rest)?)?)),
+            ("POST", ".search") => match indices(rest)?.split_first() {
                 Some((property, path)) => world.search(*property, path).map(json),
                 None => Err("no property is named".to_owned()),
             },
-            (Method::Get, ".states") => plain::states(&world, &indices(rest)?).map(json),
-            (Method::Get, ".status") => Ok(json(plain::status(&world))),
+            ("GET", ".states") => plain::states(&world, &indices(rest)?).map(json),
+            ("GET", ".status") => Ok(json(plain::status(&world))),
             // The search has been running since the page asked for its status, and has limits.
-            (Method::Post, ".runtocompletion") => Ok(json(Value::Null)),
-            (Method::Get, "plain") => Ok((HTML, world.forward("/")?)),
-            (Method::Get, "app.css") => Ok(("text/css", world.forward(place)?)),
-            (Method::Get, "app.js" | "knockout-3.5.0.js") => {
+            ("POST", ".runtocompletion") => Ok(json(Value::Null)),
+            ("GET", "plain") => Ok((HTML, world.forward("/")?)),
+            ("GET", "app.css") => Ok(("text/css", world.forward(place)?)),
+            ("GET", "app.js" | "knockout-3.5.0.js") => {
                 Ok(("text/javascript; charset=utf-8", world.forward(place)?))
             }
             _ => Err(format!("there is nothing at {place}")),

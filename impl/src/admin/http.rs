@@ -9,6 +9,7 @@ use std::time::{Duration, Instant, SystemTime};
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::{Board, metrics};
+use crate::access::needs_certificate;
 use crate::refusals;
 use crate::submission::{Status, Submitter};
 use crate::tls::{Certificates, Stream};
@@ -16,8 +17,7 @@ use crate::tls::{Certificates, Stream};
 /// The time limit for a request and its answer together.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// The number of connections served at the same time. For another one, the oldest is closed: idle
-/// clients must not keep out a probe.
+/// The number of open connections. Each takes one of the files that the node keeps for itself.
 const AT_ONCE: usize = 64;
 
 /// The longest request, in bytes.
@@ -50,16 +50,10 @@ pub fn serve_encrypted(
                 std::thread::sleep(Duration::from_millis(100));
                 continue;
             };
-            open.retain(|earlier| earlier.strong_count() > 0);
-            if open.len() >= AT_ONCE
-                && let Some(oldest) = open.pop_front().and_then(|oldest| oldest.upgrade())
-            {
-                // Ignored: it may be closed already.
-                let _ = oldest.shutdown(Shutdown::Both);
-            }
+            make_room(&mut open);
             open.push_back(Arc::downgrade(&stream));
             let (board, submitter) = (Arc::clone(&board), submitter.clone());
-            let certificates = Arc::clone(&certificates);
+            let (certificates, accepting) = (Arc::clone(&certificates), std::thread::current());
             let serve_one = move || {
                 let certificates = certificates.as_ref().as_ref();
                 if let Err(error) = answer(&stream, certificates, &board, &submitter)
@@ -68,12 +62,28 @@ pub fn serve_encrypted(
                     refusals::warn("operators", stream.peer_addr().ok(), &error);
                 }
                 // Other errors are ignored: the client has closed its connection early.
+                drop(stream);
+                accepting.unpark();
             };
             // Without a thread, the connection is closed.
             let _ = std::thread::Builder::new().name("admin".to_owned()).spawn(serve_one);
         }
     };
     std::thread::Builder::new().name("admin".to_owned()).spawn(accept_all).map(drop)
+}
+
+/// Waits until there is room for another connection. The oldest ones get no more time to send their
+/// requests, because idle clients must not keep out a probe.
+fn make_room(open: &mut VecDeque<Weak<TcpStream>>) {
+    for oldest in 0.. {
+        open.retain(|earlier| earlier.strong_count() > 0);
+        if open.len() < AT_ONCE {
+            return;
+        }
+        // Ignored: it may be closed already.
+        let _ = open.get(oldest).and_then(Weak::upgrade).map(|it| it.shutdown(Shutdown::Read));
+        std::thread::park_timeout(Duration::from_millis(50));
+    }
 }
 
 /// A connection with a time limit, however often bytes arrive.
@@ -129,8 +139,7 @@ fn answer(
         ("GET" | "HEAD", Some(target)) => {
             // Pages have no queries.
             let path = target.split('?').next().unwrap_or_default();
-            // Probes have no certificates.
-            let is_open = ["/healthz", "/readyz"].contains(&path) || stream.is_identified();
+            let is_open = !needs_certificate(path) || stream.is_identified();
             if !is_open && certificates.is_some_and(Certificates::name_clients) {
                 ("403 Forbidden", TEXT, "this page needs a client certificate\n".to_owned())
             } else {

@@ -1,6 +1,7 @@
 //! Formats a node's metrics in the text format of Prometheus.
 
 use std::fmt::Write;
+use std::sync::Mutex;
 use std::sync::atomic::Ordering;
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -212,6 +213,8 @@ fn clients(gateway: &Counters, tell: &mut ReportMetric<'_>) {
         "Commands of Redis clients that this node does not support.",
         &unsupported,
     );
+    let help = "Logins of Redis clients with a wrong user name or password.";
+    tell("failed_logins_total", "counter", help, &one(gateway.failed_logins()));
     let help = "Open connections of the Redis protocol.";
     tell("connections", "gauge", help, &one(gateway.open() as u64));
 }
@@ -231,6 +234,9 @@ fn latencies(latencies: &Latencies, text: &mut String) {
 
 /// The resident memory of the process in bytes, or 0 if the operating system does not report it.
 fn resident_memory() -> u64 {
+    // Each reader takes one of the few open files that the node keeps for itself.
+    static READING: Mutex<()> = Mutex::new(());
+    let _turn = READING.lock();
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
     let kibibytes = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());

@@ -26,7 +26,7 @@ pub struct Board {
     awaited: Mutex<Vec<String>>,
 }
 
-/// After this long without a report, the main loop counts as hanging.
+/// After this long without a sign of life, a thread counts as hanging.
 const SILENT_AFTER: Duration = Duration::from_secs(5);
 
 /// How long a page waits for a busy driver. Then it shows the last report.
@@ -76,7 +76,12 @@ impl Board {
     /// The reason why the node is unhealthy, if it is.
     fn complaint(&self, submitter: &Submitter) -> Option<&'static str> {
         let silence = self.last().map(|report| report.at.elapsed());
-        complaint(silence, submitter.is_stopping())
+        complaint(silence, submitter.is_stopping()).or_else(|| self.complaint_of_gateway())
+    }
+
+    fn complaint_of_gateway(&self) -> Option<&'static str> {
+        let hangs = self.gateway.get()?.silence() > SILENT_AFTER;
+        hangs.then_some("the thread that serves clients hangs")
     }
 }
 
@@ -104,6 +109,15 @@ fn complaint(silence: Option<Duration>, is_stopping: bool) -> Option<&'static st
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_node_whose_gateway_has_stopped_polling_is_unhealthy() {
+        let (board, counters) = (Board::default(), Arc::default());
+        board.watch(&counters);
+        assert_eq!(board.complaint_of_gateway(), None);
+        counters.set_polled(Instant::now() - 2 * SILENT_AFTER);
+        assert_eq!(board.complaint_of_gateway(), Some("the thread that serves clients hangs"));
+    }
 
     #[test]
     fn a_node_without_recent_reports_is_unhealthy() {

@@ -10,6 +10,7 @@ use std::path::Path;
 use holdfast_models::vocabulary::ReplicaId;
 use ring::rand::{SecureRandom, SystemRandom};
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use toml::Spanned;
 
 use holdfast_cluster_file::{ConfigError, Source};
@@ -61,7 +62,7 @@ pub(super) fn digits(text: &str, written: &str) -> Result<[u8; 32], String> {
 
 /// The text of a file that other users must not read.
 pub(crate) fn read_secret(path: &Path) -> Result<String, ConfigError> {
-    let failed = |error| ConfigError::of_file(path, format!("cannot be read: {error}"));
+    let failed = |error| unreadable(path, &error);
     let mode = std::fs::metadata(path).map_err(failed)?.permissions().mode();
     // Systemd and Kubernetes mount secrets so that the group of the service reads them.
     if mode & 0o037 != 0 {
@@ -72,6 +73,31 @@ pub(crate) fn read_secret(path: &Path) -> Result<String, ConfigError> {
         return Err(ConfigError::of_file(path, problem));
     }
     std::fs::read_to_string(path).map_err(failed)
+}
+
+/// The error for a file that cannot be read. A secret that was pasted in place of the file's name
+/// is left out.
+pub(crate) fn unreadable(path: &Path, error: &std::io::Error) -> ConfigError {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    if digits(&name, "").is_ok() || path.to_string_lossy().contains("-----BEGIN") {
+        let problem = "it has the content of a key or certificate where the name of a file belongs";
+        return ConfigError::of_file(Path::new("the cluster file"), problem.to_owned());
+    }
+    ConfigError::of_file(path, format!("cannot be read: {error}"))
+}
+
+/// Parses a file of secrets. An error has only the line and the sentence `expected`, because the
+/// parser's messages quote their input.
+pub(super) fn parse_secret<T: DeserializeOwned>(
+    source: &Source<'_>,
+    expected: &str,
+) -> Result<T, ConfigError> {
+    source.parse().map_err(|ConfigError { file, line, .. }| ConfigError {
+        file,
+        line,
+        field: String::new(),
+        problem: expected.to_owned(),
+    })
 }
 
 /// The content of a key file.
@@ -103,7 +129,8 @@ impl Keys {
 
     fn parse(path: &Path, text: &str, me: ReplicaId, count: usize) -> Result<Self, ConfigError> {
         let source = Source::new(path, text);
-        let file: KeyFile = source.parse()?;
+        let file: KeyFile =
+            parse_secret(&source, "this is no key file as `node keygen` writes them")?;
         let secret = |said: &Spanned<String>, field: &str| {
             Secret::read(said.get_ref()).map_err(|wanted| source.wrong(said.span(), field, wanted))
         };

@@ -31,8 +31,8 @@ use serde::Serialize;
 
 pub use chosen::{Chosen, Policies, WrongPolicy};
 pub use holdfast_cluster_file::ConfigError;
-pub(crate) use keys::read_secret;
 pub use keys::{Keys, Secret};
+pub(crate) use keys::{read_secret, unreadable};
 use members::Resolver;
 pub(crate) use members::{HostNames, unreachable};
 pub use members::{Named, Port};

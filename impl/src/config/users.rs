@@ -9,14 +9,14 @@ use serde::Deserialize;
 use subtle::ConstantTimeEq;
 use toml::Spanned;
 
-use super::keys::{digits, read_secret};
+use super::keys::{digits, parse_secret, read_secret};
 use holdfast_cluster_file::{ConfigError, Source};
 
 /// The user of connections without authentication.
 const DEFAULT: &str = "default";
 
-/// The permissions of a user.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+/// The permissions of a user, in increasing order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Rights {
     /// Read only.
@@ -65,7 +65,11 @@ impl Users {
     /// If it is invalid.
     pub fn parse(path: &Path, text: &str) -> Result<Self, ConfigError> {
         let source = Source::new(path, text);
-        let tables: BTreeMap<String, Spanned<UserTable>> = source.parse()?;
+        let tables: BTreeMap<String, Spanned<UserTable>> = parse_secret(
+            &source,
+            "each user needs a table such as [app], with password = \"...\" or sha256 = \"...\" in quotes, and \
+             optionally rights = \"read\" or \"write\"",
+        )?;
         let mut users = BTreeMap::new();
         for (name, table) in tables {
             let span = table.span();
@@ -73,19 +77,18 @@ impl Users {
             let password = match (password, sha256) {
                 (Some(_), Some(said)) => {
                     let problem = "either the password or its SHA-256, not both";
-                    return Err(source.wrong(said.span(), &format!("{name}.sha256"), problem));
+                    return Err(source.wrong(said.span(), "sha256", problem));
                 }
                 (Some(said), None) => Some(hash(said.get_ref().as_bytes())),
                 (None, Some(said)) => {
-                    let wrong =
-                        |problem| source.wrong(said.span(), &format!("{name}.sha256"), problem);
+                    let wrong = |problem| source.wrong(said.span(), "sha256", problem);
                     Some(digits(said.get_ref(), "as `sha256sum` writes them").map_err(wrong)?)
                 }
                 (None, None) if name == DEFAULT => None,
                 (None, None) => {
                     let problem =
-                        "it has neither a password nor a sha256; only `default` needs none";
-                    return Err(source.wrong(span, &name, problem));
+                        "this user has neither a password nor a sha256; only `default` needs none";
+                    return Err(source.wrong(span, "", problem));
                 }
             };
             users.insert(name, User { password, rights: rights.unwrap_or(Rights::Write) });
@@ -159,16 +162,18 @@ mod tests {
     }
 
     #[test]
-    fn invalid_users_are_reported_with_their_position() {
+    fn invalid_users_are_reported_with_their_position_and_without_their_text() {
         for (text, expected) in [
             ("", "users.toml: no users"),
-            ("[app]\n", "users.toml, line 1, app: it has neither"),
-            ("[app]\nsha256 = \"12\"\n", "users.toml, line 2, app.sha256: 64 hexadecimal digits"),
-            ("[app]\npasword = \"x\"\n", "users.toml, line 2: unknown field `pasword`"),
-            ("[app]\npassword = \"x\"\nrights = \"all\"\n", "users.toml, line 3: unknown variant"),
+            ("[plum]\n", "users.toml, line 1: this user has neither"),
+            ("[app]\nsha256 = \"plum\"\n", "users.toml, line 2, sha256: 64 hexadecimal digits"),
+            ("password = \"plum\"\n", "users.toml, line 1: each user needs a table"),
+            ("[app]\nplum = \"x\"\n", "users.toml, line 2: each user"),
+            ("[app]\npassword = plum\n", "users.toml, line 2: each user"),
+            ("[app]\npassword = \"x\"\nrights = \"plum\"\n", "users.toml, line 3: each user"),
         ] {
             let refused = parse(text).expect_err("it is wrong");
-            assert!(refused.starts_with(expected), "{refused}");
+            assert!(refused.starts_with(expected) && !refused.contains("plum"), "{refused}");
         }
     }
 }

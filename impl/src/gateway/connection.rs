@@ -5,17 +5,25 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 use super::Config;
-use super::pipeline::{OWN_OUTPUT, Pipeline, Place};
+use super::budget::{OWN, Share, Usage};
+use super::pipeline::{Pipeline, Place};
 use super::unsupported::Unsupported;
-use crate::config::Users;
+use crate::config::{Rights, Users};
 use crate::hosted::Coordination;
 use crate::native::Failure;
-use crate::redis::codec::{Decoder, Limits, Output, Response};
+use crate::redis::codec::{Arguments, Decoder, Limits, Output, Response, memory_of};
 use crate::redis::command::{Access, Ending, Plan, Planner, Scripts, Session, failed};
 use crate::tls::Stream;
 
 /// The number of bytes read from one connection before the others have their turn.
 const TURN: usize = 64 << 10;
+
+/// The bytes that are read or buffered at once for a client that has not logged in.
+const OF_STRANGER: usize = 4 << 10;
+
+/// The limits of such a client's commands.
+const LOGIN: Limits =
+    Limits { bulk: OF_STRANGER, command: 2 * OF_STRANGER, line: OF_STRANGER, ..Limits::STRANGERS };
 
 pub(super) struct Connection<S> {
     pub(super) stream: Stream<S>,
@@ -35,19 +43,26 @@ pub(super) struct Connection<S> {
     pub(super) is_closed: bool,
     /// Whether a command has failed because too few other replicas have answered.
     pub(super) has_timed_out: bool,
+    /// The number of wrong passwords that the gateway has not counted yet.
+    pub(super) failed_logins: u64,
     limits: Limits,
     decoder: Decoder,
+    /// Whether the decoder skips a command for which the node has no room.
+    is_shedding: bool,
+    /// The memory of the commands since `MULTI`, in bytes.
+    queued: usize,
     output: Output,
     /// The buffer space reserved for the next response. A transaction needs that space before it
     /// commits its writes.
     reserved: usize,
-    /// The size of the output buffer. If it is full, no more commands are executed.
-    room: usize,
-    /// Whether one response may exceed the shared buffer, because no other connection's does.
-    may_overdraw: bool,
+    /// What the budget has counted for the connection, and what it leaves to it.
+    pub(super) counted: Usage,
+    share: Share,
+    /// The counted memory of commands, apart from the input in the decoder and the pipeline.
+    kept: usize,
     state: State,
     /// The time of the last byte that was read or sent.
-    moved: Instant,
+    pub(super) moved: Instant,
 }
 
 /// The state of a connection. It only advances.
@@ -104,13 +119,16 @@ impl<S: Read + Write> Connection<S> {
             is_writable: true,
             is_closed: false,
             has_timed_out: false,
-
+            failed_logins: 0,
             limits,
             decoder: Decoder::new(limits),
+            is_shedding: false,
+            queued: 0,
             output: Output::default(),
             reserved: 0,
-            room: OWN_OUTPUT,
-            may_overdraw: false,
+            counted: Usage::default(),
+            share: Share::default(),
+            kept: 0,
             state: State::Open,
             moved: now,
         }
@@ -126,7 +144,7 @@ impl<S: Read + Write> Connection<S> {
         let mut left = TURN;
         while self.state < State::Malformed && self.has_room() {
             let is_known = self.access.is_known();
-            self.decoder.limit(if is_known { self.limits } else { Limits::STRANGERS });
+            self.decoder.limit(if is_known { self.limits } else { LOGIN });
             match self.decoder.decode() {
                 Ok(Some(arguments)) if is_http(&arguments) => {
                     self.state = State::Broken;
@@ -134,22 +152,13 @@ impl<S: Read + Write> Connection<S> {
                         "it sent an HTTP request, perhaps for a web page".to_owned(),
                     );
                 }
-                Ok(Some(mut arguments)) => {
-                    self.planner.may_write = self.access.may_write();
-                    let plan = match self.access.authorize(&mut arguments, users) {
-                        Ok(()) => self.planner.plan(arguments),
-                        Err(Response::Error(text)) => self.planner.refuse(Response::Error(text)),
-                        Err(response) => Plan::Answer(response),
-                    };
-                    self.session.database = self.planner.database();
-                    self.pipeline.push(self.planner.name, plan);
+                Ok(Some(arguments)) => {
+                    self.plan(arguments, users);
                     continue;
                 }
                 Ok(None) => {}
                 Err(failure) if !failure.is_final() => {
-                    let refused =
-                        if is_known { failed(Failure::TooLong) } else { Access::no_auth() };
-                    self.pipeline.push("", self.planner.refuse(refused));
+                    self.refuse_skipped();
                     continue;
                 }
                 Err(failure) => {
@@ -164,6 +173,8 @@ impl<S: Read + Write> Connection<S> {
             if left == 0 {
                 return Taken::More;
             }
+            let most = if is_known { chunk.len() } else { OF_STRANGER };
+            let chunk = &mut chunk[..most];
             match self.stream.read(chunk) {
                 Ok(0) => self.state = State::Deaf,
                 Ok(length) => {
@@ -187,28 +198,100 @@ impl<S: Read + Write> Connection<S> {
         Taken::Enough
     }
 
+    fn plan(&mut self, mut arguments: Arguments, users: Option<&Users>) {
+        if self.pipeline.is_empty() && self.queued == 0 {
+            self.access.forget_former_users();
+        }
+        let size = memory_of(&arguments) + self.queued;
+        self.planner.may_write = self.access.may_write();
+        let plan = match self.access.authorize(&mut arguments, users) {
+            Ok(()) => self.planner.plan(arguments),
+            Err(response) if response.code().is_some() => {
+                self.failed_logins += u64::from(response.code() == Some("WRONGPASS"));
+                self.planner.refuse_unplanned(b"", response)
+            }
+            Err(response) => Plan::Answer(response),
+        };
+        self.session.database = self.planner.database();
+        self.push(plan, size);
+    }
+
+    /// Answers a command that the decoder has skipped.
+    fn refuse_skipped(&mut self) {
+        let refusal = if std::mem::take(&mut self.is_shedding) {
+            let text = "BUSY this node has no room for so long a command now, nothing was changed";
+            Response::Error(text.to_owned())
+        } else if self.access.is_known() {
+            failed(Failure::TooLong)
+        } else {
+            Access::no_auth()
+        };
+        let plan = self.planner.refuse_unplanned(self.decoder.skipped(), refusal);
+        self.push(plan, 0);
+    }
+
+    /// Adds the last planned command, which holds `size` bytes, to the pipeline.
+    fn push(&mut self, plan: Plan, size: usize) {
+        self.queued = if self.planner.has_queue() { size } else { 0 };
+        match plan {
+            Plan::Answer(error) if self.planner.watches && error.code().is_some() => {
+                self.pipeline.push_refused_watch(error);
+            }
+            plan => self.pipeline.push(self.planner.name, plan, size),
+        }
+    }
+
+    /// Whether the connection may read another command.
     fn has_room(&self) -> bool {
-        !self.pipeline.is_full() && self.output.len() < self.room
+        let held = self.decoder.held() + self.pipeline.input() + self.kept;
+        let may_read_ahead =
+            self.access.is_known() && held <= self.share.commands && !self.pipeline.is_full();
+        (may_read_ahead || self.pipeline.is_empty()) && self.output.len() < self.room()
     }
 
-    /// The output beyond the guaranteed buffer, in bytes.
-    pub(super) const fn excess(&self) -> usize {
-        (self.output.len() + self.reserved).saturating_sub(OWN_OUTPUT)
+    /// The size of the output buffer.
+    const fn room(&self) -> usize {
+        if self.access.is_known() { self.share.output } else { OF_STRANGER }
     }
 
-    /// Enlarges the output buffer by what is left of `shared` bytes, of which `others` are in use.
-    pub(super) const fn leave_room(&mut self, shared: usize, others: usize) {
-        self.room = OWN_OUTPUT + shared.saturating_sub(others);
-        // Short responses are made before their turn, so a full buffer holds slightly more than its
-        // size.
-        self.may_overdraw = others <= shared + OWN_OUTPUT;
+    /// Whether the client has yet to log in, or to complete its TLS handshake.
+    pub(super) fn is_stranger(&self) -> bool {
+        !self.access.is_known() || !self.stream.is_open()
+    }
+
+    /// Measures the connection's memory. The values of long results count only if they
+    /// `are_copies`.
+    pub(super) fn usage(&mut self, are_copies: bool) -> Usage {
+        self.kept = self.queued + self.session.held() + self.pipeline.kept(are_copies);
+        let commands = self.decoder.held() + self.pipeline.input() + self.kept;
+        Usage::new(commands, self.output.len() + self.reserved)
+    }
+
+    pub(super) const fn set_share(&mut self, share: Share) {
+        self.share = share;
+        self.pipeline.is_tight &= share.commands <= OWN;
+    }
+
+    /// The memory of commands that could be freed. Running commands keep theirs until they end.
+    pub(super) fn spare(&self) -> usize {
+        let input = if self.pipeline.is_running() { 0 } else { self.pipeline.input() };
+        self.decoder.held() + input + self.kept
+    }
+
+    /// Frees memory, by refusing the unfinished command or by dropping results that can be read
+    /// again. Returns whether either was possible.
+    pub(super) fn shed(&mut self) -> bool {
+        let has_skipped = 2 * self.decoder.held() >= self.spare() && self.decoder.skip();
+        self.is_shedding |= has_skipped;
+        has_skipped || self.pipeline.drop_results()
     }
 
     /// Whether a response of `length` bytes fits into the output buffer.
     pub(super) const fn takes(&self, length: usize) -> bool {
         // A client that reads its responses gets them one by one, also while another client has
         // filled the shared buffer.
-        self.output.len() + length <= self.room || self.output.len() == 0 && self.may_overdraw
+        self.output.len() + length <= self.room()
+            || self.output.len() == 0 && length <= self.share.response
     }
 
     /// Reserves room for a response that was postponed. Returns the place of its command if there
@@ -225,7 +308,7 @@ impl<S: Read + Write> Connection<S> {
     pub(super) fn respond(&mut self, unsupported: &Unsupported, is_cut_off: bool) -> u64 {
         let mut count = 0;
         while self.state < State::Ending
-            && (self.output.len() < self.room || self.reserved > 0)
+            && (self.output.len() < self.room() || self.reserved > 0)
             && let Some(name) = self.pipeline.first_name()
             && let Some((response, ending)) = self.pipeline.pop()
         {
@@ -274,8 +357,8 @@ impl<S: Read + Write> Connection<S> {
     pub(super) fn is_over(&self) -> bool {
         let is_sent = self.is_sent();
         match self.state {
-            State::Open => false,
             // A client that has disconnected does not wait for followers for ever.
+            State::Open => self.is_closed && self.pipeline.waits_for_ever() && !self.has_room(),
             State::Deaf | State::Malformed => {
                 is_sent && (self.pipeline.is_empty() || self.pipeline.waits_for_ever())
             }
@@ -293,8 +376,17 @@ impl<S: Read + Write> Connection<S> {
         !is_waiting_for_us && limit.is_some_and(|limit| silent > limit)
     }
 
-    /// Takes changed users into account. Returns whether the connection may stay.
-    pub(super) fn renew(&mut self, users: &Users) -> bool {
+    /// Takes changed users into account, also for commands that are planned but have not started.
+    /// Returns whether the connection may stay.
+    pub(super) fn renew(&mut self, before: Option<&Users>, users: &Users) -> bool {
+        if let Some(left) = self.access.reduced(before, users) {
+            self.planner.abort_queue();
+            match left {
+                Some(Rights::Read) => self.pipeline.refuse_updates(&Access::no_longer()),
+                Some(Rights::Write) => {}
+                None => self.pipeline.refuse(&Access::no_auth()),
+            }
+        }
         self.access.renew(users)
     }
 

@@ -1,6 +1,8 @@
 //! Defines the counters that show operators how a node is serving its clients.
 
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 use super::latencies::Latencies;
 use super::unsupported::Unsupported;
@@ -12,7 +14,7 @@ pub enum Counter {
     Connections,
     /// Refused connections, above the limit.
     ConnectionsRefused,
-    /// Connections closed because they were idle or did not read responses.
+    /// Connections closed because they were idle, did not read responses, or had to make room.
     ConnectionsStalled,
     /// Answered commands.
     Commands,
@@ -51,6 +53,9 @@ impl Counter {
 pub struct Counters {
     counts: [AtomicU64; Counter::ALL.len()],
     open: AtomicUsize,
+    failed_logins: AtomicU64,
+    /// When the gateway's thread last looked at its sockets.
+    polled: Mutex<Option<Instant>>,
     latencies: Latencies,
     pub(crate) unsupported: Unsupported,
 }
@@ -70,6 +75,25 @@ impl Counters {
 
     pub(super) fn set_open(&self, connections: usize) {
         self.open.store(connections, Ordering::Relaxed);
+    }
+
+    pub(crate) fn failed_logins(&self) -> u64 {
+        self.failed_logins.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn add_failed_logins(&self, count: u64) {
+        self.failed_logins.fetch_add(count, Ordering::Relaxed);
+    }
+
+    /// How long the gateway's thread has not looked at its sockets. An idle one does so every
+    /// second.
+    pub(crate) fn silence(&self) -> Duration {
+        let polled = *self.polled.lock().unwrap_or_else(PoisonError::into_inner);
+        polled.map_or(Duration::ZERO, |at| at.elapsed())
+    }
+
+    pub(crate) fn set_polled(&self, now: Instant) {
+        *self.polled.lock().unwrap_or_else(PoisonError::into_inner) = Some(now);
     }
 
     /// The latencies of operations, from their submission to their answer or timeout.

@@ -10,6 +10,7 @@
 //! means that nothing was changed, or stops reading from the connection.
 
 mod admission;
+mod budget;
 mod clients;
 mod connection;
 mod counters;
@@ -31,7 +32,7 @@ mod work;
 
 use std::fmt;
 use std::io;
-use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
+use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -40,6 +41,7 @@ use std::time::Duration;
 
 use mio::Waker;
 
+use crate::access::Guard;
 use crate::bounds::MAX_VALUE;
 use crate::config::{Users, deadline};
 use crate::hosted::{Coordination, Service};
@@ -92,7 +94,8 @@ pub struct Config {
     pub stalled: Duration,
     /// How long a stopping node waits for unfinished commands.
     pub drain: Duration,
-    /// The size of all output buffers together, in bytes. Each connection has a MiB in any case.
+    /// The size of the output buffer that connections share, in bytes. Each has a MiB of its own as
+    /// well, unless very many leave responses unread.
     pub unread: usize,
     /// Limits on the size of a command.
     pub limits: Limits,
@@ -106,6 +109,10 @@ impl Config {
         matches!(self.service.coordination, Coordination::Leader)
             && !self.transacts
             && self.service.guaranteed_followers > 0
+    }
+
+    const fn guard(&self) -> Guard {
+        Guard { is_guarded: self.is_guarded, takes_native_clients: self.takes_native_clients }
     }
 
     /// The default settings.
@@ -133,13 +140,6 @@ impl Config {
             limits: Limits::default(),
         }
     }
-}
-
-/// Whether a client at `peer` is on this machine: it comes from a loopback address, or from the
-/// address to which it has connected.
-fn is_near(peer: IpAddr, asked: Option<IpAddr>) -> bool {
-    let (peer, asked) = (peer.to_canonical(), asked.map(|asked| asked.to_canonical()));
-    peer.is_loopback() || asked == Some(peer)
 }
 
 /// The sockets for clients. Each is optional.
@@ -256,25 +256,5 @@ impl Gateway {
 impl Drop for Gateway {
     fn drop(&mut self) {
         self.end();
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn clients_on_the_machine_of_the_node_are_near_at_each_of_its_addresses() {
-        let ip = |text: &str| text.parse::<IpAddr>().expect("it is an address");
-        for (peer, asked, expected) in [
-            ("127.0.0.1", Some("127.0.0.1"), true),
-            ("::ffff:127.0.0.1", None, true),
-            ("10.0.0.1", Some("10.0.0.1"), true),
-            ("::ffff:10.0.0.1", Some("10.0.0.1"), true),
-            ("10.0.0.2", Some("10.0.0.1"), false),
-            ("10.0.0.2", None, false),
-        ] {
-            assert_eq!(is_near(ip(peer), asked.map(ip)), expected, "{peer} {asked:?}");
-        }
     }
 }

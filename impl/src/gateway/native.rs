@@ -9,11 +9,12 @@ use std::time::Instant;
 
 use holdfast_models::vocabulary::{ClientId, Outcome, Refusal, ReplicaId, Reply, Request};
 
+use super::Config;
 use super::clients::{ClientIds, gateway_of};
 use super::counters::{Counter, Counters};
 use super::mailbox::{Letter, Mailbox};
 use super::seals::Seals;
-use super::{Config, is_near};
+use crate::access::{Guard, is_near};
 use crate::bounds::is_given_out;
 use crate::hosted::Coordination;
 use crate::native::{Body, MAX_DATAGRAM, Parcels, Sending, Whom, fits_answer, fits_within};
@@ -46,8 +47,7 @@ pub(super) struct Native {
     parcels: RefCell<Parcels>,
     /// The longest value that may be written.
     longest_value: usize,
-    /// Whether native clients are served, and whether only local ones.
-    welcome: (bool, bool),
+    guard: Guard,
 }
 
 impl Native {
@@ -71,7 +71,7 @@ impl Native {
             counters,
             parcels,
             longest_value: config.longest_value,
-            welcome: (config.takes_native_clients, config.is_guarded),
+            guard: config.guard(),
         }
     }
 
@@ -125,6 +125,11 @@ impl Native {
             };
             let Ok((body, sender)) = self.seals.open(&buffer[..length]) else {
                 self.counters.count(Counter::DatagramsDropped);
+                refusals::warn_rarely(
+                    Some(from),
+                    "a datagram at the `client` port is ignored: its sender needs this cluster's name, and the `key` under \
+                     [clients] if there is one",
+                );
                 continue;
             };
             if sender.is_none()
@@ -148,22 +153,11 @@ impl Native {
 
     /// Why a native client at this address is not served, if it is not.
     fn refusal(&self, from: SocketAddr) -> Option<&'static str> {
-        let (are_served, are_local) = self.welcome;
-        let own = || {
-            [
-                self.socket.as_ref().and_then(|it| it.local_addr().ok()),
-                self.submitter.redirect(self.me).and_then(|it| it.client),
-            ]
-        };
-        if !are_served {
-            Some("a native client is ignored: name a `key` under [clients] of the cluster file")
-        } else if are_local && !own().iter().any(|own| is_near(from.ip(), own.map(|it| it.ip()))) {
-            Some(
-                "a native client on another machine is ignored: configure access under [clients] of the cluster file",
-            )
-        } else {
-            None
-        }
+        self.guard.refuses_native(|| {
+            let bound = self.socket.as_ref().and_then(|it| it.local_addr().ok());
+            let named = self.submitter.redirect(self.me).and_then(|it| it.client);
+            [bound, named].iter().any(|own| is_near(from.ip(), own.map(|it| it.ip())))
+        })
     }
 
     fn take_in(

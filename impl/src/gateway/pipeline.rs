@@ -11,6 +11,7 @@
 //! results share that value in memory, but the encoded response has a copy for each. So a long
 //! response is encoded only when it is the next to be sent, and there is room for it.
 
+mod memory;
 mod reads;
 
 use std::collections::VecDeque;
@@ -33,13 +34,15 @@ pub(super) const MOST_COMMANDS: usize = 128;
 /// by itself.
 const MOST_KEYS: usize = 2048;
 
-/// The guaranteed size of a connection's output buffer. It may be larger if other connections need
-/// less.
+/// The size of a connection's own output buffer. It may also use a buffer that all share.
 pub(super) const OWN_OUTPUT: usize = 1 << 20;
 
 /// The longest response that is made before its turn, in bytes: a whole pipeline of them takes a
 /// MiB.
 const SHORT: usize = OWN_OUTPUT / MOST_COMMANDS;
+
+/// The name of the command `WATCH`.
+const WATCH: &str = "watch";
 
 /// The number of a command, counted from the start of its connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -58,8 +61,14 @@ pub(super) struct Pipeline {
     first: u64,
     /// The total number of keys in the unanswered commands.
     keys: usize,
+    /// The memory of their arguments, in bytes.
+    input: usize,
     /// Watched keys, each with the log position from which changes count.
     watched: Watched,
+    /// Whether a `WATCH` was refused, so that the next `EXEC` has to fail.
+    is_watch_refused: bool,
+    /// Whether results were dropped for lack of memory. Then no read starts ahead of its turn.
+    pub(super) is_tight: bool,
     /// The number of entries at the front whose responses are final, and their last mark.
     settled: usize,
     settled_mark: u64,
@@ -76,6 +85,8 @@ struct Entry {
     /// The name of the command, if it is in the table.
     name: &'static str,
     keys: usize,
+    /// The memory of its arguments, in bytes.
+    input: usize,
     /// The room that its connection has reserved for the response of a transaction.
     reserved: usize,
     stage: Stage,
@@ -87,7 +98,7 @@ struct Entry {
 
 impl Entry {
     const fn new(name: &'static str, keys: usize, stage: Stage) -> Self {
-        Self { name, keys, reserved: 0, stage, again: None, marks: None }
+        Self { name, keys, input: 0, reserved: 0, stage, again: None, marks: None }
     }
 }
 
@@ -143,15 +154,22 @@ impl Pipeline {
         self.entries.is_empty()
     }
 
-    pub(super) fn push(&mut self, name: &'static str, plan: Plan) {
+    /// Adds a command whose arguments take `input` bytes of memory.
+    pub(super) fn push(&mut self, name: &'static str, plan: Plan, input: usize) {
+        let input = if matches!(plan, Plan::Answer(_)) { 0 } else { input };
         let (keys, stage) = match plan {
             Plan::Answer(response) => (0, Stage::Answered(response, Ending::Open)),
             Plan::Task(ref task) => (task.keys(), Stage::New(plan, None)),
             Plan::Transaction(ref it) => (it.keys().count(), Stage::New(plan, None)),
             Plan::Connection(..) | Plan::Look(_) | Plan::Wait(_) => (0, Stage::New(plan, None)),
         };
-        self.keys += keys;
-        self.entries.push_back(Entry::new(name, keys, stage));
+        (self.keys, self.input) = (self.keys + keys, self.input + input);
+        self.entries.push_back(Entry { input, ..Entry::new(name, keys, stage) });
+    }
+
+    /// Adds a refused `WATCH`. It waits for its turn, so that it fails no earlier `EXEC`.
+    pub(super) fn push_refused_watch(&mut self, error: Response) {
+        self.entries.push_back(Entry::new(WATCH, 0, Stage::New(Plan::Answer(error), None)));
     }
 
     /// Adds a final response, after which the connection is closed.
@@ -174,7 +192,7 @@ impl Pipeline {
         };
         self.first += 1;
         self.settled -= 1;
-        self.keys -= entry.keys;
+        (self.keys, self.input) = (self.keys - entry.keys, self.input - entry.input);
         Some((response, ending))
     }
 
@@ -183,7 +201,7 @@ impl Pipeline {
         self.settle();
         let at = self.next_start()?;
         let place = Place(self.first + at as u64);
-        let Entry { stage, reserved, again, marks, .. } = &mut self.entries[at];
+        let Entry { name, stage, reserved, again, marks, .. } = &mut self.entries[at];
         let Stage::New(plan, deadline) = std::mem::replace(stage, Stage::Looking) else {
             return None;
         };
@@ -191,7 +209,14 @@ impl Pipeline {
         let (next, start) = match plan {
             Plan::Task(task) => {
                 task.drop_watched(&mut self.watched);
+                self.is_watch_refused &= !task.ends_watching();
                 begun(task, place, now)
+            }
+            Plan::Transaction(it) if it.is_exec() && std::mem::take(&mut self.is_watch_refused) => {
+                self.watched.clear();
+                let text = "EXECABORT Transaction discarded because a WATCH was refused.";
+                let response = Response::Error(text.to_owned());
+                (Stage::Answered(response, Ending::Open), Some(Start::Answered))
             }
             Plan::Transaction(mut it) => {
                 it.take_watched(&mut self.watched);
@@ -205,7 +230,7 @@ impl Pipeline {
             }
             Plan::Connection(command, arguments) => {
                 if command == Local::Reset {
-                    self.watched.clear();
+                    (self.watched, self.is_watch_refused) = Default::default();
                 }
                 (Stage::Looking, Some(Start::Connection(place, command, arguments)))
             }
@@ -214,6 +239,7 @@ impl Pipeline {
                 (Stage::Waiting(wait, wait.patience.map(|patience| now + patience)), None)
             }
             Plan::Answer(response) => {
+                self.is_watch_refused |= *name == WATCH;
                 (Stage::Answered(response, Ending::Open), Some(Start::Answered))
             }
         };
@@ -237,17 +263,19 @@ impl Pipeline {
             | Plan::Look(_)
             | Plan::Wait(_) => return (at == 0).then_some(at),
         };
-        if self.reads_alone && !self.is_failing && at > self.settled && !footprint.is_update() {
+        let waits = self.reads_alone && !self.is_failing && at > self.settled || self.is_tight;
+        if at == 0 {
+            return Some(at);
+        } else if waits && !footprint.is_update() || self.entries[at].keys > MOST_KEYS {
             return None;
         }
+        let may_overlap = footprint.overlapping();
         let may_start = self.entries.iter().take(at).all(|earlier| match &earlier.stage {
             Stage::Answered(_, ending) => *ending == Ending::Open,
-            Stage::Running(earlier) => footprint.may_overlap(earlier.task.footprint()),
-            Stage::Reading(key) => footprint.may_overlap(Footprint::of_read(key)),
+            Stage::Running(earlier) => may_overlap(earlier.task.footprint()),
+            Stage::Reading(key) => may_overlap(Footprint::of_read(key)),
             Stage::Transacting(manner, _) if is_transaction => *manner < Manner::Alone,
-            Stage::Transacting(_, key) => {
-                footprint.may_overlap(Footprint::of_transaction(key.as_ref()))
-            }
+            Stage::Transacting(_, key) => may_overlap(Footprint::of_transaction(key.as_ref())),
             Stage::New(..) | Stage::Looking | Stage::Postponed(..) | Stage::Waiting(..) => false,
         });
         may_start.then_some(at)
@@ -328,13 +356,11 @@ impl Pipeline {
                 if response.code().is_none() || running.task.footprint().is_update() {
                     self.revealed.append(&mut running.shown);
                 }
-                // If there is no room for more watched keys, the connection stops watching all
-                // keys, and the client gets an error.
                 let response = if running.task.put_watched(&mut self.watched) {
                     response
                 } else {
-                    self.watched.clear();
-                    Response::error("so many keys cannot be watched; now none is")
+                    (self.watched, self.is_watch_refused) = (Watched::new(), true);
+                    Response::error("so many keys cannot be watched, so the next EXEC fails")
                 };
                 *stage = Stage::Answered(response, Ending::Open);
                 None
@@ -407,6 +433,25 @@ impl Pipeline {
                 | Stage::Transacting(..)
                 | Stage::Reading(_)
                 | Stage::Answered(..) => {}
+            }
+        }
+    }
+
+    /// Answers all commands that may write, and have not started, with `error`.
+    pub(super) fn refuse_updates(&mut self, error: &Response) {
+        for Entry { stage, .. } in &mut self.entries {
+            let refused = match stage {
+                Stage::New(plan, _) => plan.without_writes(error),
+                Stage::Postponed(transaction, _) => transaction.without_writes(error),
+                Stage::Running(_)
+                | Stage::Looking
+                | Stage::Transacting(..)
+                | Stage::Reading(_)
+                | Stage::Waiting(..)
+                | Stage::Answered(..) => None,
+            };
+            if let Some(plan) = refused {
+                *stage = Stage::New(plan, None);
             }
         }
     }

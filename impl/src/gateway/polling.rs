@@ -5,11 +5,12 @@ use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use mio::event::Event;
 use mio::net::{TcpListener, TcpStream, UdpSocket};
 use mio::{Events, Interest, Poll, Token, Waker};
+use socket2::{SockRef, TcpKeepalive};
 
 use super::native::Datagrams;
 use super::server::{Ready, Server, Surroundings};
@@ -24,12 +25,20 @@ const NATIVE: Token = Token(2);
 /// The first token for connections.
 const FIRST_CONNECTION: usize = 3;
 
+/// The number of new connections after which the others have their turn.
+const ACCEPTED_AT_ONCE: usize = 256;
+
+/// Finds clients whose machine has vanished.
+const KEEPALIVE: TcpKeepalive =
+    TcpKeepalive::new().with_time(Duration::from_secs(60)).with_interval(Duration::from_secs(10));
+
 pub(super) struct Polling {
     poll: Poll,
     pub(super) waker: Arc<Waker>,
     listener: Option<TcpListener>,
     /// Whether connections may be waiting: after an error, the system does not report them again.
     has_connections: bool,
+    counters: Arc<Counters>,
     server: Server<TcpStream>,
 }
 
@@ -64,16 +73,20 @@ impl Polling {
         let woken = Arc::clone(&waker);
         // If a wake-up fails, the gateway still wakes within a second.
         let wake = Box::new(move || drop(woken.wake()));
-        let surroundings = Surroundings { native, port, wake, counters, is_stopping };
+        let surroundings =
+            Surroundings { native, port, wake, counters: Arc::clone(&counters), is_stopping };
         let server = Server::new(config, submitter, surroundings)?;
-        Ok(Self { poll, waker, listener, has_connections: false, server })
+        Ok(Self { poll, waker, listener, has_connections: false, counters, server })
     }
 
     /// Serves clients until the node stops.
     pub(super) fn run(mut self) {
         let mut events = Events::with_capacity(1024);
+        let mut may_accept = false;
         loop {
-            match self.poll.poll(&mut events, Some(self.server.timeout(Instant::now()))) {
+            let timeout =
+                if may_accept { Duration::ZERO } else { self.server.timeout(Instant::now()) };
+            match self.poll.poll(&mut events, Some(timeout)) {
                 Ok(()) => {}
                 Err(error) if error.kind() == ErrorKind::Interrupted => continue,
                 // Waiting for sockets has failed, so nothing can be served.
@@ -81,7 +94,8 @@ impl Polling {
             }
             let now = Instant::now();
             events.iter().for_each(|event| self.on_event(event));
-            self.accept(now);
+            self.counters.set_polled(now);
+            may_accept = self.accept(now);
             if self.server.round(now).is_break() {
                 return;
             }
@@ -107,9 +121,13 @@ impl Polling {
         }
     }
 
-    /// Accepts all waiting connections. After an error, the next round tries again.
-    fn accept(&mut self, now: Instant) {
-        while let Some(listener) = self.listener.as_ref().filter(|_| self.has_connections) {
+    /// Accepts waiting connections. Returns whether more may be accepted at once. After an error,
+    /// the next round tries again.
+    fn accept(&mut self, now: Instant) -> bool {
+        for _ in 0..ACCEPTED_AT_ONCE {
+            let Some(listener) = self.listener.as_ref().filter(|_| self.has_connections) else {
+                return false;
+            };
             match listener.accept() {
                 Ok((stream, peer)) => {
                     let asked = stream.local_addr().ok().map(|asked| asked.ip());
@@ -117,6 +135,7 @@ impl Polling {
                         // Responses are written as a whole, so Nagle's algorithm would only delay
                         // them.
                         stream.set_nodelay(true)?;
+                        SockRef::from(&*stream).set_tcp_keepalive(&KEEPALIVE)?;
                         let both = Interest::READABLE | Interest::WRITABLE;
                         self.poll.registry().register(
                             stream,
@@ -126,9 +145,13 @@ impl Polling {
                     });
                 }
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                Err(error) => return self.has_connections = error.kind() != ErrorKind::WouldBlock,
+                Err(error) => {
+                    self.has_connections = error.kind() != ErrorKind::WouldBlock;
+                    return false;
+                }
             }
         }
+        true
     }
 }
 

@@ -106,6 +106,7 @@ impl Looks {
             return None;
         }
         Some(match store.filter(|_| !lags) {
+            Some(_) if now > looking.deadline => Plan::Answer(failed(Failure::Unanswered)),
             Some(store) => looking.look.plan(store, &mut self.cursors),
             None => Plan::Answer(failed(Failure::Refused(Refusal::Behind))),
         })

@@ -1,7 +1,9 @@
 //! Implements the logic that serves clients: it manages their connections, answers and deadlines.
 //! It never blocks and has no thread of its own, so a simulation can run it too.
 
+mod pressure;
 mod turns;
+mod users;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io::{self, Read, Write};
@@ -9,20 +11,24 @@ use std::net::{IpAddr, SocketAddr};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
+use super::budget::Budget;
 use super::connection::Connection;
 use super::counters::{Counter, Counters};
-use super::mailbox::{Letter, Mailbox};
+use super::mailbox::{Letter, Looking, Mailbox};
 use super::native::{Datagrams, Native};
 use super::requests::Requests;
 use super::wanted::Owner;
 use super::work::Work;
-use super::{Config, GatewayError, is_near};
+use super::{Config, GatewayError};
+use crate::access::is_near;
+use crate::config::ConfigError;
+use crate::hosted::Contents;
 use crate::native::{Attempts, Body, Failure, MAX_DATAGRAM, Next};
 use crate::submission::{Announcer, Submitter};
-use crate::time;
 use crate::tls::Stream;
+use crate::{refusals, time};
 
 /// The longest sleep, in case a wake-up failed.
 const LONGEST_SLEEP: Duration = Duration::from_secs(1);
@@ -30,6 +36,9 @@ const LONGEST_SLEEP: Duration = Duration::from_secs(1);
 /// The driver gets operations of several connections together, up to this number: it handles them
 /// with one sync.
 const AT_ONCE: usize = 64;
+
+/// How long one kind of work may go on before the others have their turn.
+const SLICE: Duration = Duration::from_millis(20);
 
 /// How often the progress of followers is checked for `WAIT`.
 const LOOK_AT_FOLLOWERS: Duration = Duration::from_millis(5);
@@ -77,16 +86,20 @@ pub struct Server<S> {
     waiting: Vec<u64>,
     /// Connections that wait for room for a long response.
     crowded: BTreeSet<u64>,
+    /// Connections whose clients have not logged in.
+    strangers: BTreeSet<u64>,
+    /// Commands that have got the local store, and wait for their turn to read it.
+    stores: VecDeque<(Looking, Option<Contents>)>,
     work: Work,
     /// Whether datagrams may be waiting although the system reports no new ones.
     has_datagrams: bool,
     swept: Instant,
     /// Whether all connections were ended since the node was last ready.
     has_dismissed_all: bool,
-    /// Unread responses beyond the guaranteed buffers, in bytes.
-    unread: usize,
-    /// The modification time of the file of users.
-    users_changed: Option<SystemTime>,
+    budget: Budget,
+    /// When the file of users is read next, and its digest or error at the last time.
+    users_due: Instant,
+    users_read: Option<Result<u64, ConfigError>>,
     chunk: Box<[u8]>,
     datagram: Box<[u8; MAX_DATAGRAM]>,
 }
@@ -109,6 +122,7 @@ impl<S: Read + Write> Server<S> {
         let native = Native::new(me, native, (coordination, &config), to, letters, counts);
         let (to, letters, counts) = shared();
         let requests = Requests::new(me, &config, to, letters, counts);
+        let budget = Budget::new(config.unread);
         let work = Work::new(config, submitter, mailbox, counters, native, requests, port)?;
         Ok(Self {
             is_stopping,
@@ -118,34 +132,44 @@ impl<S: Read + Write> Server<S> {
             active: VecDeque::new(),
             waiting: Vec::new(),
             crowded: BTreeSet::new(),
+            strangers: BTreeSet::new(),
+            stores: VecDeque::new(),
             work,
             has_datagrams: false,
             swept: time::now(),
             has_dismissed_all: false,
-            unread: 0,
-            users_changed: None,
+            budget,
+            users_due: time::now(),
+            users_read: None,
             chunk: vec![0; 16 << 10].into(),
             datagram: Box::new([0; MAX_DATAGRAM]),
         })
     }
 
-    /// Does all pending work, with at most one turn for each connection. Returns `Break` once the
+    /// Does pending work, with at most one turn for each connection. Returns `Break` once the
     /// gateway has stopped.
     pub fn round(&mut self, now: Instant) -> ControlFlow<()> {
         self.work.look_at_status();
         self.has_dismissed_all &= self.work.is_cut_off();
         self.work.counters.set_open(self.connections.len());
+        self.look_at_users(now);
         self.on_letters(now);
+        self.read_stores(now);
         if self.has_datagrams {
             self.on_datagrams(now);
         }
         self.work.on_time(now);
         self.work.native.flush(now);
         self.deliver(now);
+        let until = time::now() + SLICE;
         for _ in 0..self.active.len() {
             let Some(id) = self.active.pop_front() else { break };
             self.give_turn(id, now);
+            self.relieve();
             self.work.requests.wake_for(AT_ONCE);
+            if time::now() > until {
+                break;
+            }
         }
         self.look_at_followers(now);
         if now >= self.swept + LONGEST_SLEEP {
@@ -165,13 +189,16 @@ impl<S: Read + Write> Server<S> {
     /// The time until the next round, unless something happens before.
     #[must_use]
     pub fn timeout(&self, now: Instant) -> Duration {
-        if !self.active.is_empty() || self.has_datagrams {
+        if !self.active.is_empty() || !self.stores.is_empty() || self.has_datagrams {
             return Duration::ZERO;
         }
         let until = |at: Instant| at.saturating_duration_since(now);
         let mut timeout = self.work.next_due().map_or(LONGEST_SLEEP, until).min(LONGEST_SLEEP);
         if !self.waiting.is_empty() {
             timeout = timeout.min(LOOK_AT_FOLLOWERS);
+        }
+        if self.work.config.users_file.is_some() {
+            timeout = timeout.min(until(self.users_due));
         }
         self.stops_at.map_or(timeout, |at| timeout.min(until(at)))
     }
@@ -208,13 +235,12 @@ impl<S: Read + Write> Server<S> {
         now: Instant,
         register: impl FnOnce(u64, &mut S) -> io::Result<()>,
     ) {
-        if self.connections.len() >= self.work.config.connections {
-            self.refuse(stream, b"-ERR max number of clients reached\r\n");
-            return;
+        if let Some(reason) = self.work.config.guard().refuses_redis(is_near(peer.ip(), asked)) {
+            refusals::warn_rarely(Some(peer), reason);
+            return self.refuse(stream, DENIED);
         }
-        if self.work.config.is_guarded && !is_near(peer.ip(), asked) {
-            self.refuse(stream, DENIED);
-            return;
+        if !self.make_room() {
+            return self.refuse(stream, b"-ERR max number of clients reached\r\n");
         }
         let id = self.next_connection;
         self.next_connection += 1;
@@ -232,6 +258,7 @@ impl<S: Read + Write> Server<S> {
             now,
         );
         self.connections.insert(id, connection);
+        self.count(id);
         self.activate(id);
     }
 
@@ -252,17 +279,23 @@ impl<S: Read + Write> Server<S> {
                     self.work.native.answer(to, client, reply, is_update);
                 }
                 Letter::Stray(client, reply) => self.work.on_stray(client, reply, now),
-                Letter::Store(looking, store) => {
-                    let (id, place) = (looking.connection, looking.place);
-                    if let Some(connection) = self.connections.get_mut(&id)
-                        && let Some(plan) = self.work.looks.on_store(looking, store.as_ref(), now)
-                    {
-                        connection.pipeline.restart(place, plan, None);
-                        self.activate(id);
-                    }
-                }
+                Letter::Store(looking, store) => self.stores.push_back((looking, store)),
                 Letter::Scanned(scan) => self.work.on_scanned(scan, now),
                 Letter::Ran(lane, ran) => self.work.lanes.on_ran(lane, *ran, now),
+            }
+        }
+    }
+
+    /// Continues commands such as `SCAN`, each of which may take milliseconds.
+    fn read_stores(&mut self, now: Instant) {
+        let until = time::now() + SLICE;
+        while let Some((looking, store)) = self.stores.pop_front_if(|_| time::now() <= until) {
+            let (id, place) = (looking.connection, looking.place);
+            if let Some(connection) = self.connections.get_mut(&id)
+                && let Some(plan) = self.work.looks.on_store(looking, store.as_ref(), now)
+            {
+                connection.pipeline.restart(place, plan, None);
+                self.activate(id);
             }
         }
     }

@@ -115,6 +115,16 @@ impl Work {
         self.submitter.is_hindered()
     }
 
+    /// Whether the values that operations return may be copies, rather than those of the local
+    /// store.
+    pub(super) fn are_answers_copies(&self) -> bool {
+        match self.config.service.coordination {
+            Coordination::Leader => !self.status.leads(),
+            Coordination::Anyone => true,
+            Coordination::Keeper => false,
+        }
+    }
+
     /// Reads the status of the replica.
     pub(super) fn look_at_status(&mut self) {
         let before = std::mem::replace(&mut self.status, self.submitter.status());

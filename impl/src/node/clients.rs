@@ -8,9 +8,9 @@ use std::time::Duration;
 use holdfast_models::vocabulary::ReplicaId;
 
 use super::StartError;
+use crate::access::{Exposure, Guard};
 use crate::config::{
-    ANYBODY, Chosen, Clients, Cluster, ConfigError, Configuration, Keys, Member, Secret, Users,
-    deadline,
+    Chosen, Clients, Cluster, ConfigError, Configuration, Keys, Member, Secret, Users, deadline,
 };
 use crate::disk::Label;
 use crate::gateway::{Config, Gateway, Seals, Sockets};
@@ -24,16 +24,12 @@ use crate::tls::{self, Certificates};
 /// The number of files and sockets that a node may need besides connections of clients.
 const RESERVED: usize = 96;
 
-/// The access control and the deadline for a node's clients.
+/// The credentials and the deadline for a node's clients.
 pub(super) struct Welcome {
     users: Option<Users>,
     /// The secret of native clients, if they need one.
     secret: Option<Secret>,
     certificates: Option<Arc<Certificates>>,
-    /// Whether clients need a certificate.
-    are_certified: bool,
-    are_all: bool,
-    is_guarded: bool,
     /// The deadline of commands.
     deadline: Duration,
 }
@@ -42,44 +38,13 @@ impl Welcome {
     /// Reads the access settings of the cluster file, and the files that it names.
     pub(super) fn load<F>(configuration: &Configuration<F>) -> Result<Self, ConfigError> {
         let Configuration { ref cluster, deadline } = *configuration;
-        let Clients { users, key, are_all_welcome } = &cluster.clients;
+        let Clients { users, key, .. } = &cluster.clients;
         let users = users.as_deref().map(Users::load).transpose()?;
         let secret = key.as_deref().map(Keys::load_one).transpose()?;
         let certificates = cluster.tls.as_ref();
         let certificates =
             certificates.map(|files| Certificates::load(files, tls::Clients::Identified));
-        Ok(Self {
-            users,
-            secret,
-            certificates: certificates.transpose()?.map(Arc::new),
-            are_certified: cluster.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()),
-            are_all: *are_all_welcome,
-            is_guarded: false,
-            deadline,
-        })
-    }
-
-    /// The settings for a node whose data folder has this label. A folder of an earlier release
-    /// keeps that release's access.
-    pub(super) fn to(self, member: &Member, label: Label) -> Self {
-        let is_said = self.users.is_some() || self.are_certified || self.are_all;
-        let is_near = |address: SocketAddr| member.own(address).ip().is_loopback();
-        let reached = member.resp.filter(|address| !is_said && !is_near(*address));
-        if let Some(address) = reached {
-            if label.is_guarded {
-                tracing::warn!(
-                    %address,
-                    "only clients on this machine are served: name a file of users under [clients] of the cluster file"
-                );
-            } else {
-                tracing::warn!(
-                    %address,
-                    "EVERY CLIENT that reaches this address can read and write all keys. Name a file of users under [clients] \
-                     of the cluster file. If open access is intended, set access = \"{ANYBODY}\" there"
-                );
-            }
-        }
-        Self { is_guarded: reached.is_some() && label.is_guarded, ..self }
+        Ok(Self { users, secret, certificates: certificates.transpose()?.map(Arc::new), deadline })
     }
 }
 
@@ -103,7 +68,7 @@ pub fn gateway_config<P: Hosted>(
 
 pub(super) fn serve_clients(
     cluster: &Cluster<impl Chosen>,
-    member: &Member,
+    (member, label): (&Member, Label),
     (mut config, welcome): (Config, Welcome),
     submitter: Submitter,
 ) -> Result<Option<Gateway>, StartError> {
@@ -116,12 +81,11 @@ pub(super) fn serve_clients(
     let client = own(member.client).map(|at| UdpSocket::bind(at).map_err(bound("client", at)));
     client.iter().flatten().for_each(make_room);
     let sockets = Sockets { resp: resp.transpose()?, client: client.transpose()? };
-    let Welcome { users, secret, certificates, are_certified, is_guarded, deadline, .. } = welcome;
+    let Welcome { users, secret, certificates, deadline } = welcome;
     config.deadline = deadline;
     config.seals.clients = client_key(cluster, secret.as_ref());
-    config.is_guarded = is_guarded;
-    // Otherwise a client could avoid its password or certificate by using the native protocol.
-    config.takes_native_clients = users.is_none() && !are_certified || secret.is_some();
+    let Guard { is_guarded, takes_native_clients } = Exposure::of(cluster, member).guard(label);
+    (config.is_guarded, config.takes_native_clients) = (is_guarded, takes_native_clients);
     config.certificates = certificates;
     config.users_file.clone_from(&cluster.clients.users);
     config.users = users;
@@ -141,13 +105,11 @@ pub(super) fn serve_clients(
 /// The keys of the gateway. Without a secret, the cluster's name is enough for native clients, but
 /// never for replicas.
 fn seals<F>(cluster: &Cluster<F>, keys: &Keys, me: ReplicaId) -> Seals {
-    // Otherwise the network between nodes would show what TLS hides.
-    let encrypts = cluster.tls.is_some();
     let others = (0..cluster.members.len() as u8).map(ReplicaId).filter(|other| *other != me);
     let key = |other| {
         let secret = keys.shared_with(other)?;
         let key = ClientKey::between(&cluster.name, &secret.0, me, other);
-        Some((other, key.encrypting(encrypts)))
+        Some((other, key.encrypting(true)))
     };
     Seals { clients: client_key(cluster, None), replicas: others.filter_map(key).collect() }
 }

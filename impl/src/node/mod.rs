@@ -210,9 +210,8 @@ impl Node {
             driver.hold_timers(names);
         }
         let drive = drive(driver, sockets, submitted);
-        let welcome = welcome.to(member, label);
         let gateway =
-            clients::serve_clients(cluster, member, (config, welcome), submitter.clone())?;
+            clients::serve_clients(cluster, (member, label), (config, welcome), submitter.clone())?;
         if let Some(gateway) = &gateway {
             board.watch(gateway.counters());
         }

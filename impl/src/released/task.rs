@@ -84,7 +84,7 @@ impl Task {
     /// they have no key in common. A task without keys conflicts with every other task.
     #[must_use]
     pub fn may_overlap(&self, earlier: &Self) -> bool {
-        self.footprint().may_overlap(earlier.footprint())
+        self.footprint().overlapping()(earlier.footprint())
     }
 
     fn footprint(&self) -> Footprint<'_> {

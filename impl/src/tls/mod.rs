@@ -4,22 +4,26 @@
 mod stream;
 mod validity;
 
+use std::ops::Range;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant, SystemTime};
 
 use ring::digest::{Context, SHA256};
-use rustls::pki_types::pem::{self, PemObject};
+use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
 use rustls::{RootCertStore, ServerConfig, crypto::ring as provider};
 
 pub use stream::Stream;
 
-use crate::config::{ConfigError, Tls, read_secret};
+use crate::config::{ConfigError, Tls, read_secret, unreadable};
 
 /// The minimum interval between checks for changed files.
 const LOOKED_EVERY: Duration = Duration::from_secs(1);
+
+const UNSUPPORTED_KEY: &str = "this key is damaged, or of an unsupported kind: use RSA with 2,048 to 4,096 bits, \
+    ECDSA with P-256 or P-384, or Ed25519";
 
 /// Whether clients need a certificate, if the configuration names authorities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,10 +46,12 @@ pub struct Certificates {
 #[derive(Debug)]
 struct Current {
     config: Arc<ServerConfig>,
-    /// When its certificate expires, if that is known.
+    /// The earliest expiry in its chain of certificates, if that is known.
     expiry: Option<SystemTime>,
     /// The digest of the files when they were last read, usable or not.
     seen: Option<[u8; 32]>,
+    /// When the files become valid, if they were read before that.
+    awaited: Option<SystemTime>,
     looked: Instant,
 }
 
@@ -57,13 +63,11 @@ impl Certificates {
     pub fn load(files: &Tls, clients: Clients) -> Result<Self, ConfigError> {
         let contents = Contents::read(files)?;
         let config = Arc::new(contents.config(files, clients)?);
-        let expiry = contents.expiry();
-        if is_over(expiry) {
-            let certificate = files.certificate.display();
-            tracing::error!(%certificate, "this certificate has expired, so clients will refuse it");
+        if let Err(error) = contents.check_dates(files) {
+            tracing::error!(%error, "clients will refuse this certificate");
         }
-        let seen = Some(contents.digest());
-        let current = Current { config, expiry, seen, looked: Instant::now() };
+        let (expiry, seen) = (contents.period().map(|it| it.end), Some(contents.digest()));
+        let current = Current { config, expiry, seen, awaited: None, looked: Instant::now() };
         Ok(Self { files: files.clone(), clients, current: Mutex::new(current) })
     }
 
@@ -82,39 +86,33 @@ impl Certificates {
         Arc::clone(&self.current().config)
     }
 
-    /// The present content of the files. If they have changed and are invalid or expired, the
-    /// earlier content stays.
+    /// The present content of the files. If they have changed and cannot be used now, the earlier
+    /// content stays.
     fn current(&self) -> MutexGuard<'_, Current> {
         let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
         if current.looked.elapsed() >= LOOKED_EVERY {
             current.looked = Instant::now();
             let contents = Contents::read(&self.files);
             let digest = contents.as_ref().ok().map(Contents::digest);
-            if digest != current.seen {
-                current.seen = digest;
-                let renewed = contents.and_then(|found| {
-                    Ok((found.config(&self.files, self.clients)?, found.expiry()))
-                });
-                match renewed {
-                    Ok((_, expiry)) if is_over(expiry) && !is_over(current.expiry) => {
-                        let certificate = self.files.certificate.display();
-                        tracing::error!(%certificate, "has expired: the earlier certificate stays in use");
-                    }
-                    Ok((config, expiry)) => {
-                        (current.config, current.expiry) = (Arc::new(config), expiry);
-                        tracing::info!(certificate = %self.files.certificate.display(), "renewed");
-                    }
-                    Err(error) => tracing::error!(%error, "the earlier certificate stays in use"),
+            let is_due = current.awaited.is_some_and(|at| at <= SystemTime::now());
+            if digest != current.seen || is_due {
+                (current.seen, current.awaited) = (digest, None);
+                if let Err(error) = contents.and_then(|found| self.renew(&mut current, &found)) {
+                    tracing::error!(%error, "the earlier certificate stays in use");
                 }
             }
         }
         current
     }
-}
 
-/// Whether this time has passed.
-fn is_over(expiry: Option<SystemTime>) -> bool {
-    expiry.is_some_and(|at| at <= SystemTime::now())
+    fn renew(&self, current: &mut Current, found: &Contents) -> Result<(), ConfigError> {
+        let config = Arc::new(found.config(&self.files, self.clients)?);
+        current.awaited = found.period().map(|it| it.start).filter(|at| *at > SystemTime::now());
+        found.check_dates(&self.files)?;
+        (current.config, current.expiry) = (config, found.period().map(|it| it.end));
+        tracing::info!(certificate = %self.files.certificate.display(), "renewed");
+        Ok(())
+    }
 }
 
 /// The contents of the files.
@@ -126,10 +124,7 @@ struct Contents {
 
 impl Contents {
     fn read(files: &Tls) -> Result<Self, ConfigError> {
-        let read = |path: &Path| {
-            let failed = |error| ConfigError::of_file(path, format!("cannot be read: {error}"));
-            std::fs::read(path).map_err(failed)
-        };
+        let read = |path: &Path| std::fs::read(path).map_err(|error| unreadable(path, &error));
         Ok(Self {
             certificate: read(&files.certificate)?,
             key: read_secret(&files.key)?,
@@ -137,8 +132,26 @@ impl Contents {
         })
     }
 
-    fn expiry(&self) -> Option<SystemTime> {
-        validity::expiry(&CertificateDer::from_pem_slice(&self.certificate).ok()?)
+    /// The period of each certificate of the chain, beginning with the node's own.
+    fn periods(&self) -> impl Iterator<Item = Range<SystemTime>> {
+        CertificateDer::pem_slice_iter(&self.certificate)
+            .filter_map(|it| validity::period(&it.ok()?))
+    }
+
+    /// The time in which the whole chain is valid, if that is known.
+    fn period(&self) -> Option<Range<SystemTime>> {
+        self.periods().reduce(|all, one| all.start.max(one.start)..all.end.min(one.end))
+    }
+
+    fn check_dates(&self, files: &Tls) -> Result<(), ConfigError> {
+        let now = SystemTime::now();
+        let Some((number, period)) = (1..).zip(self.periods()).find(|(_, it)| !it.contains(&now))
+        else {
+            return Ok(());
+        };
+        let cause = if now < period.start { "is not valid yet" } else { "has expired" };
+        let problem = format!("certificate {number} of this file {cause}");
+        Err(ConfigError::of_file(&files.certificate, problem))
     }
 
     fn digest(&self) -> [u8; 32] {
@@ -156,12 +169,10 @@ impl Contents {
     fn config(&self, files: &Tls, clients: Clients) -> Result<ServerConfig, ConfigError> {
         let chain = certificates(&files.certificate, &self.certificate)?;
         let wrong = |path: &Path, problem: String| ConfigError::of_file(path, problem);
-        let key = PrivateKeyDer::from_pem_slice(self.key.as_bytes()).map_err(|error| {
-            let problem = match error {
-                pem::Error::NoItemsFound => "no private key in PEM form without a password".into(),
-                other => format!("no private key in PEM form: {other}"),
-            };
-            wrong(&files.key, problem)
+        // The parser's errors quote their input.
+        let key = PrivateKeyDer::from_pem_slice(self.key.as_bytes()).map_err(|_| {
+            let problem = "no private key in PEM form, with its line breaks and without a password";
+            wrong(&files.key, problem.to_owned())
         })?;
         #[allow(deprecated, reason = "the alternative takes four times as long to compile")]
         let provider = Arc::new(provider::default_provider());
@@ -191,7 +202,7 @@ impl Contents {
                 let of = files.certificate.display();
                 wrong(&files.key, format!("it does not belong to the certificate in {of}"))
             }
-            other => unusable(&files.key, &other),
+            _ => wrong(&files.key, UNSUPPORTED_KEY.to_owned()),
         })
     }
 }
@@ -199,10 +210,15 @@ impl Contents {
 fn certificates(path: &Path, pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, ConfigError> {
     let wrong = |problem| ConfigError::of_file(path, problem);
     let found: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
-    let found = found.map_err(|error| wrong(format!("no certificate in PEM form: {error}")))?;
+    // The parser's errors quote their input, and the file may hold the private key as well.
+    let found = found.unwrap_or_default();
     let Some(first) = found.first() else {
-        return Err(wrong("no certificate in PEM form".to_owned()));
+        return Err(wrong("no certificate in PEM form, with its line breaks".to_owned()));
     };
+    if validity::is_of_first_version(first) {
+        let problem = "this certificate has X.509 version 1: issue one with an extension, such as subjectAltName";
+        return Err(wrong(problem.to_owned()));
+    }
     ParsedCertificate::try_from(first)
         .map_err(|error| wrong(format!("no certificate that can be used: {error}")))?;
     Ok(found)
@@ -213,6 +229,43 @@ mod tests {
     use super::*;
     use crate::folder::Folder;
     use crate::private::new_file;
+
+    fn is_over(expiry: Option<SystemTime>) -> bool {
+        expiry.is_some_and(|at| at <= SystemTime::now())
+    }
+
+    fn read(name: &str) -> String {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/certificates");
+        std::fs::read_to_string(folder.join(name)).expect("it is there")
+    }
+
+    /// The error for these contents of the files.
+    fn refusal(certificate: &str, key: &str) -> String {
+        let files = Tls { certificate: "node.crt".into(), key: "node.key".into(), client_ca: None };
+        let found = Contents { certificate: certificate.into(), key: key.into(), client_ca: None };
+        let checked = found.config(&files, Clients::Any).and_then(|_| found.check_dates(&files));
+        checked.expect_err("it is unusable").to_string()
+    }
+
+    #[test]
+    fn every_certificate_of_a_chain_has_to_be_valid_now() {
+        for (other, cause) in [("expired.crt", "has expired"), ("early.crt", "is not valid yet")] {
+            let refusal = refusal(&(read("node.crt") + &read(other)), &read("node.key"));
+            assert_eq!(refusal, format!("node.crt: certificate 2 of this file {cause}"));
+        }
+    }
+
+    #[test]
+    fn errors_quote_no_private_key() {
+        let (certificate, key) = (read("node.crt"), read("node.key"));
+        let joined = key.replace('\n', " ");
+        let expected = "no private key in PEM form, with its line breaks and without a password";
+        assert_eq!(refusal(&certificate, &joined), format!("node.key: {expected}"));
+        let expected = "node.crt: no certificate in PEM form, with its line breaks";
+        assert_eq!(refusal(&(certificate + &joined), &key), expected);
+        let pasted = read_secret(Path::new(&key)).expect_err("it is no file").to_string();
+        assert!(pasted.starts_with("the cluster file: it has the content of a key"), "{pasted}");
+    }
 
     #[test]
     fn an_expired_certificate_replaces_no_valid_one() {

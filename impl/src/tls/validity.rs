@@ -1,6 +1,7 @@
 //! Reads the validity period of a certificate. rustls does not expose it, and an X.509 library
 //! would be as large as all of our TLS code.
 
+use std::ops::Range;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// The tags of DER (X.690) that come before the validity in a certificate (RFC 5280, §4.1).
@@ -9,10 +10,9 @@ const VERSION: u8 = 0xa0;
 const UTC_TIME: u8 = 0x17;
 const GENERALIZED_TIME: u8 = 0x18;
 
-/// When a certificate in DER form expires, if it can be read.
-pub(super) fn expiry(certificate: &[u8]) -> Option<SystemTime> {
-    let (_, certificate, _) = element(certificate)?;
-    let (_, mut rest, _) = element(certificate)?;
+/// The time in which a certificate in DER form is valid, if it can be read.
+pub(super) fn period(certificate: &[u8]) -> Option<Range<SystemTime>> {
+    let mut rest = fields(certificate)?;
     if rest.first() == Some(&VERSION) {
         rest = element(rest)?.2;
     }
@@ -20,10 +20,21 @@ pub(super) fn expiry(certificate: &[u8]) -> Option<SystemTime> {
     for _ in 0..3 {
         rest = element(rest)?.2;
     }
-    let (tag, validity, _) = element(rest)?;
-    let (_, _, rest) = element(validity).filter(|_| tag == SEQUENCE)?;
-    let (tag, text, _) = element(rest)?;
-    time(tag, std::str::from_utf8(text).ok()?)
+    let (_, validity, _) = element(rest).filter(|(tag, ..)| *tag == SEQUENCE)?;
+    let first = element(validity)?;
+    let read = |(tag, text, _)| time(tag, std::str::from_utf8(text).ok()?);
+    // A date before 1970 cannot be read, and is in the past.
+    Some(read(first).unwrap_or(UNIX_EPOCH)..read(element(first.2)?)?)
+}
+
+/// Whether a certificate has version 1, the only one that does not state its version.
+pub(super) fn is_of_first_version(certificate: &[u8]) -> bool {
+    fields(certificate).is_some_and(|fields| fields.first() != Some(&VERSION))
+}
+
+/// The signed part of a certificate.
+fn fields(certificate: &[u8]) -> Option<&[u8]> {
+    Some(element(element(certificate)?.1)?.1)
 }
 
 /// The first element: its tag, its content, and what follows it.
@@ -97,10 +108,10 @@ mod tests {
     fn a_certificate_tells_when_it_expires() {
         let pem = include_bytes!("../../tests/certificates/node.crt");
         let certificate = CertificateDer::from_pem_slice(pem).expect("it is one");
-        let expiry = seconds(expiry(&certificate));
+        let expiry = seconds(period(&certificate).map(|it| it.end));
         assert!(expiry.is_some_and(|at| at > 1_700_000_000), "{expiry:?}");
         for end in 0..certificate.len().min(200) {
-            assert_eq!(super::expiry(&certificate[..end]), None);
+            assert_eq!(period(&certificate[..end]), None);
         }
     }
 }

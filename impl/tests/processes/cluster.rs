@@ -62,12 +62,21 @@ impl Processes {
     /// Lets replica `from` reach replica `to` at `addresses[from][to]`, with a cluster file for
     /// each replica. Identities do not depend on addresses.
     pub(crate) fn reach_through(&mut self, addresses: &[Vec<SocketAddr>]) {
-        let text = std::fs::read_to_string(self.file()).expect("it was written");
+        self.divert("peers", &self.peers(), addresses);
+    }
+
+    /// The same for any `port` of the cluster file, at which the replicas listen at `real`.
+    pub(crate) fn divert(
+        &mut self,
+        port: &str,
+        real: &[SocketAddr],
+        addresses: &[Vec<SocketAddr>],
+    ) {
         for (from, row) in addresses.iter().enumerate() {
-            let mut own = text.clone();
+            let mut own = std::fs::read_to_string(&self.files[from]).expect("it was written");
             for (to, address) in row.iter().enumerate().filter(|(to, _)| *to != from) {
-                let real = format!("peers = \"{}\"", self.cluster.members[to].peers);
-                own = own.replace(&real, &format!("peers = \"{address}\""));
+                let real = format!("{port} = \"{}\"", real[to]);
+                own = own.replace(&real, &format!("{port} = \"{address}\""));
             }
             self.files[from] = self.folder.join(format!("cluster-{from}.toml"));
             std::fs::write(&self.files[from], own).expect("the folder is ours");

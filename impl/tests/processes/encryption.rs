@@ -1,11 +1,12 @@
-//! Tests of TLS for clients and operators.
+//! Tests of encryption: between nodes, and by TLS for clients and operators.
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::process::Command;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use crate::processes::cluster::{LIMIT, Processes, get, node};
+use crate::processes::relay::Relay;
 use crate::support::cluster::Cluster;
 use crate::support::encryption::{Encrypted, file, install};
 use holdfast_models::single_leader::SingleLeader;
@@ -101,6 +102,35 @@ fn every_encrypted_node_serves_writes_and_followers_forward_them() {
     }
     let (code, printed) = processes.kv(&["get", "x"]);
     assert_eq!((code, printed.as_str()), (Some(0), "1\n"));
+}
+
+#[test]
+fn no_datagram_between_nodes_shows_a_key_or_a_value() {
+    let mut processes = Processes::new("captured", 3, "");
+    let clients = processes.cluster.members.iter().filter_map(|member| member.client).collect();
+    let ports = [("peers", processes.peers()), ("client", clients)].map(|(port, real)| {
+        let captured = Arc::new(Mutex::new(Vec::new()));
+        let kept = Arc::clone(&captured);
+        let tap = move |datagram: &[u8]| kept.lock().expect("no panic").extend_from_slice(datagram);
+        let relay = Relay::tapped(&real, Arc::new(tap));
+        processes.divert(port, &real, &relay.addresses);
+        (port, captured, relay)
+    });
+    processes.start_all();
+    // The longer value travels in pieces.
+    let values = ["private".to_owned(), "private".repeat(2_000)];
+    for (replica, value) in (0..3).flat_map(|replica| values.iter().map(move |it| (replica, it))) {
+        let answers = |words: &[&str], end: &str| {
+            processes.wait(words[0], |it| it.ask(replica, words).is_ok_and(|it| it.ends_with(end)));
+        };
+        answers(&["SET", "private", value], "OK");
+        answers(&["GET", "private"], value);
+    }
+    for (port, captured, _relay) in ports {
+        let captured = captured.lock().expect("no panic").clone();
+        assert!(captured.len() > 4 * values[1].len(), "{port}: {} bytes", captured.len());
+        assert!(!captured.windows(7).any(|bytes| bytes == b"private"), "{port}");
+    }
 }
 
 #[test]

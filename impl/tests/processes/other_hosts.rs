@@ -73,6 +73,16 @@ fn assert_refuses_others(name: &str, ip: IpAddr, command: &dyn Fn() -> Command) 
     assert_ne!(code, Some(0), "{printed}");
     assert!(processes.stop(0));
 
+    let line = format!("resp = \"{address}\"");
+    let local = format!("resp = \"127.0.0.1:{}\"", address.port());
+    processes.edit(&line, &local);
+    processes.start_as(0, command());
+    processes.wait("it is ready", |it| it.state(0).is_some_and(|it| it["role"] == "leader"));
+    let (code, printed) = processes.kv(&["put", "x", "1", "--deadline", "1000"]);
+    assert_ne!(code, Some(0), "the `client` port is guarded by itself: {printed}");
+    assert!(processes.stop(0));
+    processes.edit(&local, &line);
+
     let users = processes.folder.join("users.toml");
     std::fs::write(&users, "[app]\npassword = \"secret\"\n").expect("the folder is ours");
     let made = Command::new("chmod").arg("600").arg(&users).status().expect("it is there");

@@ -23,6 +23,9 @@ impl Trouble {
 
 const DEAF: usize = 32;
 
+/// Looks at each datagram.
+pub(crate) type Tap = Arc<dyn Fn(&[u8]) + Send + Sync>;
+
 pub(crate) struct Relay {
     /// The address at which replica `from` reaches replica `to`: `[from][to]`.
     pub(crate) addresses: Vec<Vec<SocketAddr>>,
@@ -36,18 +39,33 @@ pub(crate) struct Relay {
 impl Relay {
     /// Starts a relay to replicas that listen at `real`.
     pub(crate) fn start(real: &[SocketAddr], trouble: Trouble, seed: u64) -> Self {
+        Self::start_with(real, trouble, seed, None)
+    }
+
+    /// Starts a faultless relay that shows all datagrams to `tap`. Each sender's sockets have an IP
+    /// address of their own, so that a gateway's answers take the relay too.
+    pub(crate) fn tapped(real: &[SocketAddr], tap: Tap) -> Self {
+        Self::start_with(real, Trouble::NONE, 0, Some(tap))
+    }
+
+    fn start_with(real: &[SocketAddr], trouble: Trouble, seed: u64, tap: Option<Tap>) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let isolated = Arc::new(AtomicU64::new(0));
         let (mut addresses, mut threads) = (Vec::new(), Vec::new());
         for from in 0..real.len() {
             let mut row = Vec::new();
             for (to, target) in real.iter().enumerate() {
-                let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).expect("there are ports");
+                let ip = Ipv4Addr::new(127, 0, 0, if tap.is_some() { 2 + from as u8 } else { 1 });
+                let socket = UdpSocket::bind((ip, 0)).expect("there are ports");
                 row.push(socket.local_addr().expect("it is bound"));
                 let random = Random::new(seed ^ (from as u64) << 32 ^ (to as u64) << 40);
                 let (stop, target) = (Arc::clone(&stop), *target);
                 let (ends, isolated) = (1 << from | 1 << (DEAF + to), Arc::clone(&isolated));
-                let is_cut = move || isolated.load(Ordering::Acquire) & ends != 0;
+                let tap = tap.clone();
+                let is_cut = move |datagram: &[u8]| {
+                    tap.iter().for_each(|tap| tap(datagram));
+                    isolated.load(Ordering::Acquire) & ends != 0
+                };
                 let run = move || pass_on(&socket, target, trouble, random, &stop, is_cut);
                 threads.push(std::thread::spawn(run));
             }
@@ -87,7 +105,7 @@ fn pass_on(
     trouble: Trouble,
     mut random: Random,
     stop: &AtomicBool,
-    is_cut: impl Fn() -> bool,
+    is_cut: impl Fn(&[u8]) -> bool,
 ) {
     let patience = Some(Duration::from_millis(20));
     socket.set_read_timeout(patience).expect("it is no zero");
@@ -95,7 +113,7 @@ fn pass_on(
     let mut held: Option<Vec<u8>> = None;
     while !stop.load(Ordering::Acquire) {
         let Ok(length) = socket.recv(&mut buffer) else { continue };
-        if is_cut() || random.per_mille(trouble.lost) {
+        if is_cut(&buffer[..length]) || random.per_mille(trouble.lost) {
             continue;
         }
         if held.is_none() && random.per_mille(trouble.held) {

@@ -5,6 +5,7 @@ mod abbreviate;
 mod html;
 mod pipe;
 mod style;
+mod terminal;
 mod units;
 mod wrap;
 
@@ -12,5 +13,6 @@ pub use abbreviate::abbreviated;
 pub use html::escaped;
 pub use pipe::UntilClosed;
 pub use style::{BAD, GOOD, LOUD, OPEN, QUIET, styled};
+pub use terminal::{printable, quoted};
 pub use units::{duration, size};
 pub use wrap::{wrap, wrap_whole};

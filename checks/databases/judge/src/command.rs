@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use holdfast_text::duration;
+use holdfast_text::printable;
 
 use crate::data::Data;
 use crate::formats::{Columns, Meaning, Meanings, Means, Options, Relation, Source};
@@ -200,15 +201,16 @@ impl Judge {
         is_one_of_many: bool,
         out: &mut dyn Write,
     ) -> io::Result<u8> {
-        match self.format {
-            Format::Text if is_one_of_many => {
-                writeln!(out, "{name}: {}", report::line(judgement))?;
-            }
-            Format::Text => out.write_all(report::text(history, judgement).as_bytes())?,
-            Format::Json => writeln!(out, "{}", report::json(name, history, judgement))?,
-            Format::Svg => out.write_all(report::svg(history, judgement).as_bytes())?,
-            Format::Html => out.write_all(report::html(name, history, judgement).as_bytes())?,
-        }
+        let report = match self.format {
+            Format::Text if is_one_of_many => format!("{name}: {}\n", report::line(judgement)),
+            Format::Text => report::text(history, judgement),
+            Format::Json => format!("{}\n", report::json(name, history, judgement)),
+            Format::Svg => report::svg(history, judgement),
+            Format::Html => report::html(name, history, judgement),
+        };
+        // JSON has escapes of its own.
+        let report = if matches!(self.format, Format::Json) { report } else { printable(&report) };
+        out.write_all(report.as_bytes())?;
         Ok(match judgement.overall() {
             Verdict::Kept => 0,
             Verdict::Broken(_) => 1,

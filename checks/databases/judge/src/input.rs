@@ -42,7 +42,7 @@ impl fmt::Display for Unusable {
         if let Some(line) = self.line {
             write!(f, "line {line}: ")?;
         }
-        f.write_str(&self.reason)
+        f.write_str(&holdfast_text::printable(&self.reason))
     }
 }
 

@@ -60,9 +60,5 @@ pub(super) fn words(operation: &Operation) -> Option<Vec<String>> {
 fn quoted(word: &str) -> String {
     let is_plain = |word: &str| word.chars().all(|c| c.is_ascii_alphanumeric());
     let text = word.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
-    match text.filter(|text| is_plain(text)) {
-        Some(text) => text.to_owned(),
-        None if word.starts_with(['{', '[', '"']) => format!("'{word}'"),
-        None => word.to_owned(),
-    }
+    holdfast_text::quoted(text.filter(|text| is_plain(text)).unwrap_or(word)).into_owned()
 }

@@ -7,13 +7,14 @@ mod replace;
 mod watch;
 
 use std::fmt;
-use std::io::Write;
+use std::io::{IsTerminal, StdoutLock, Write};
 use std::process::ExitCode;
 use std::time::Duration;
 
 use crate::native::{Client, Failure, context_token, known_by};
 use clap::{Parser, Subcommand};
 use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Terms, Value};
+use holdfast_text::{printable, quoted};
 
 /// Reads and writes the keys of a cluster.
 ///
@@ -251,8 +252,21 @@ fn edited(key: &str, edit: Edit) -> Operation {
 fn known(key: &str, token: Option<&str>) -> Result<Context, Problem> {
     let known = |token| known_by(&Key::from(key), token);
     token.map_or(Ok(Context::default()), known).map_err(|wrong| {
-        Problem::Usage(format!("--context: {wrong}. To get a token, run kv get --siblings {key}"))
+        Problem::Usage(format!(
+            "--context: {wrong}. To get a token, run kv get --siblings {}",
+            quoted(key)
+        ))
     })
+}
+
+/// Prints a value. A pipe gets its exact bytes, but a terminal would obey its control characters.
+fn print(out: &mut StdoutLock<'_>, value: &[u8]) -> std::io::Result<()> {
+    if !out.is_terminal() {
+        return out.write_all(value);
+    }
+    let mut chunks = value.utf8_chunks();
+    chunks
+        .try_for_each(|it| write!(out, "{}{}", printable(it.valid()), it.invalid().escape_ascii()))
 }
 
 /// Prints all siblings of a key, one a line, and then their context token.
@@ -278,7 +292,7 @@ fn read_siblings(
     };
     let mut out = std::io::stdout().lock();
     for value in values {
-        out.write_all(value.as_bytes())?;
+        print(&mut out, value.as_bytes())?;
         out.write_all(b"\n")?;
     }
     let token = key.map(|key| context_token(&key, &heard.context)).unwrap_or_default();
@@ -301,12 +315,12 @@ fn perform(
     match heard.outcome {
         Outcome::Done | Outcome::Swapped(true) => {}
         Outcome::Found(Some(value)) => {
-            out.write_all(value.as_bytes())?;
+            print(&mut out, value.as_bytes())?;
             out.write_all(b"\n")?;
         }
         Outcome::Siblings(values) => {
             for value in values {
-                out.write_all(value.as_bytes())?;
+                print(&mut out, value.as_bytes())?;
                 out.write_all(b"\n")?;
             }
             let problem = "the key has siblings (concurrent values). To replace them, run get --siblings, and pass its token \
@@ -316,7 +330,7 @@ fn perform(
         Outcome::Counted(number) => writeln!(out, "{number}")?,
         Outcome::Elements(values) => {
             for value in values {
-                out.write_all(value.as_bytes())?;
+                print(&mut out, value.as_bytes())?;
                 out.write_all(after_each)?;
             }
             out.write_all(if after_each.is_empty() { b"\n" } else { b"" })?;

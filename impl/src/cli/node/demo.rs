@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use holdfast_text::quoted;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
 
 use super::designs::Chosen;
@@ -347,7 +348,7 @@ fn failover(members: &[Member], dir: &Path) -> String {
          kill -9 $(cat {})\n\
          redis-cli -p {} GET packet",
         first.port(),
-        process_file(dir, 0).display(),
+        quoted(&process_file(dir, 0).to_string_lossy()),
         second.port()
     )
 }

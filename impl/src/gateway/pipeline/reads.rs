@@ -74,16 +74,19 @@ impl Pipeline {
 }
 
 impl Entry {
-    /// Whether it is an overlapping read that has all its answers, and one of them is below `mark`.
-    fn is_below(&self, mark: u64) -> bool {
+    /// Whether it is an overlapping read that has all its answers.
+    pub(super) fn may_repeat(&self) -> bool {
         let is_complete = matches!(self.stage, Stage::Answered(..))
             || matches!(&self.stage, Stage::Running(running) if running.missing == 0);
-        is_complete
-            && self.again.is_some()
-            && self.marks.as_ref().is_some_and(|it| *it.start() < mark)
+        is_complete && self.again.is_some()
     }
 
-    fn repeat(&mut self) {
+    /// Whether it may repeat, and one of its answers is below `mark`.
+    fn is_below(&self, mark: u64) -> bool {
+        self.may_repeat() && self.marks.as_ref().is_some_and(|it| *it.start() < mark)
+    }
+
+    pub(super) fn repeat(&mut self) {
         if let Some(plan) = self.again.take() {
             self.stage = Stage::New(plan, None);
         }

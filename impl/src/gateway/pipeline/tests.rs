@@ -10,6 +10,7 @@ fn push(pipeline: &mut Pipeline, words: &str) {
     pipeline.push(
         "",
         Planner::new(false).plan(words.split(' ').map(|word| word.as_bytes().to_vec()).collect()),
+        0,
     );
 }
 
@@ -48,7 +49,7 @@ fn a_response_waits_for_room_only_for_the_values_that_it_contains() {
         let (mut pipeline, mut planner) = (Pipeline::default(), Planner::new(transacts));
         let words = |command: &&str| command.split(' ').map(|it| it.as_bytes().to_vec()).collect();
         let last = commands.iter().map(|command| planner.plan(words(command))).last();
-        pipeline.push("", last.expect("there are commands"));
+        pipeline.push("", last.expect("there are commands"), 0);
         let Some(Start::Ask(place, asked)) = pipeline.start(Instant::now()) else { panic!() };
         pipeline.answer(place, 0, Ok(outcome));
         (1..asked.len()).for_each(|at| _ = pipeline.answer(place, at, Ok(Outcome::Found(None))));
@@ -99,7 +100,7 @@ fn keys_are_watched_until_the_next_transaction() {
     let mut planner = Planner::new(true).expiring(Expiry::Possible);
     for words in ["WATCH x", "GET y", "MULTI", "SET x 1", "EXEC", "UNWATCH", "GET y"] {
         let arguments = words.split(' ').map(|word| word.as_bytes().to_vec()).collect();
-        pipeline.push("", planner.plan(arguments));
+        pipeline.push("", planner.plan(arguments), 0);
     }
     let transacted = || Ok(Outcome::Transacted(vec![None]));
     assert_eq!(started(&mut pipeline), [Place(0)], "everything waits for it");
@@ -156,7 +157,7 @@ fn a_late_answer_is_ignored() {
 fn transactions_start_together_unless_one_waits_for_room() {
     let (mut pipeline, mut planner) = (Pipeline::default(), Planner::new(true));
     for words in ["GETSET x 1", "APPEND x 2", "SET y 1", "SET x 3"] {
-        pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()));
+        pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
     }
     let [first, second] = [Room::Next(OWN_OUTPUT), Room::Behind(SHORT)].map(|expected| {
         let Some(Start::Transaction(_, it, room, None)) = pipeline.start(Instant::now()) else {
@@ -182,7 +183,7 @@ fn an_update_waits_for_an_earlier_read_of_a_collection() {
     let (mut pipeline, mut planner) =
         (Pipeline::default(), Planner::new(true).at_node(Default::default()));
     for words in ["HGETALL data", "DEL lock"] {
-        pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()));
+        pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
     }
     assert_eq!(started(&mut pipeline), [Place(0)]);
 }
@@ -266,7 +267,7 @@ fn only_values_that_a_client_is_shown_count_as_seen() {
     ] {
         let mut pipeline = Pipeline::default();
         let mut planner = Planner::new(false).leaderless(true);
-        pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()));
+        pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
         let Some(Start::Ask(place, asked)) = pipeline.start(Instant::now()) else { panic!() };
         assert_eq!(asked, [Operation::Read { key: "x".into() }], "{words}");
         pipeline.show(place, ("x".into(), Context::default()), &answered);
@@ -307,4 +308,19 @@ fn serial_reads_fail_together_and_those_that_succeed_run_again() {
     assert_eq!(started(&mut pipeline), [Place(3)]);
     read_at(&mut pipeline, 3, 5);
     assert_eq!(started(&mut pipeline), [Place(4)]);
+}
+
+#[test]
+fn dropped_results_are_read_again_one_at_a_time() {
+    let mut pipeline = Pipeline::default();
+    ["GET x", "GET y", "GET z"].into_iter().for_each(|words| push(&mut pipeline, words));
+    assert_eq!(started(&mut pipeline).len(), 3);
+    let long = "v".repeat(20_000);
+    (0..3).for_each(|at| _ = pipeline.answer(Place(at), 0, found(&long)));
+    assert_eq!((pipeline.kept(true), pipeline.kept(false)), (60_000, 0));
+    assert!(pipeline.drop_results() && !pipeline.drop_results());
+    assert_eq!((pipeline.kept(true), started(&mut pipeline)), (20_000, vec![]));
+    pipeline.resume(Place(0));
+    assert_eq!(pipeline.pop(), Some((Response::bulk(long), Ending::Open)));
+    assert_eq!(started(&mut pipeline), [Place(1)]);
 }

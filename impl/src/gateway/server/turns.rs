@@ -5,8 +5,7 @@ use std::io::{Read, Write};
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
-use super::Server;
-use crate::config::Users;
+use super::{Ready, SLICE, Server};
 use crate::gateway::Config;
 use crate::gateway::connection::Taken;
 use crate::gateway::counters::Counter;
@@ -14,7 +13,7 @@ use crate::hosted::Coordination;
 use crate::native::Failure;
 use crate::redis::codec::Response;
 use crate::redis::command::failed;
-use crate::refusals;
+use crate::{refusals, time};
 
 /// The number of times a connection reads and answers in one turn.
 const ROUNDS: usize = 8;
@@ -25,9 +24,8 @@ impl<S: Read + Write> Server<S> {
         let connections = self.connections.len();
         let Some(connection) = self.connections.get_mut(&id) else { return };
         connection.is_active = false;
-        let others = self.unread - connection.excess();
-        connection.leave_room(self.work.config.unread, others);
-        let mut is_more = true;
+        connection.set_share(self.budget.share(connection.counted));
+        let (mut is_more, until) = (true, time::now() + SLICE);
         for _ in 0..ROUNDS {
             let taken = connection.take_in(&mut self.chunk, self.work.config.users.as_ref(), now);
             if matches!(taken, Taken::Malformed | Taken::Foreign(_)) {
@@ -42,11 +40,18 @@ impl<S: Read + Write> Server<S> {
             moved |= self.work.respond(connection);
             moved |= connection.send(now);
             is_more = moved || taken == Taken::More;
-            if !moved {
+            if !moved || time::now() > until {
                 break;
             }
         }
-        self.unread = others + connection.excess();
+        if connection.failed_logins > 0 {
+            self.work.counters.add_failed_logins(std::mem::take(&mut connection.failed_logins));
+            // The user's name is left out, because it may be a password in the wrong place.
+            let line = "a Redis client has given a wrong user name or password";
+            refusals::warn_rarely(Some(connection.session.peer), line);
+        }
+        self.count(id);
+        let Some(connection) = self.connections.get_mut(&id) else { return };
         if connection.pipeline.postponed().is_some() {
             self.crowded.insert(id);
         }
@@ -94,19 +99,12 @@ impl<S: Read + Write> Server<S> {
         }
     }
 
-    fn close(&mut self, id: u64) {
-        if let Some(mut connection) = self.connections.remove(&id) {
-            self.unread -= connection.excess();
-            connection.stream.finish();
-        }
-    }
-
     /// Gives connections a turn whose next response has found room.
     pub(super) fn look_at_room(&mut self) {
         for id in std::mem::take(&mut self.crowded) {
             let Some(connection) = self.connections.get_mut(&id) else { continue };
             let Some((_, length)) = connection.pipeline.postponed() else { continue };
-            connection.leave_room(self.work.config.unread, self.unread - connection.excess());
+            connection.set_share(self.budget.share(connection.counted));
             if connection.takes(length) {
                 self.activate(id);
             } else {
@@ -131,7 +129,6 @@ impl<S: Read + Write> Server<S> {
     /// Does what is due once a second, such as closing stale connections.
     pub(super) fn sweep(&mut self, now: Instant) {
         self.swept = now;
-        self.look_at_users();
         // Leaderless coordinators keep no outcome on disk.
         if self.work.config.service.coordination != Coordination::Anyone && !self.is_draining() {
             self.work.requests.release_values(&self.work.native, now);
@@ -142,30 +139,11 @@ impl<S: Read + Write> Server<S> {
             self.work.counters.count(Counter::ConnectionsStalled);
             self.close(id);
         }
-    }
-
-    /// Reads the file of users again if it has changed. Changed permissions hold at once, and
-    /// connections of removed users are closed, as in Redis.
-    fn look_at_users(&mut self) {
-        let Some(path) = &self.work.config.users_file else { return };
-        let changed = std::fs::metadata(path).and_then(|found| found.modified()).ok();
-        if changed == self.users_changed {
-            return;
-        }
-        self.users_changed = changed;
-        match Users::load(path) {
-            Ok(users) => {
-                let removed = self.connections.iter_mut().filter_map(|(id, connection)| {
-                    let may_stay = connection.renew(&users);
-                    (!may_stay).then_some(*id)
-                });
-                let removed: Vec<_> = removed.collect();
-                self.work.config.users = Some(users);
-                removed.into_iter().for_each(|id| self.close(id));
-            }
-            Err(error) => {
-                tracing::error!(%error, "the file of users cannot be loaded, so the previous users stay in effect")
-            }
+        // A socket reports room only when much of its buffer is free, so a slow reader would seem
+        // to read nothing.
+        let blocked = self.connections.iter().filter(|(_, it)| !it.is_writable);
+        for id in Vec::from_iter(blocked.map(|(id, _)| *id)) {
+            self.on_ready(id, Ready { is_readable: false, is_closed: false, is_writable: true });
         }
     }
 

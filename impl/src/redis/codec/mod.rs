@@ -17,6 +17,7 @@ mod output;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use decode::memory_of;
 pub use decode::{Arguments, Decoder, Limits, ProtocolError};
 pub(crate) use encode::Response;
 pub use encode::Version;

@@ -10,6 +10,8 @@ pub struct Access {
     /// The authenticated user.
     user: Option<String>,
     rights: Option<Rights>,
+    /// The connection's earlier users, whose commands may still wait.
+    former: Vec<Option<String>>,
 }
 
 impl Access {
@@ -17,7 +19,7 @@ impl Access {
     /// everything.
     #[must_use]
     pub fn new(users: Option<&Users>) -> Self {
-        Self { user: None, rights: users.map_or(Some(Rights::Write), Users::unnamed) }
+        Self { user: None, rights: rights_of(None, users), former: Vec::new() }
     }
 
     /// Whether the connection may do anything but authenticate.
@@ -37,13 +39,34 @@ impl Access {
         Response::Error("NOAUTH Authentication required.".to_owned())
     }
 
+    /// The response to an update whose user has lost the right to write since it arrived.
+    pub(crate) fn no_longer() -> Response {
+        Response::Error("NOPERM this user may no longer write, nothing was changed".to_owned())
+    }
+
+    /// The rights that are left for waiting commands, if a change of users reduces them.
+    pub(crate) fn reduced(&self, before: Option<&Users>, after: &Users) -> Option<Option<Rights>> {
+        let users = self.former.iter().chain([&self.user]).map(Option::as_deref);
+        let changes = users.map(|user| (rights_of(user, before), rights_of(user, Some(after))));
+        changes.filter(|(before, after)| after < before).map(|(_, after)| after).min()
+    }
+
+    /// Notes that no command waits.
+    pub(crate) fn forget_former_users(&mut self) {
+        self.former.clear();
+    }
+
+    fn switch_to(&mut self, user: Option<String>, rights: Option<Rights>) {
+        let former = std::mem::replace(&mut self.user, user);
+        if std::mem::replace(&mut self.rights, rights).is_some() && !self.former.contains(&former) {
+            self.former.push(former);
+        }
+    }
+
     /// Applies changed users. Returns whether the connection may stay: its user was not removed.
     #[must_use]
     pub fn renew(&mut self, users: &Users) -> bool {
-        self.rights = match &self.user {
-            Some(name) => users.rights_of(name),
-            None => users.unnamed(),
-        };
+        self.rights = rights_of(self.user.as_deref(), Some(users));
         self.user.is_none() || self.rights.is_some()
     }
 
@@ -62,7 +85,7 @@ impl Access {
             b"HELLO" => self.on_hello(arguments, users),
             b"QUIT" => Ok(()),
             b"RESET" => {
-                *self = Self::new(users);
+                self.switch_to(None, rights_of(None, users));
                 Ok(())
             }
             other => {
@@ -101,7 +124,7 @@ impl Access {
         };
         match users.authenticate(name, password) {
             Some((name, rights)) => {
-                *self = Self { user: Some(name.to_owned()), rights: Some(rights) };
+                self.switch_to(Some(name.to_owned()), Some(rights));
                 Response::OK
             }
             None => {
@@ -140,6 +163,12 @@ impl Access {
             )),
         }
     }
+}
+
+/// The rights of a user, or of a client that has not authenticated.
+fn rights_of(user: Option<&str>, users: Option<&Users>) -> Option<Rights> {
+    let Some(users) = users else { return Some(Rights::Write) };
+    user.map_or_else(|| users.unnamed(), |name| users.rights_of(name))
 }
 
 #[cfg(test)]

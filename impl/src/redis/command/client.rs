@@ -16,7 +16,7 @@ impl Session {
             (b"GETNAME", []) => Response::bulk(&self.name),
             (b"INFO", []) => Response::Text(format!("{}\n", self.describe())),
             (b"SETNAME", [name]) if is_name(name) => {
-                self.name.clone_from(name);
+                self.name = name.to_vec();
                 Response::OK
             }
             (b"SETNAME", [_]) => bad_name(),
@@ -68,8 +68,7 @@ impl Session {
                 "lib-name and lib-ver cannot contain spaces, newlines or special characters.",
             );
         }
-        kept.clear();
-        kept.extend_from_slice(value);
+        *kept = value.to_vec();
         Response::OK
     }
 

@@ -1,7 +1,7 @@
 //! Descriptions of a node and its commands, in the formats of Redis.
 
 use super::arguments::unknown_subcommand;
-use super::glob::matches;
+use super::glob::Glob;
 use super::session::{Facts, Session};
 use super::table::{COMMANDS, Command, Kind, find, wrong_number};
 use crate::hosted::{Facts as Kept, LogFacts};
@@ -9,6 +9,9 @@ use crate::redis::codec::{Response, Version};
 
 /// The Redis version that these commands follow. Clients choose features by it.
 const REDIS: &str = "7.0.0";
+
+/// The most names in `COMMAND INFO`, whose response is a hundred times as long as each.
+const MOST_NAMES: usize = 1 << 16;
 
 pub(super) fn hello(session: &Session) -> Response {
     let version = if session.version == Version::Three { 3 } else { 2 };
@@ -155,12 +158,14 @@ pub(super) fn config(arguments: &[Vec<u8>], facts: &Facts<'_>) -> Response {
             if patterns.is_empty() {
                 return wrong_number("config|get");
             }
-            let is_wanted = |name: &str| {
-                patterns
-                    .iter()
-                    .any(|pattern| matches(&pattern.to_ascii_lowercase(), name.as_bytes()))
-            };
-            let found = facts.settings.iter().filter(|(name, _)| is_wanted(name));
+            let mut wanted = vec![false; facts.settings.len()];
+            for pattern in patterns {
+                let mut glob = Glob::new(&pattern.to_ascii_lowercase());
+                for ((name, _), is_wanted) in facts.settings.iter().zip(&mut wanted) {
+                    *is_wanted |= glob.matches(name.as_bytes()) == Some(true);
+                }
+            }
+            let found = facts.settings.iter().zip(wanted).filter_map(|(it, is)| is.then_some(it));
             let pairs = found.map(|(name, value)| (Response::bulk(name), Response::bulk(value)));
             Response::Map(pairs.collect())
         }
@@ -178,6 +183,9 @@ pub(super) fn commands(arguments: &[Vec<u8>]) -> Response {
     match subcommand.to_ascii_uppercase().as_slice() {
         b"COUNT" => Response::Integer(i64::try_from(COMMANDS.len()).unwrap_or(i64::MAX)),
         b"LIST" => Response::Array(COMMANDS.iter().map(|c| Response::bulk(c.name)).collect()),
+        b"INFO" | b"DOCS" if names.len() > MOST_NAMES => {
+            Response::error(format!("at most {MOST_NAMES} commands can be described at once"))
+        }
         b"INFO" if names.is_empty() => Response::Array(COMMANDS.iter().map(describe).collect()),
         b"INFO" => {
             let found = names.iter().map(|name| find(name).map_or(Response::Nil, describe));

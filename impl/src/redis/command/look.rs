@@ -8,7 +8,7 @@ use super::arguments::{integer, syntax_error};
 use super::database::Database;
 use super::deadline::clocks;
 use super::edit::length;
-use super::glob::matches;
+use super::glob::Glob;
 use super::tag::Type;
 use crate::hosted::Contents;
 use crate::redis::codec::Response;
@@ -120,13 +120,18 @@ impl Scan {
     ) -> Result<Response, Response> {
         let scan =
             Some(Self::parse(words)?).filter(|it| it.kind.is_none()).ok_or_else(syntax_error)?;
-        let found = entries.filter(|(name, _)| scan.matches(name));
-        let found = found.flat_map(|(name, value)| [Response::bulk(name), Response::bulk(value)]);
-        Ok(Response::Array(vec![Response::bulk("0"), Response::Array(found.collect())]))
+        let (mut glob, mut found) = (scan.glob(), Vec::new());
+        for (name, value) in entries {
+            let costly = || Response::error("matching this pattern takes too long: simplify it");
+            if glob.matches(name).ok_or_else(costly)? {
+                found.extend([Response::bulk(name), Response::bulk(value)]);
+            }
+        }
+        Ok(Response::Array(vec![Response::bulk("0"), Response::Array(found)]))
     }
 
-    fn matches(&self, name: &[u8]) -> bool {
-        self.pattern.as_ref().is_none_or(|pattern| matches(pattern, name))
+    fn glob(&self) -> Glob {
+        Glob::new(self.pattern.as_deref().unwrap_or(b"*"))
     }
 
     /// Parses a cursor and its options.
@@ -165,13 +170,16 @@ impl Scan {
         let clocks = clocks(store.and_then(|store| store.read(&Key::cluster_time())));
         let has_expired = |key| store.is_some_and(|store| store.has_expired(key, clocks));
         let mut keys = keys_after(held, database, after.as_ref());
-        let (mut found, mut last) = (Vec::new(), None);
+        let (mut glob, mut found, mut last) = (self.glob(), Vec::new(), None);
         for (key, kind) in keys.by_ref().take(self.count) {
             last = Some(key);
             let name = store.and(key.in_database()).map_or(key.as_bytes(), |(_, name)| name);
             let is_of_kind = self.kind.as_ref().is_none_or(|wanted| wanted == kind.as_bytes());
-            if self.matches(name) && is_of_kind && !has_expired(key) {
+            if glob.matches(name) == Some(true) && is_of_kind && !has_expired(key) {
                 found.push(Response::bulk(name));
+            }
+            if glob.has_worked_long() {
+                break;
             }
         }
         let next = last.filter(|_| keys.next().is_some());
@@ -203,9 +211,13 @@ mod tests {
     }
 
     fn holding(keys: usize) -> Contents {
+        holding_after("", keys)
+    }
+
+    fn holding_after(prefix: &str, keys: usize) -> Contents {
         let mut store = StateMachine::default();
         for key in 0..keys {
-            let key = Key::from(format!("key{key:03}").as_str());
+            let key = Key::from(format!("{prefix}key{key:03}").as_str());
             let operation = Operation::Write { key, value: Value::from("1") };
             let (client, request) = (ClientId(1), RequestId(1));
             let command = Command::Update { client, request, operation };
@@ -238,6 +250,16 @@ mod tests {
         assert_eq!(found, ["key002", "key012"].map(Response::bulk));
         assert_eq!(cursor, "8");
         assert_eq!(scan("SCAN 0 COUNT 25 TYPE set", &held, &mut cursors), ("0".into(), vec![]));
+    }
+
+    #[test]
+    fn a_costly_pattern_ends_the_page_early_and_misses_no_key() {
+        let long = "a".repeat(4_000);
+        let (held, mut cursors) = (holding_after(&long, 5), Cursors::new(7));
+        let options = format!("COUNT 9 MATCH *{}?e*", &long[2_000..]);
+        let (cursor, first) = scan(&format!("SCAN 0 {options}"), &held, &mut cursors);
+        let (end, second) = scan(&format!("SCAN {cursor} {options}"), &held, &mut cursors);
+        assert_eq!((first.len(), second.len(), &*end), (3, 2, "0"));
     }
 
     #[test]

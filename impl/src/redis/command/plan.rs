@@ -53,6 +53,17 @@ impl Plan {
         }
     }
 
+    /// The plan that refuses this one with `error`, if this one may write.
+    pub(crate) fn without_writes(&self, error: &Response) -> Option<Self> {
+        let may_write = match self {
+            Self::Transaction(it) => return it.without_writes(error),
+            Self::Task(task) => task.is_update(),
+            Self::Look(look) => matches!(look, Inspection::Flush(_)),
+            Self::Answer(_) | Self::Connection(..) | Self::Wait(_) => false,
+        };
+        may_write.then(|| Self::Answer(error.clone()))
+    }
+
     /// A copy of the plan, if it only reads keys and so may run again.
     pub(crate) fn copy_of_read(&self) -> Option<Self> {
         match self {

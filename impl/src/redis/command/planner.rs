@@ -34,6 +34,8 @@ pub(crate) struct Planner {
     pub(crate) may_write: bool,
     /// The name of the last command, if it is in the table.
     pub(crate) name: &'static str,
+    /// Whether the last command was meant to watch keys.
+    pub(crate) watches: bool,
 }
 
 impl Planner {
@@ -57,6 +59,7 @@ impl Planner {
             scripts: None,
             may_write: true,
             name: "",
+            watches: false,
         }
     }
 
@@ -99,11 +102,34 @@ impl Planner {
         }
     }
 
+    /// The same for a command called `name` that does not reach [`Self::plan`].
+    #[must_use]
+    pub(crate) fn refuse_unplanned(&mut self, name: &[u8], response: Response) -> Plan {
+        self.begin(name);
+        self.refuse(response)
+    }
+
+    fn begin(&mut self, name: &[u8]) {
+        self.name = find(name).map_or("", |it| it.name);
+        self.watches = self.name == "watch" && self.transacts && self.queue.is_none();
+    }
+
+    /// Whether commands are queued for an `EXEC` that can still succeed.
+    pub(crate) fn has_queue(&self) -> bool {
+        self.queue.as_ref().is_some_and(|queue| queue.commands.is_some())
+    }
+
+    /// Lets the open transaction fail, if there is one.
+    pub(crate) fn abort_queue(&mut self) {
+        self.queue.iter_mut().for_each(|queue| queue.commands = None);
+    }
+
     /// Plans the next command. Its first argument is its name.
     #[must_use]
     pub(crate) fn plan(&mut self, arguments: Arguments) -> Plan {
         let bytes = arguments.iter().map(Vec::len).sum();
-        self.name = arguments.first().and_then(|name| find(name)).map_or("", |it| it.name);
+        self.begin(arguments.first().map_or(&[], Vec::as_slice));
+        self.watches &= arguments.len() > 1;
         let planned = plan_alone(arguments, self.scope);
         if matches!(planned, Planned::Multi | Planned::Exec | Planned::Discard) {
             self.is_refusing = !self.transacts && matches!(planned, Planned::Multi);

@@ -33,6 +33,13 @@ pub struct Session {
     pub(super) library_version: Vec<u8>,
 }
 
+impl Session {
+    /// The bytes of the names and keys that the client has made the session keep.
+    pub(crate) fn held(&self) -> usize {
+        self.name.len() + self.library.len() + self.library_version.len() + self.shown.held()
+    }
+}
+
 /// The state of a node, for commands that describe it.
 #[derive(Clone, Copy, Debug)]
 pub struct Facts<'a> {

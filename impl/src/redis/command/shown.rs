@@ -54,6 +54,11 @@ impl Shown {
             .collect()
     }
 
+    /// The bytes of the keys.
+    pub(super) fn held(&self) -> usize {
+        self.order.iter().map(|key| key.as_bytes().len()).sum()
+    }
+
     /// The context of `key`.
     #[must_use]
     pub fn of(&self, key: &Key) -> Context {

@@ -39,6 +39,10 @@ const SCRIPT: &str = "@user_script";
 /// The number of instructions, or of converted values, between two checks of the clock.
 const CHECKED_EVERY: u32 = 100;
 
+/// If the instructions between two checks take this long, the checks become more frequent. One
+/// instruction can copy or compare megabytes.
+const SLOW: Duration = Duration::from_millis(1);
+
 /// The message of Lua's own error for a failed allocation.
 const NO_MEMORY: &[u8] = b"not enough memory";
 
@@ -199,10 +203,7 @@ impl Program {
             })?;
             let (keys, arguments) = (strings(lua, keys)?, strings(lua, arguments)?);
             let script = load(lua, &self.bytecode)?;
-            let (triggers, watched) = (HookTriggers::new(), Rc::clone(run));
-            lua.set_hook(triggers.every_nth_instruction(CHECKED_EVERY), move |_, _| {
-                watched.check_time().map(|()| VmState::Continue)
-            })?;
+            watch_time(lua, run, CHECKED_EVERY)?;
             match start.call((script, host, keys, arguments))? {
                 (true, value) => {
                     convert::to_response(value, run.limits.memory, &|| run.check_time())
@@ -227,6 +228,21 @@ impl Program {
         let line = line.map(|line| format!(":{line}")).unwrap_or_default();
         Ok(Response::Error(format!("{text} script: {}, on {SCRIPT}{line}.", self.sha)))
     }
+}
+
+/// Checks the time of a run after every `period` instructions.
+fn watch_time(lua: &Lua, run: &Rc<Execution>, period: u32) -> mlua::Result<()> {
+    let (run, checked) = (Rc::clone(run), Cell::new(Instant::now()));
+    lua.set_hook(HookTriggers::new().every_nth_instruction(period), move |lua, _| {
+        run.check_time()?;
+        let now = Instant::now();
+        let next =
+            if now > checked.replace(now) + SLOW { 1 } else { CHECKED_EVERY.min(2 * period) };
+        if next != period {
+            watch_time(lua, &run, next)?;
+        }
+        Ok(VmState::Continue)
+    })
 }
 
 fn bytecode(code: &[u8], name: &str) -> mlua::Result<Vec<u8>> {
@@ -296,6 +312,7 @@ impl Execution {
         call: Call<'_>,
     ) -> mlua::Result<(Value, Option<String>)> {
         let check = || self.check_time();
+        check()?;
         let result = match (&*service.as_bytes(), first) {
             (b"call", Value::Table(words)) => {
                 match convert::to_arguments(&words, &second, self.limits.memory)? {
@@ -319,6 +336,7 @@ impl Execution {
                 self.random.set((convert::number(&seed) as i64 as u64) << 16 | 0x330E);
                 Ok(Value::Nil)
             }
+            (b"check time", _) => Ok(Value::Nil),
             (b"random", _) => Ok(Value::Number(self.draw())),
             (b"note line", _) => {
                 self.line.set(script_line(lua));

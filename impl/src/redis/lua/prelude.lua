@@ -66,7 +66,13 @@ function string.gsub(s, pattern, replacement, most)
 end
 function string.rep(s, times)
   if s == "" then return s end
+  host("check time")
   return rep(s, times)
+end
+local concat = table.concat
+function table.concat(t, separator, first, last)
+  if last or type(t) == "table" and #t > 100 then host("check time") end
+  return concat(t, separator, first, last)
 end
 
 -- `#t` can be a billion in a table with thirty elements.

@@ -1,10 +1,10 @@
 //! The line-by-line command mode of `kv edit`, for scripts and tests.
 
-use std::io::{BufRead, Write};
+use std::io::BufRead;
 use std::time::Duration;
 
 use super::desk::Desk;
-use crate::cli::kv::Problem;
+use crate::cli::kv::{Problem, print};
 
 pub(super) const HELP: &str = "\
 On a terminal, this opens a full-screen editor, and other clients see your edits as you type. Ctrl-Q quits.
@@ -45,7 +45,10 @@ pub(super) fn carry_out(
                 shared.document.insert(end, &text);
             }
             Some(Line::Erase(place, count)) => desk.lock().document.erase(place, count),
-            Some(Line::Show) => writeln!(std::io::stdout(), "{}", desk.lock().document.text())?,
+            Some(Line::Show) => {
+                let text = desk.lock().document.text() + "\n";
+                print(&mut std::io::stdout().lock(), text.as_bytes())?;
+            }
             Some(Line::Sync) => {
                 if let Some(pending) = desk.synchronise(patience)? {
                     eprintln!(

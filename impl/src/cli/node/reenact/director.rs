@@ -1,10 +1,11 @@
 //! Makes real nodes take the steps of a model checker's counterexample, one after another.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
+
+use holdfast_text::quoted;
 
 use super::clients::Call;
 use super::counterexample::{Act, Counterexample, Step};
@@ -271,27 +272,5 @@ impl Director {
             }
             std::thread::sleep(Duration::from_millis(3));
         }
-    }
-}
-
-/// A word as a shell reads it.
-fn quoted(word: &str) -> Cow<'_, str> {
-    let is_plain = |letter: char| letter.is_alphanumeric() || "-_.,:/@+=".contains(letter);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word.into();
-    }
-    format!("'{}'", word.replace('\'', "'\\''")).into()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn words_are_quoted_for_a_shell_where_they_have_to_be() {
-        assert_eq!(quoted("x"), "x");
-        assert_eq!(quoted(""), "''");
-        assert_eq!(quoted("\"Acquire\""), "'\"Acquire\"'");
-        assert_eq!(quoted("it's"), "'it'\\''s'");
     }
 }

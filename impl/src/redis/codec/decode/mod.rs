@@ -11,6 +11,14 @@ use crate::bounds::MAX_VALUE;
 /// A command: its name and its arguments.
 pub type Arguments = Vec<Vec<u8>>;
 
+/// The memory that an argument takes beside its bytes, also as a part of a planned command.
+const OVERHEAD: usize = 128;
+
+/// The memory of a command, in bytes.
+pub(crate) fn memory_of(arguments: &Arguments) -> usize {
+    arguments.iter().map(|argument| argument.len() + OVERHEAD).sum()
+}
+
 /// Limits on the size of a command, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
@@ -107,6 +115,8 @@ pub struct Decoder {
     /// The length of the part after `start` that has no end of a line.
     searched: usize,
     command: Partial,
+    /// The name of the last skipped command, if it was short enough to be one.
+    skipped: Vec<u8>,
     failure: Option<ProtocolError>,
 }
 
@@ -126,8 +136,8 @@ impl Decoder {
     /// Creates a decoder that enforces `limits`.
     #[must_use]
     pub fn new(limits: Limits) -> Self {
-        let command = Partial::default();
-        Self { limits, buffer: Vec::new(), start: 0, searched: 0, command, failure: None }
+        let (buffer, command, skipped) = Default::default();
+        Self { limits, buffer, start: 0, searched: 0, command, skipped, failure: None }
     }
 
     /// Changes the limits for what follows.
@@ -150,6 +160,44 @@ impl Decoder {
         self.buffer.len() - self.start
     }
 
+    /// The memory of the unfinished command, in bytes.
+    pub(crate) fn held(&self) -> usize {
+        let Partial { arguments, bytes, bulk, is_too_large, .. } = &self.command;
+        let complete = if *is_too_large { 0 } else { bytes - bulk.unwrap_or(0) };
+        self.buffer.capacity().saturating_sub(KEPT) + complete + arguments.len() * OVERHEAD
+    }
+
+    /// Treats the unfinished command as [too large](ProtocolError::TooLarge), and frees its memory.
+    /// Returns whether there was one that can be skipped.
+    pub(crate) fn skip(&mut self) -> bool {
+        if self.command.missing == 0 || self.command.is_too_large {
+            return false;
+        }
+        self.drop_arguments();
+        if let Some(length) = self.command.bulk {
+            self.pass_over(length);
+        }
+        self.shrink();
+        true
+    }
+
+    /// The name of the last command that was too large.
+    pub(crate) fn skipped(&self) -> &[u8] {
+        &self.skipped
+    }
+
+    fn drop_arguments(&mut self) {
+        if !std::mem::replace(&mut self.command.is_too_large, true) {
+            let name = std::mem::take(&mut self.command.arguments).into_iter().next();
+            self.skipped = name.filter(|name| name.len() < OVERHEAD).unwrap_or_default();
+        }
+    }
+
+    fn shrink(&mut self) {
+        self.buffer.drain(..std::mem::take(&mut self.start));
+        self.buffer.shrink_to(KEPT);
+    }
+
     /// The next command, if it has arrived completely.
     ///
     /// # Errors
@@ -162,10 +210,9 @@ impl Decoder {
         if let Err(failure) = decoded {
             self.failure = Some(failure).filter(|failure| failure.is_final());
         }
-        if self.buffered() == 0 {
-            self.buffer.clear();
-            self.start = 0;
-            self.buffer.shrink_to(KEPT);
+        let was_long = self.start > 2 * KEPT && self.start > self.buffered();
+        if self.buffered() == 0 || was_long {
+            self.shrink();
         }
         decoded
     }
@@ -221,8 +268,7 @@ impl Decoder {
             let length = length.ok_or(ProtocolError::BulkLength)?;
             self.command.bytes = self.command.bytes.saturating_add(length);
             if length > self.limits.bulk || self.command.bytes > self.limits.command {
-                self.command.is_too_large = true;
-                self.command.arguments = Vec::new();
+                self.drop_arguments();
             }
             self.command.bulk = Some(length);
             return Ok(true);

@@ -77,6 +77,10 @@ pub(super) fn manage(words: &[Vec<u8>], scripts: &Scripts, may_write: bool) -> R
     let is_mode =
         |word: &[u8]| word.eq_ignore_ascii_case(b"async") || word.eq_ignore_ascii_case(b"sync");
     match (subcommand.as_str(), &words[2..]) {
+        // A reader's scripts can be evicted, or they could leave no room for those of writers.
+        ("load", [source]) if !may_write => scripts
+            .evaluate(source)
+            .map_or_else(|error| error, |it| Response::bulk(&it.program.sha)),
         ("load", [source]) => scripts.load(source).map_or_else(|error| error, Response::bulk),
         ("exists", shas @ [_, ..]) => {
             let exists = |sha: &Vec<u8>| Response::Integer(scripts.find(sha).is_some().into());

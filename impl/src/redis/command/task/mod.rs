@@ -107,13 +107,21 @@ impl<'a> Footprint<'a> {
         self.is_update
     }
 
-    /// Whether its command may start before `earlier` has finished: both read or both update, and
-    /// they have no key in common.
-    pub(crate) fn may_overlap(self, earlier: Footprint<'_>) -> bool {
-        self.is_update == earlier.is_update
-            && !self.keys.is_empty()
-            && !earlier.keys.is_empty()
-            && !self.keys.iter().any(|key| earlier.keys.contains(key))
+    /// A test of whether its command may start before an earlier one has finished: both read or
+    /// both update, and they have no key in common.
+    pub(crate) fn overlapping(self) -> impl Fn(Footprint<'_>) -> bool {
+        // Comparing all pairs of many keys would hold up other clients.
+        let index = (self.keys.len() > 8).then(|| BTreeSet::from_iter(self.keys));
+        let has = move |key: &Key| match &index {
+            Some(index) => index.contains(key),
+            None => self.keys.contains(key),
+        };
+        move |earlier| {
+            self.is_update == earlier.is_update
+                && !self.keys.is_empty()
+                && !earlier.keys.is_empty()
+                && !earlier.keys.iter().any(&has)
+        }
     }
 }
 

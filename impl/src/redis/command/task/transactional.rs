@@ -29,9 +29,13 @@ impl Task {
         Self::of(Form::Unwatch(response))
     }
 
+    pub(crate) const fn ends_watching(&self) -> bool {
+        matches!(self.form, Form::Unwatch(_))
+    }
+
     /// Drops the watched keys if the command ends watching.
     pub(crate) fn drop_watched(&self, watched: &mut Watched) {
-        if matches!(self.form, Form::Unwatch(_)) {
+        if self.ends_watching() {
             watched.clear();
         }
     }

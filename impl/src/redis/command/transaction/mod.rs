@@ -22,6 +22,7 @@ pub(crate) use lane::{Lane, Next, Ran};
 pub(crate) use snapshot::Snapshot;
 
 use super::deadline::Expiry;
+use super::plan::Plan;
 use super::scope::Scope;
 use super::scripts::Invocation;
 use super::task::Task;
@@ -131,6 +132,16 @@ impl Transaction {
         if self.is_exec {
             self.watched.append(watched);
         }
+    }
+
+    pub(crate) const fn is_exec(&self) -> bool {
+        self.is_exec
+    }
+
+    /// The plan that refuses the transaction with `error`, if it may write.
+    pub(crate) fn without_writes(&self, error: &Response) -> Option<Plan> {
+        let error = self.may_write().then(|| error.clone())?;
+        Some(if self.is_exec { Plan::Task(Task::unwatch(error)) } else { Plan::Answer(error) })
     }
 
     pub(crate) const fn manner(&self) -> Manner {

@@ -1,0 +1,135 @@
+//! The HTTP server of the Explorer. Each connection has a thread and carries one request, so a
+//! long search delays no other page.
+
+use std::collections::VecDeque;
+use std::io::{self, Read, Write};
+use std::net::{Shutdown, TcpListener, TcpStream};
+use std::sync::{Arc, Weak};
+use std::thread;
+use std::time::Duration;
+
+pub(super) use httparse::Request;
+
+/// The number of connections that may wait for their client. For another one, the oldest is closed,
+/// so that idle ones do not use up the open files.
+const MOST_IDLE: usize = 128;
+
+/// How long a client may be silent, or leave its response unread.
+const PATIENCE: Duration = Duration::from_secs(60);
+
+/// The most bytes and headers of a request.
+const LONGEST_REQUEST: u64 = 1 << 20;
+const MOST_HEADERS: usize = 100;
+
+/// The content type and the body of a response.
+pub(super) type Content = (&'static str, String);
+
+/// Computes the content for a request, or says why there is none.
+type Answer<'a> = dyn Fn(&Request<'_, '_>) -> Result<Content, String> + Sync + 'a;
+
+/// Serves requests until the process ends.
+pub(super) fn serve(listener: &TcpListener, answer: &Answer<'_>) -> ! {
+    let mut idle: VecDeque<Weak<Arc<TcpStream>>> = VecDeque::new();
+    thread::scope(|scope| {
+        loop {
+            let Ok((stream, _)) = listener.accept() else {
+                // The open files may have run out, until a connection ends.
+                thread::sleep(Duration::from_millis(50));
+                continue;
+            };
+            idle.retain(|it| it.strong_count() > 0);
+            if idle.len() >= MOST_IDLE {
+                // A request that has arrived is still read and answered.
+                let oldest = idle.pop_front().and_then(|it| it.upgrade());
+                let _ = oldest.map(|it| it.shutdown(Shutdown::Read));
+            }
+            let waiting = Arc::new(Arc::new(stream));
+            idle.push_back(Arc::downgrade(&waiting));
+            // Errors are ignored: the browser may have left. Without a thread, it tries again.
+            let _ = thread::Builder::new().spawn_scoped(scope, || drop(respond(waiting, answer)));
+        }
+    })
+}
+
+/// Answers the request of a connection. It counts as idle as long as `waiting` exists.
+fn respond(waiting: Arc<Arc<TcpStream>>, answer: &Answer<'_>) -> io::Result<()> {
+    let stream = Arc::clone(&*waiting);
+    let mut stream = &*stream;
+    stream.set_read_timeout(Some(PATIENCE))?;
+    stream.set_write_timeout(Some(PATIENCE))?;
+    let head = read_head(stream)?;
+    drop(waiting);
+    let mut headers = [httparse::EMPTY_HEADER; MOST_HEADERS];
+    let mut request = Request::new(&mut headers);
+    let answered = match request.parse(&head) {
+        Ok(_) => answer(&request).map_err(|why| ("404 Not Found", why)),
+        Err(error) => Err(("400 Bad Request", error.to_string())),
+    };
+    let (status, (kind, body)) = match answered {
+        Ok(content) => ("200 OK", content),
+        Err((status, why)) => (status, ("text/plain; charset=utf-8", why)),
+    };
+    let response = format!(
+        "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {}\r\n\
+         X-Content-Type-Options: nosniff\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n{}",
+        body.len(),
+        if request.method == Some("HEAD") { "" } else { &body }
+    );
+    stream.write_all(response.as_bytes())?;
+    // Closing a socket with an unread body could cut the response off.
+    stream.shutdown(Shutdown::Write)?;
+    stream.set_read_timeout(Some(Duration::from_millis(200)))?;
+    io::copy(&mut stream.take(LONGEST_REQUEST), &mut io::sink()).map(drop)
+}
+
+/// Reads until the request's headers are complete, or are known to be invalid.
+fn read_head(stream: &TcpStream) -> io::Result<Vec<u8>> {
+    let (mut head, mut stream, mut chunk) = (Vec::new(), stream.take(LONGEST_REQUEST), [0; 8_192]);
+    loop {
+        match stream.read(&mut chunk) {
+            Ok(0) => return Err(io::ErrorKind::UnexpectedEof.into()),
+            Ok(length) => head.extend_from_slice(&chunk[..length]),
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+            Err(error) => return Err(error),
+        }
+        let mut headers = [httparse::EMPTY_HEADER; MOST_HEADERS];
+        if !Request::new(&mut headers).parse(&head).is_ok_and(|it| it.is_partial()) {
+            return Ok(head);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Barrier;
+
+    use super::*;
+
+    /// Each answer waits until all requests are being answered.
+    #[test]
+    fn requests_are_answered_at_once_beside_idle_connections() {
+        const BUSY: usize = 6;
+        let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
+        let address = listener.local_addr().expect("it is bound");
+        let together = Barrier::new(BUSY);
+        thread::spawn(move || {
+            serve(&listener, &|request| {
+                together.wait();
+                Ok(("text/plain", request.path.unwrap_or_default().to_owned()))
+            })
+        });
+        let connect = |_| {
+            let stream = TcpStream::connect(address).expect("it listens");
+            stream.set_read_timeout(Some(PATIENCE / 2)).expect("it is not zero");
+            stream
+        };
+        let mut idle = Vec::from_iter((0..MOST_IDLE).map(connect));
+        let mut busy = Vec::from_iter((0..BUSY).map(connect));
+        for stream in &mut busy {
+            stream.write_all(b"GET /page HTTP/1.1\r\n\r\n").expect("it is open");
+        }
+        let heard = |stream: &mut TcpStream| io::read_to_string(stream).expect("it ends");
+        assert!(busy.iter_mut().all(|stream| heard(stream).ends_with("\r\n\r\n/page")));
+        assert_eq!(heard(&mut idle[0]), "", "the oldest has made room");
+    }
+}
