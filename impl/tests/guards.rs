@@ -147,23 +147,6 @@ fn unfinished_commands_that_exceed_the_budget_are_refused_longest_first() {
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn clients_that_leave_too_much_unread_are_closed_and_others_are_served() {
-    const CLIENTS: usize = 400;
-    let node = Node::start("unread", |config| (config.unread, config.stalled) = (0, Duration::MAX));
-    let (mut good, value) = (node.log_in(), "v".repeat(MAX_VALUE));
-    assert_eq!(good.ask_long(&["SET", "x", &value]), "+OK");
-    let mut greedy = Vec::from_iter((0..CLIENTS).map(|_| node.log_in()));
-    // Sockets take a few MiB each.
-    greedy.iter_mut().for_each(|wire| wire.say("GET x\r\n".repeat(20)));
-    wait(|| {
-        good.say("GET x\r\n");
-        good.hear(format!("${MAX_VALUE}\r\n{value}\r\n"));
-        node.gateway.counters().open() < CLIENTS
-    });
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_slow_but_steady_reader_stays_connected() {
     let node = Node::start("steady", |config| config.stalled = Duration::from_secs(5));
     let (mut wire, value) = (node.log_in(), "v".repeat(100_000));

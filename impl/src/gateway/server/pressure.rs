@@ -73,3 +73,62 @@ impl<S: Read + Write> Server<S> {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::io::{self, Cursor, ErrorKind};
+    use std::sync::Arc;
+    use std::time::{Duration, Instant};
+
+    use holdfast_models::vocabulary::ReplicaId;
+
+    use super::*;
+    use crate::bounds::MAX_VALUE;
+    use crate::gateway::{Config, Seals, Surroundings};
+    use crate::hosted::{Coordination, Service};
+    use crate::native::ClientKey;
+    use crate::submission::{Status, Submitter};
+
+    /// A client that sends its input, and never reads. A real socket would hide megabytes.
+    struct Greedy(Cursor<Arc<[u8]>>);
+
+    impl Read for Greedy {
+        fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+            Some(self.0.read(buffer)?).filter(|it| *it > 0).ok_or(ErrorKind::WouldBlock.into())
+        }
+    }
+
+    impl Write for Greedy {
+        fn write(&mut self, _: &[u8]) -> io::Result<usize> {
+            Err(ErrorKind::WouldBlock.into())
+        }
+
+        fn flush(&mut self) -> io::Result<()> {
+            Ok(())
+        }
+    }
+
+    #[test]
+    #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+    fn the_clients_that_have_not_read_for_the_longest_time_are_closed_first() {
+        let seals = Seals { clients: ClientKey::derive("test", None), replicas: [].into() };
+        let service = Service { coordination: Coordination::Leader, guaranteed_followers: 0 };
+        let config = Config { unread: 0, stalled: Duration::MAX, ..Config::new(seals, service) };
+        let status = Status::new("test".to_owned(), ReplicaId(0), 1);
+        let (submitter, _submitted) = Submitter::new(1, Vec::new(), status, || ());
+        let (native, port, counters, is_stopping) = Default::default();
+        let around = Surroundings { native, port, wake: Box::new(|| ()), counters, is_stopping };
+        let mut server = Server::new(config, submitter, around).expect("it is the first boot");
+        let value = "v".repeat(MAX_VALUE - 100);
+        let echo = format!("*2\r\n$4\r\nECHO\r\n${}\r\n{value}\r\n", value.len());
+        let (input, now) = (Arc::<[u8]>::from(echo.as_bytes()), Instant::now());
+        for _ in 0..300 {
+            let client = Greedy(Cursor::new(Arc::clone(&input)));
+            server.open(client, (([127, 0, 0, 1], 1).into(), None), now, |_, _| Ok(()));
+            while !server.active.is_empty() {
+                assert!(server.round(now).is_continue());
+            }
+        }
+        assert_eq!(Vec::from_iter(server.connections.keys().copied()), Vec::from_iter(45..=300));
+    }
+}
