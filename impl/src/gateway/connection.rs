@@ -35,6 +35,8 @@ pub(super) struct Connection<S> {
     pub(super) pipeline: Pipeline,
     /// Whether the connection has a turn before the gateway sleeps.
     pub(super) is_active: bool,
+    /// The number of turns for which it still waits among the costly connections.
+    pub(super) penalty: u8,
     /// Whether the socket may have data to read, and may accept data.
     pub(super) is_readable: bool,
     pub(super) is_writable: bool,
@@ -115,6 +117,7 @@ impl<S: Read + Write> Connection<S> {
                 .at_node(scripts.clone()),
             pipeline: Pipeline::default(),
             is_active: false,
+            penalty: 0,
             is_readable: true,
             is_writable: true,
             is_closed: false,

@@ -19,7 +19,7 @@ use super::counters::{Counter, Counters};
 use super::mailbox::{Letter, Looking, Mailbox};
 use super::native::{Datagrams, Native};
 use super::requests::Requests;
-use super::wanted::Owner;
+use super::wanted::{Finished, Owner};
 use super::work::Work;
 use super::{Config, GatewayError};
 use crate::access::is_near;
@@ -39,6 +39,13 @@ const AT_ONCE: usize = 64;
 
 /// How long one kind of work may go on before the others have their turn.
 const SLICE: Duration = Duration::from_millis(20);
+
+/// A turn that takes longer than this is costly. A script gets 5 ms before it leaves the thread.
+const COSTLY: Duration = Duration::from_millis(4);
+
+/// The number of turns after a costly one for which a connection waits in the second queue. One
+/// command can take several turns, of which only one is costly.
+const PENALTY: u8 = 8;
 
 /// How often the progress of followers is checked for `WAIT`.
 const LOOK_AT_FOLLOWERS: Duration = Duration::from_millis(5);
@@ -80,8 +87,9 @@ pub struct Server<S> {
     stops_at: Option<Instant>,
     connections: BTreeMap<u64, Connection<S>>,
     next_connection: u64,
-    /// Connections that have work now.
-    active: VecDeque<u64>,
+    /// Connections that have work now. Those with a recent costly turn have the second queue, so
+    /// that the others do not wait for all of them.
+    active: [VecDeque<u64>; 2],
     /// Connections that wait for followers.
     waiting: Vec<u64>,
     /// Connections that wait for room for a long response.
@@ -90,6 +98,10 @@ pub struct Server<S> {
     strangers: BTreeSet<u64>,
     /// Commands that have got the local store, and wait for their turn to read it.
     stores: VecDeque<(Looking, Option<Contents>)>,
+    /// Answers that wait for their lanes, which may run scripts on them, and the time until which
+    /// lanes get answers in this round.
+    for_lanes: VecDeque<Finished>,
+    lanes_until: Instant,
     work: Work,
     /// Whether datagrams may be waiting although the system reports no new ones.
     has_datagrams: bool,
@@ -129,11 +141,13 @@ impl<S: Read + Write> Server<S> {
             stops_at: None,
             connections: BTreeMap::new(),
             next_connection: 1,
-            active: VecDeque::new(),
+            active: Default::default(),
             waiting: Vec::new(),
             crowded: BTreeSet::new(),
             strangers: BTreeSet::new(),
             stores: VecDeque::new(),
+            for_lanes: VecDeque::new(),
+            lanes_until: time::now(),
             work,
             has_datagrams: false,
             swept: time::now(),
@@ -160,17 +174,9 @@ impl<S: Read + Write> Server<S> {
         }
         self.work.on_time(now);
         self.work.native.flush(now);
+        self.lanes_until = time::now() + SLICE;
         self.deliver(now);
-        let until = time::now() + SLICE;
-        for _ in 0..self.active.len() {
-            let Some(id) = self.active.pop_front() else { break };
-            self.give_turn(id, now);
-            self.relieve();
-            self.work.requests.wake_for(AT_ONCE);
-            if time::now() > until {
-                break;
-            }
-        }
+        (0..self.active.len()).for_each(|queue| self.give_turns(queue, now));
         self.look_at_followers(now);
         if now >= self.swept + LONGEST_SLEEP {
             self.sweep(now);
@@ -181,6 +187,27 @@ impl<S: Read + Write> Server<S> {
         if has_stopped { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     }
 
+    /// Gives turns to the connections in one queue, for one slice.
+    fn give_turns(&mut self, queue: usize, now: Instant) {
+        let mut began = time::now();
+        let until = began + SLICE;
+        for _ in 0..self.active[queue].len() {
+            let Some(id) = self.active[queue].pop_front() else { break };
+            self.give_turn(id, now);
+            self.relieve();
+            self.work.requests.wake_for(AT_ONCE);
+            let ended = time::now();
+            if let Some(connection) = self.connections.get_mut(&id) {
+                let left = connection.penalty.saturating_sub(1);
+                connection.penalty = if ended > began + COSTLY { PENALTY } else { left };
+            }
+            if ended > until {
+                break;
+            }
+            began = ended;
+        }
+    }
+
     /// Whether the gateway is stopping, and takes no more connections.
     pub(super) const fn is_draining(&self) -> bool {
         self.stops_at.is_some()
@@ -189,7 +216,9 @@ impl<S: Read + Write> Server<S> {
     /// The time until the next round, unless something happens before.
     #[must_use]
     pub fn timeout(&self, now: Instant) -> Duration {
-        if !self.active.is_empty() || !self.stores.is_empty() || self.has_datagrams {
+        let has_turns = self.active.iter().any(|queue| !queue.is_empty());
+        if has_turns || !self.stores.is_empty() || !self.for_lanes.is_empty() || self.has_datagrams
+        {
             return Duration::ZERO;
         }
         let until = |at: Instant| at.saturating_duration_since(now);
@@ -222,7 +251,7 @@ impl<S: Read + Write> Server<S> {
         if let Some(connection) = self.connections.get_mut(&id)
             && !std::mem::replace(&mut connection.is_active, true)
         {
-            self.active.push_back(id);
+            self.active[usize::from(connection.penalty > 0)].push_back(id);
         }
     }
 
@@ -335,6 +364,10 @@ impl<S: Read + Write> Server<S> {
     /// Gives finished operations to their connections.
     fn deliver(&mut self, now: Instant) {
         loop {
+            let has_time = |_: &mut _| time::now() <= self.lanes_until;
+            while let Some(finished) = self.for_lanes.pop_front_if(has_time) {
+                self.work.lanes.on_finished(finished, now);
+            }
             self.work.ask_for_lanes(now);
             for (ticket, ended) in self.work.lanes.take_ended() {
                 let id = ticket.connection;
@@ -352,7 +385,7 @@ impl<S: Read + Write> Server<S> {
                 if finished.owner == Owner::SWEEP {
                     self.work.sweep.on_finished(finished.answered.is_ok(), now);
                 } else if finished.owner.is_lane() {
-                    self.work.lanes.on_finished(finished, now);
+                    self.for_lanes.push_back(finished);
                 } else if let Some(connection) = self.connections.get_mut(&id) {
                     self.work.on_finished(connection, finished, now);
                     self.activate(id);

@@ -125,7 +125,7 @@ mod tests {
         for _ in 0..300 {
             let client = Greedy(Cursor::new(Arc::clone(&input)));
             server.open(client, (([127, 0, 0, 1], 1).into(), None), now, |_, _| Ok(()));
-            while !server.active.is_empty() {
+            while server.timeout(now).is_zero() {
                 assert!(server.round(now).is_continue());
             }
         }

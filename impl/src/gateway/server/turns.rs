@@ -166,6 +166,7 @@ impl<S: Read + Write> Server<S> {
         }
         self.work.lanes.give_up(now);
         self.work.requests.give_up();
+        self.lanes_until = time::now() + self.work.config.drain.max(SLICE);
         self.deliver(now);
         for id in self.connections.keys().copied().collect::<Vec<_>>() {
             self.give_turn(id, now);
