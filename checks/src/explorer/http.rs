@@ -27,9 +27,12 @@ pub(super) type Content = (&'static str, String);
 /// Computes the content for a request, or says why there is none.
 type Answer<'a> = dyn Fn(&Request<'_, '_>) -> Result<Content, String> + Sync + 'a;
 
+/// A connection whose request has not arrived yet.
+struct Idle(Arc<TcpStream>);
+
 /// Serves requests until the process ends.
 pub(super) fn serve(listener: &TcpListener, answer: &Answer<'_>) -> ! {
-    let mut idle: VecDeque<Weak<Arc<TcpStream>>> = VecDeque::new();
+    let mut idle: VecDeque<Weak<Idle>> = VecDeque::new();
     thread::scope(|scope| {
         loop {
             let Ok((stream, _)) = listener.accept() else {
@@ -41,9 +44,9 @@ pub(super) fn serve(listener: &TcpListener, answer: &Answer<'_>) -> ! {
             if idle.len() >= MOST_IDLE {
                 // A request that has arrived is still read and answered.
                 let oldest = idle.pop_front().and_then(|it| it.upgrade());
-                let _ = oldest.map(|it| it.shutdown(Shutdown::Read));
+                let _ = oldest.map(|it| it.0.shutdown(Shutdown::Read));
             }
-            let waiting = Arc::new(Arc::new(stream));
+            let waiting = Arc::new(Idle(Arc::new(stream)));
             idle.push_back(Arc::downgrade(&waiting));
             // Errors are ignored: the browser may have left. Without a thread, it tries again.
             let _ = thread::Builder::new().spawn_scoped(scope, || drop(respond(waiting, answer)));
@@ -52,8 +55,8 @@ pub(super) fn serve(listener: &TcpListener, answer: &Answer<'_>) -> ! {
 }
 
 /// Answers the request of a connection. It counts as idle as long as `waiting` exists.
-fn respond(waiting: Arc<Arc<TcpStream>>, answer: &Answer<'_>) -> io::Result<()> {
-    let stream = Arc::clone(&*waiting);
+fn respond(waiting: Arc<Idle>, answer: &Answer<'_>) -> io::Result<()> {
+    let stream = Arc::clone(&waiting.0);
     let mut stream = &*stream;
     stream.set_read_timeout(Some(PATIENCE))?;
     stream.set_write_timeout(Some(PATIENCE))?;
