@@ -127,6 +127,11 @@ fn a_refused_watch_fails_the_next_exec_only() {
         wire.say("UNWATCH\r\nMULTI\r\nEXEC\r\n");
         wire.hear("+OK\r\n+OK\r\n*0\r\n");
     }
+    for commands in ["RESET\r\nWATCH x\r\nAUTH app a", "SELECT 99\r\nWATCH x\r\nSELECT 0"] {
+        wire.say(format!("{commands}\r\nMULTI\r\nEXEC\r\n"));
+        let answers = [(); 5].map(|()| wire.line());
+        assert!(answers[4].starts_with("-EXECABORT"), "{answers:?}");
+    }
 }
 
 #[test]
@@ -159,4 +164,30 @@ fn a_slow_but_steady_reader_stays_connected() {
     }
     let rest = std::io::read_to_string(&wire.0).expect("it is open");
     assert!(rest.ends_with("\r\n+OK\r\n"), "closed after {} more bytes", rest.len());
+}
+
+#[test]
+fn a_secret_in_place_of_the_name_of_its_file_is_not_quoted() {
+    let encoded = "plum".repeat(16);
+    for pasted in
+        [&encoded, &format!("{encoded}\n"), "[app]\npassword = \"plum\"", "-----BEGIN plum"]
+    {
+        let error = Users::load(Path::new(pasted)).expect_err("there is no such file").to_string();
+        assert!(error.contains("cannot be read") && !error.contains("plum"), "{error}");
+    }
+    let error = Users::load(Path::new("missing.toml")).expect_err("there is no such file");
+    assert!(error.to_string().contains("missing.toml"), "{error}");
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn more_large_scripts_than_may_run_at_once_all_succeed() {
+    let node = Node::start("large", |_| ());
+    let script = "local s, t = ('x'):rep(2^20), {} for i = 1, 12 do t[i] = s .. i end return #t";
+    let wires = [(); 6].map(|()| node.log_in());
+    std::thread::scope(|threads| {
+        for mut wire in wires {
+            threads.spawn(move || assert_eq!(wire.ask_long(&["EVAL", script, "0"]), ":12"));
+        }
+    });
 }

@@ -78,10 +78,14 @@ pub(crate) fn read_secret(path: &Path) -> Result<String, ConfigError> {
 /// The error for a file that cannot be read. A secret that was pasted in place of the file's name
 /// is left out.
 pub(crate) fn unreadable(path: &Path, error: &std::io::Error) -> ConfigError {
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    if digits(&name, "").is_ok() || path.to_string_lossy().contains("-----BEGIN") {
-        let problem = "it has the content of a key or certificate where the name of a file belongs";
-        return ConfigError::of_file(Path::new("the cluster file"), problem.to_owned());
+    let name = path.to_string_lossy();
+    let mut encoded = name.split(|it: char| !it.is_ascii_alphanumeric() && !"+/".contains(it));
+    if encoded.any(|it| it.len() >= 64) || name.contains(['\n', '"']) || name.contains("-----") {
+        let problem = format!(
+            "it names a file that cannot be read: {error}. The name is left out, because it looks like the content of \
+             a file of secrets"
+        );
+        return ConfigError::of_file(Path::new("the cluster file"), problem);
     }
     ConfigError::of_file(path, format!("cannot be read: {error}"))
 }

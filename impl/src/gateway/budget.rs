@@ -15,6 +15,11 @@ const AHEAD: usize = 128 << 20;
 /// The most bytes of commands.
 const MOST_COMMANDS: usize = 256 << 20;
 
+/// The most bytes of commands while a connection holds more than [`LONG`]. A running command cannot
+/// be taken back, so long ones must leave room for the others.
+const MOST_WITH_LONG: usize = 192 << 20;
+const LONG: usize = 4 << 20;
+
 /// The bytes that the connections' [own output buffers](OWN_OUTPUT) may fill together.
 const OWN_OUTPUTS: usize = 64 << 20;
 
@@ -96,8 +101,13 @@ impl Budget {
         }
     }
 
-    pub(super) const fn has_too_many_commands(&self) -> bool {
-        self.used.commands > MOST_COMMANDS
+    /// The bytes of commands that one connection may keep, if all together have too many.
+    pub(super) const fn most_commands(&self) -> Option<usize> {
+        match self.used.commands {
+            used if used > MOST_COMMANDS => Some(OWN),
+            used if used > MOST_WITH_LONG => Some(LONG),
+            _ => None,
+        }
     }
 
     pub(super) const fn has_too_much_output(&self) -> bool {

@@ -211,9 +211,12 @@ impl<S: Read + Write> Connection<S> {
             Ok(()) => self.planner.plan(arguments),
             Err(response) if response.code().is_some() => {
                 self.failed_logins += u64::from(response.code() == Some("WRONGPASS"));
-                self.planner.refuse_unplanned(b"", response)
+                self.planner.refuse_unplanned(arguments.first().map_or(&[], |it| it), response)
             }
-            Err(response) => Plan::Answer(response),
+            Err(response) => {
+                self.planner.watches = false;
+                Plan::Answer(response)
+            }
         };
         self.session.database = self.planner.database();
         self.push(plan, size);
@@ -237,9 +240,7 @@ impl<S: Read + Write> Connection<S> {
     fn push(&mut self, plan: Plan, size: usize) {
         self.queued = if self.planner.has_queue() { size } else { 0 };
         match plan {
-            Plan::Answer(error) if self.planner.watches && error.code().is_some() => {
-                self.pipeline.push_refused_watch(error);
-            }
+            Plan::Answer(error) if self.planner.watches => self.pipeline.push_refused_watch(error),
             plan => self.pipeline.push(self.planner.name, plan, size),
         }
     }

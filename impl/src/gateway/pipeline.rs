@@ -90,15 +90,17 @@ struct Entry {
     /// The room that its connection has reserved for the response of a transaction.
     reserved: usize,
     stage: Stage,
-    /// The plan of a read that has started before an earlier one was final.
+    /// The plan of a read that may have to run again.
     again: Option<Plan>,
+    /// Whether it has started before an earlier command was final.
+    overlaps: bool,
     /// The lowest and the highest mark of its answers.
     marks: Option<RangeInclusive<u64>>,
 }
 
 impl Entry {
     const fn new(name: &'static str, keys: usize, stage: Stage) -> Self {
-        Self { name, keys, input: 0, reserved: 0, stage, again: None, marks: None }
+        Self { name, keys, input: 0, reserved: 0, stage, again: None, overlaps: false, marks: None }
     }
 }
 
@@ -111,8 +113,8 @@ enum Stage {
     Transacting(Manner, Option<Key>),
     /// In a lane, as a single command that only reads this key.
     Reading(Key),
-    /// A transaction that waits for room for a response of this length.
-    Postponed(Box<Transaction>, usize),
+    /// Waiting for room for a response of this length, before it starts again.
+    Postponed(Plan, usize),
     Waiting(Wait, Option<Instant>),
     /// Answered, but not sent.
     Answered(Response, Ending),
@@ -201,11 +203,13 @@ impl Pipeline {
         self.settle();
         let at = self.next_start()?;
         let place = Place(self.first + at as u64);
-        let Entry { name, stage, reserved, again, marks, .. } = &mut self.entries[at];
+        let Entry { name, stage, reserved, again, overlaps, marks, .. } = &mut self.entries[at];
         let Stage::New(plan, deadline) = std::mem::replace(stage, Stage::Looking) else {
             return None;
         };
-        (*again, *marks) = ((at > self.settled).then(|| plan.copy_of_read()).flatten(), None);
+        (*overlaps, *marks) = (at > self.settled, None);
+        let may_repeat = *overlaps || matches!(plan, Plan::Task(_));
+        *again = may_repeat.then(|| plan.copy_of_read()).flatten();
         let (next, start) = match plan {
             Plan::Task(task) => {
                 task.drop_watched(&mut self.watched);
@@ -292,7 +296,7 @@ impl Pipeline {
     /// Takes back a transaction, until there is room for a response of this length.
     pub(super) fn postpone(&mut self, place: Place, transaction: Box<Transaction>, length: usize) {
         if let Some(stage) = self.stage(place) {
-            *stage = Stage::Postponed(transaction, length);
+            *stage = Stage::Postponed(Plan::Transaction(transaction), length);
         }
     }
 
@@ -336,9 +340,9 @@ impl Pipeline {
     pub(super) fn resume(&mut self, place: Place) -> Option<Vec<Operation>> {
         let at = self.index(place)?;
         let Entry { stage, reserved, .. } = self.entries.get_mut(at)?;
-        if let Stage::Postponed(transaction, length) = stage {
+        if let Stage::Postponed(plan, length) = stage {
             *reserved = *length;
-            *stage = Stage::New(Plan::Transaction(transaction.clone()), None);
+            *stage = Stage::New(std::mem::replace(plan, Plan::Answer(Response::Nil)), None);
         }
         let Stage::Running(running) = stage else { return None };
         let answers = std::mem::take(&mut running.answers).into_iter().flatten().collect();
@@ -441,8 +445,7 @@ impl Pipeline {
     pub(super) fn refuse_updates(&mut self, error: &Response) {
         for Entry { stage, .. } in &mut self.entries {
             let refused = match stage {
-                Stage::New(plan, _) => plan.without_writes(error),
-                Stage::Postponed(transaction, _) => transaction.without_writes(error),
+                Stage::New(plan, _) | Stage::Postponed(plan, _) => plan.without_writes(error),
                 Stage::Running(_)
                 | Stage::Looking
                 | Stage::Transacting(..)

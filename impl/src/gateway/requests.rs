@@ -13,7 +13,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use holdfast_models::vocabulary::{
-    Context, Epoch, Operation, ReplicaId, Reply, Request, RequestId, Reserved, Token,
+    Context, Epoch, Operation, Refusal, ReplicaId, Reply, Request, RequestId, Reserved, Token,
 };
 
 use super::Config;
@@ -105,6 +105,8 @@ struct Pending {
     epoch: Epoch,
     /// The time of its entry in `due`, if it has one.
     noted: Option<Instant>,
+    /// Whether it repeats a refused request under a new number.
+    is_second: bool,
 }
 
 impl Requests {
@@ -269,7 +271,7 @@ impl Requests {
         // The operation may have waited for a client id.
         let since = deadline.checked_sub(self.deadline).unwrap_or(now);
         self.slots[at].pending =
-            Some(Pending { owner, request, attempts, since, epoch, noted: None });
+            Some(Pending { owner, request, attempts, since, epoch, noted: None, is_second: false });
         self.send(at, native, now);
     }
 
@@ -379,11 +381,36 @@ impl Requests {
         match next {
             Next::Ask => self.send(at, native, now),
             Next::Wait => self.note(at),
+            Next::Finish(Err(Failure::Refused(Refusal::Unavailable))) if self.renew(at, now) => {
+                self.send(at, native, now);
+            }
             Next::Finish(answered) => {
                 native.forget(self.slots[at].numbers.client());
                 self.finish(at, answered, answer);
             }
         }
+    }
+
+    /// Turns a quickly refused request into a new one, once, if this node coordinates it without
+    /// storing its key. Such a coordinator learns the key's Paxos ballot only from that refusal.
+    fn renew(&mut self, at: usize, now: Instant) -> bool {
+        let Slot { numbers, pending: Some(pending), .. } = &mut self.slots[at] else {
+            return false;
+        };
+        let homes = pending.request.operation.key().and_then(|key| self.submitter.homes(key));
+        if self.coordination == Coordination::Anyone
+            && homes.is_some_and(|homes| !homes.contains(self.me))
+            && now < pending.since + self.deadline / 4
+            && !std::mem::replace(&mut pending.is_second, true)
+            && let Some(id) = numbers.take()
+        {
+            let (is_update, deadline) =
+                (pending.request.operation.is_update(), pending.since + self.deadline);
+            pending.attempts = Attempts::new(is_update, self.coordination, self.me, now, deadline);
+            pending.request.id = id;
+            return true;
+        }
+        false
     }
 
     /// Updates the time at which an operation is due.

@@ -75,7 +75,10 @@ impl Looks {
         let status = self.submitter.status();
         let Facts::Regions(facts) = status.facts() else { return false };
         written.iter().any(|(home, (time, key))| {
-            let latest = records.get(key).and_then(|it| it.versions.last_key_value());
+            let record = records.get(key);
+            // The key may have moved before the write, unknown to this replica.
+            let home = record.map_or(home, |it| &it.home);
+            let latest = record.and_then(|it| it.versions.last_key_value());
             latest.is_none_or(|(stamp, _)| stamp.time < *time)
                 && *home != status.replica
                 && !facts.suspected.contains(home)

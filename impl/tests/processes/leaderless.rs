@@ -258,3 +258,17 @@ fn connections_can_set_quorums_and_read_siblings() {
     // One replica has stored it, so it may become visible later.
     assert!(one.ask("SET y f", 1)[0].starts_with("-INDETERMINATE"));
 }
+
+#[test]
+fn a_node_that_does_not_store_a_key_serves_a_lone_client_by_paxos() {
+    let settings = "agreement = \"everything\"\nn = 3\nw = 3\n\
+        [timers]\ndeadline = \"30s\"\n[clients]\ndeadline = \"60s\"";
+    let mut processes = Processes::of("leaderless", "foreign-ballot", 4, settings);
+    processes.start_all();
+    processes.wait("all run", |of| (0..4).all(|id| of.state(id).is_some()));
+    // One of the four does not store the key, and finds that the others have raised its ballot.
+    for count in 1..=12 {
+        let answer = processes.ask(count % 4, &["INCR", "n"]).expect("it runs");
+        assert_eq!(answer, format!(":{count}"));
+    }
+}

@@ -1,6 +1,6 @@
 //! Measures and frees the memory of a connection's commands.
 
-use super::{Pipeline, Stage};
+use super::{Entry, Pipeline, Running, Stage};
 
 impl Pipeline {
     /// The bytes of the commands' arguments.
@@ -36,15 +36,26 @@ impl Pipeline {
         })
     }
 
-    /// Drops the results of reads that ran ahead of their turn, so that they run again. Returns
-    /// whether there were any.
+    /// Drops the results of reads that ran ahead of their turn, so that they run again. If there are
+    /// none, it drops those of a read that waits for room. Returns whether it has dropped any.
     pub(in crate::gateway) fn drop_results(&mut self) -> bool {
         let mut has_dropped = false;
         for entry in self.entries.iter_mut().filter(|entry| entry.may_repeat()) {
             entry.repeat();
             has_dropped = true;
         }
+        has_dropped = has_dropped || self.entries.iter_mut().any(Entry::postpone);
         self.is_tight |= has_dropped;
         has_dropped
+    }
+}
+
+impl Entry {
+    /// Takes back a read that has all its answers, until there is room for its response.
+    fn postpone(&mut self) -> bool {
+        let Stage::Running(Running { missing: 0, weight, .. }) = self.stage else { return false };
+        let Some(plan) = self.again.take() else { return false };
+        self.stage = Stage::Postponed(plan, weight);
+        true
     }
 }

@@ -78,7 +78,7 @@ impl Entry {
     pub(super) fn may_repeat(&self) -> bool {
         let is_complete = matches!(self.stage, Stage::Answered(..))
             || matches!(&self.stage, Stage::Running(running) if running.missing == 0);
-        is_complete && self.again.is_some()
+        is_complete && self.overlaps && self.again.is_some()
     }
 
     /// Whether it may repeat, and one of its answers is below `mark`.

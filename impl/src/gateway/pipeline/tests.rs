@@ -318,8 +318,14 @@ fn dropped_results_are_read_again_one_at_a_time() {
     let long = "v".repeat(20_000);
     (0..3).for_each(|at| _ = pipeline.answer(Place(at), 0, found(&long)));
     assert_eq!((pipeline.kept(true), pipeline.kept(false)), (60_000, 0));
-    assert!(pipeline.drop_results() && !pipeline.drop_results());
+    assert!(pipeline.drop_results());
     assert_eq!((pipeline.kept(true), started(&mut pipeline)), (20_000, vec![]));
+    assert!(pipeline.drop_results() && !pipeline.drop_results());
+    assert_eq!((pipeline.kept(true), started(&mut pipeline)), (0, vec![]));
+    assert_eq!(pipeline.postponed(), Some((Place(0), 20_000)), "the first waits for room");
+    pipeline.resume(Place(0));
+    assert_eq!(started(&mut pipeline), [Place(0)]);
+    pipeline.answer(Place(0), 0, found(&long));
     pipeline.resume(Place(0));
     assert_eq!(pipeline.pop(), Some((Response::bulk(long), Ending::Open)));
     assert_eq!(started(&mut pipeline), [Place(1)]);

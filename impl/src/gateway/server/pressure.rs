@@ -22,11 +22,11 @@ impl<S: Read + Write> Server<S> {
 
     /// Brings the connections' memory within the budgets.
     pub(super) fn relieve(&mut self) {
-        while self.budget.has_too_many_commands()
+        while let Some(most) = self.budget.most_commands()
             && let Some((_, id)) = (self.connections.iter())
-                .filter(|(_, it)| it.counted.commands > OWN)
+                .filter(|(_, it)| it.counted.commands > most)
                 .map(|(id, it)| (it.spare(), *id))
-                .filter(|(spare, _)| *spare > OWN)
+                .filter(|(spare, _)| *spare > most)
                 .max()
         {
             if self.connections.get_mut(&id).is_some_and(|it| it.shed()) {

@@ -8,12 +8,13 @@ use super::deadline::Expiry;
 use super::plan::{Plan, Planned, plan_alone};
 use super::queue::{Pending, Queue};
 use super::scope::Scope;
-use super::scripts::{Invocation, Scripts, manage};
+use super::scripts::{COMPILING, Invocation, Scripts, manage};
 use super::table::{Command, Local, Meaning, find};
 use super::task::Task;
 use super::transaction::{Queued, Transaction};
 use crate::native::MAX_VALUE;
 use crate::redis::codec::{Arguments, Response};
+use crate::redis::lua::Timer;
 
 /// The planner of one connection, with its open transaction.
 #[derive(Debug)]
@@ -233,9 +234,12 @@ impl Planner {
 
     fn exec(&mut self, commands: Vec<Pending>) -> Plan {
         (self.queue, self.is_watching) = (None, false);
+        let timer = Timer::new(COMPILING);
         let commands = commands.into_iter().map(|pending| match pending {
             Pending::Ready(queued) => queued,
-            Pending::Script(command, words, database) => self.use_cache(command, words, database),
+            Pending::Script(command, words, database) => {
+                self.use_cache(command, (words, database), &timer)
+            }
         });
         Plan::Transaction(Transaction::exec(commands.collect(), self.scope))
     }
@@ -248,22 +252,30 @@ impl Planner {
                 queue.refuse(not_after_watch("SCRIPT FLUSH"))
             }
             Some(queue) => queue.keep(Pending::Script(command, words, self.scope.database), bytes),
-            None => match self.use_cache(command, words, self.scope.database) {
-                Queued::Answer(response) => Plan::Answer(response),
-                script => Plan::Transaction(Transaction::single(script, self.scope)),
-            },
+            None => {
+                match self.use_cache(command, (words, self.scope.database), &Timer::new(COMPILING))
+                {
+                    Queued::Answer(response) => Plan::Answer(response),
+                    script => Plan::Transaction(Transaction::single(script, self.scope)),
+                }
+            }
         }
     }
 
     /// The cache is used while planning, so the commands of a pipeline find the scripts that
     /// earlier ones have loaded.
-    fn use_cache(&self, command: &Command, words: Arguments, database: Database) -> Queued {
+    fn use_cache(
+        &self,
+        command: &Command,
+        (words, database): (Arguments, Database),
+        timer: &Timer,
+    ) -> Queued {
         let Some(cache) = &self.scripts else { return Queued::Answer(no_scripts()) };
         if let Meaning::Eval(eval) = command.meaning {
-            Invocation::of(eval, (words, database), cache, self.may_write)
+            Invocation::of(eval, (words, database), (cache, timer), self.may_write)
                 .map_or_else(Queued::Answer, Queued::Script)
         } else {
-            Queued::Answer(manage(&words, cache, self.may_write))
+            Queued::Answer(manage(&words, (cache, timer), self.may_write))
         }
     }
 }

@@ -13,6 +13,9 @@ const MOST_KEYS: usize = 256;
 /// The maximum number of gaps in a context.
 const MOST_GAPS: usize = 64;
 
+/// The maximum number of consecutive dots behind the last gap.
+const LONGEST_RUN: u64 = 32;
+
 /// The causal contexts of the keys that a connection used last.
 #[derive(Clone, Debug, Default)]
 pub struct Shown {
@@ -43,9 +46,14 @@ impl Shown {
     }
 
     /// What is worth keeping of the `context` of an acknowledged leaderless update. The update has
-    /// replaced all else in it, and each write of another client would add a gap.
+    /// replaced all else in it, and each write of another client would add a gap. Release
+    /// 0.6.0 cannot decode a long run of dots behind a gap either.
     pub(crate) fn shortened(context: Context) -> Context {
-        if context.is_within(u64::MAX, MOST_GAPS) {
+        let has_long_run = context.replicas().any(|replica| {
+            let counter = context.latest(replica).saturating_sub(LONGEST_RUN);
+            counter > context.counter(replica) && context.contains(Dot { replica, counter })
+        });
+        if context.is_within(u64::MAX, MOST_GAPS) && !has_long_run {
             return context;
         }
         context
@@ -74,6 +82,15 @@ mod tests {
 
     fn context(counter: u64) -> Context {
         [Dot { replica: ReplicaId(0), counter }].into_iter().collect()
+    }
+
+    #[test]
+    fn a_long_run_behind_a_gap_is_shortened_to_its_last_dot() {
+        let run = |last| {
+            Context::from_iter((2..=last).map(|counter| Dot { replica: ReplicaId(0), counter }))
+        };
+        assert_eq!(Shown::shortened(run(10)), run(10));
+        assert_eq!(Shown::shortened(run(100)), context(100));
     }
 
     #[test]

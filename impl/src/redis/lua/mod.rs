@@ -47,7 +47,9 @@ const SLOW: Duration = Duration::from_millis(1);
 const NO_MEMORY: &[u8] = b"not enough memory";
 
 static PRELUDE: LazyLock<Vec<u8>> = LazyLock::new(|| {
-    bytecode(include_bytes!("prelude.lua"), "@prelude").expect("the tests compile the prelude")
+    let timer = Timer::new(Time::Processor(Duration::from_secs(3_600)));
+    bytecode(include_bytes!("prelude.lua"), "@prelude", &timer)
+        .expect("the tests compile the prelude")
 });
 
 /// The size of a state's heap above which the state is not reused, because its garbage would count
@@ -124,13 +126,18 @@ impl Timer {
         if self.safe_until.get().is_some_and(|safe| now < safe) {
             return false;
         }
-        let spent = Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap_or_default();
+        let spent = processor_time();
         let began = self.began.get().unwrap_or(spent);
         self.began.set(Some(began));
         let left = (began + most).checked_sub(spent);
         self.safe_until.set(left.and_then(|left| now.checked_add(left)));
         left.is_none()
     }
+}
+
+/// The processor time that this thread has used.
+pub(crate) fn processor_time() -> Duration {
+    Duration::try_from(clock_gettime(ClockId::ThreadCPUTime)).unwrap_or_default()
 }
 
 /// Why a run was ended. No script can catch that.
@@ -153,8 +160,8 @@ pub(crate) fn sha1(bytes: &[u8]) -> String {
 
 impl Program {
     /// Compiles `code`, which is text and never bytecode. The error is Lua's message.
-    pub(crate) fn compile(code: &[u8], sha: String) -> Result<Self, String> {
-        let bytecode = bytecode(code, SCRIPT).map_err(|error| match error {
+    pub(crate) fn compile(code: &[u8], sha: String, timer: &Timer) -> Result<Self, String> {
+        let bytecode = bytecode(code, SCRIPT, timer).map_err(|error| match error {
             mlua::Error::SyntaxError { message, .. } => message,
             other => other.to_string(),
         })?;
@@ -245,12 +252,32 @@ fn watch_time(lua: &Lua, run: &Rc<Execution>, period: u32) -> mlua::Result<()> {
     })
 }
 
-fn bytecode(code: &[u8], name: &str) -> mlua::Result<Vec<u8>> {
+/// Compiles `code` piece by piece, and checks the time in between, because a chain such as
+/// `a or b or c` takes time in the square of its length.
+fn bytecode(code: &[u8], name: &str, timer: &Timer) -> mlua::Result<Vec<u8>> {
+    let invalid = |message: &str| mlua::Error::SyntaxError {
+        message: message.to_owned(),
+        incomplete_input: false,
+    };
+    if code.starts_with(b"\x1b") {
+        return Err(invalid("attempt to load a binary chunk (mode is 't')"));
+    }
     let lua = Lua::new_with(StdLib::NONE, LuaOptions::default())?;
     // The parser of Lua 5.1.5 does not protect the chunk's name from the garbage collector
     // (CVE-2025-49844).
     lua.gc_stop();
-    Ok(lua.load(code).set_name(name).set_mode(ChunkMode::Text).into_function()?.dump(false))
+    let mut pieces = code.chunks(1_024).peekable();
+    let (function, message): (Option<Function>, Option<LuaString>) = lua.scope(|scope| {
+        let next = scope.create_function_mut(|lua, ()| {
+            pieces.next_if(|_| !timer.is_over()).map(|it| lua.create_string(it)).transpose()
+        })?;
+        lua.globals().get::<Function>("load")?.call((next, name))
+    })?;
+    match function {
+        _ if pieces.peek().is_some() && timer.is_over() => Err(invalid("it takes too long")),
+        Some(function) => Ok(function.dump(false)),
+        None => Err(invalid(&message.map(|it| it.to_string_lossy()).unwrap_or_default())),
+    }
 }
 
 fn load(lua: &Lua, bytecode: &[u8]) -> mlua::Result<Function> {

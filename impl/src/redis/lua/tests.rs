@@ -2,9 +2,13 @@ use super::*;
 
 const LIMITS: Limits = Limits { time: Time::Processor(Duration::from_millis(50)), memory: 4 << 20 };
 
+fn compile(code: &[u8]) -> Result<Program, String> {
+    Program::compile(code, "sha".to_owned(), &Timer::new(Time::Processor(Duration::MAX / 2)))
+}
+
 /// Runs a script whose `redis.call` returns its arguments, on a thread with the stack of a node.
 fn run(code: &str) -> Result<Response, Stop> {
-    let program = Program::compile(code.as_bytes(), "sha".to_owned()).expect("it is Lua");
+    let program = compile(code.as_bytes()).expect("it is Lua");
     let run = move || {
         let echo =
             &mut |words: Arguments| Ok(Response::Array(words.iter().map(Response::bulk).collect()));
@@ -29,13 +33,22 @@ fn a_script_reaches_no_file_no_bytecode_and_no_other_environment() {
         assert!(error.contains(&format!("nonexistent global variable '{name}'")), "{error}");
     }
     assert_eq!(run("return string.dump"), Ok(Response::Nil));
-    let bytecode = bytecode(b"return 1", SCRIPT).expect("it is Lua");
-    assert!(Program::compile(&bytecode, String::new()).is_err());
+    assert!(compile(&compile(b"return 1").expect("it is Lua").bytecode).is_err());
+}
+
+#[test]
+fn compiling_ends_at_its_time_limit_even_after_a_valid_part() {
+    let late = Timer::new(Time::ProcessorUntil(Duration::MAX / 2, Instant::now()));
+    let compiled = Program::compile(b"return 1", String::new(), &late);
+    assert_eq!(compiled.err().as_deref(), Some("it takes too long"));
+    let chain = format!("return a{}", " or a".repeat(100_000));
+    let compiled = Program::compile(chain.as_bytes(), String::new(), &Timer::new(LIMITS.time));
+    assert_eq!(compiled.err().as_deref(), Some("it takes too long"));
 }
 
 /// Runs a script on this thread, and so in the state that the last one has left.
 fn run_here(code: &str) -> Result<Response, Stop> {
-    let program = Program::compile(code.as_bytes(), String::new()).expect("it is Lua");
+    let program = compile(code.as_bytes()).expect("it is Lua");
     let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
     program.run((&[], &[], 1), limits, &mut |_| Ok(Response::OK))
 }
@@ -111,7 +124,7 @@ fn no_script_exceeds_its_memory_or_catches_that() {
         &format!("{doubled} pcall(cjson.encode, t) return 1"),
         "pcall(cjson.decode, '[' .. ('[],'):rep(2e5) .. '1]') return 1",
     ] {
-        let program = Program::compile(code.as_bytes(), String::new()).expect("it is Lua");
+        let program = compile(code.as_bytes()).expect("it is Lua");
         let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
         let stopped = program.run((&[], &[], 1), limits, &mut |_| Ok(Response::OK));
         assert_eq!(stopped, Err(Stop::Memory), "{code}");
@@ -136,7 +149,7 @@ fn deep_recursion_and_huge_positions_are_errors() {
 fn a_command_may_have_thousands_of_arguments() {
     let code =
         "local t = {} for i = 1, 7000 do t[i] = 'k' end return #redis.call('del', unpack(t))";
-    let program = Program::compile(code.as_bytes(), String::new()).expect("it is Lua");
+    let program = compile(code.as_bytes()).expect("it is Lua");
     let limits = Limits { time: Time::Processor(Duration::MAX / 2), ..LIMITS };
     let echo =
         &mut |words: Arguments| Ok(Response::Array(words.iter().map(Response::bulk).collect()));

@@ -100,8 +100,8 @@ pub(super) enum Gather {
     Custom,
     /// The value before a change.
     Former,
-    /// This value, which a deletion removes.
-    Taken(Value),
+    /// This value, which a deletion removes, or nil.
+    Taken(Option<Value>),
     /// The deadline of a key.
     Deadline(TimeForm),
     /// The first response if the value was written, else the second.
@@ -156,7 +156,7 @@ impl Gather {
             }
             Self::Values => Response::Array(outcomes.into_iter().map(value).collect()),
             Self::Done => Response::OK,
-            Self::Taken(found) => Response::bulk(found.as_bytes()),
+            Self::Taken(found) => value(Outcome::Found(found.clone())),
             Self::Siblings => siblings(key, outcomes, shown),
             Self::Type => kind(outcomes, shown),
             Self::Members => {

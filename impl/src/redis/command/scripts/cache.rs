@@ -4,12 +4,17 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use crate::redis::codec::Response;
-use crate::redis::lua::{Program, sha1};
+use crate::redis::lua::{Program, Time, Timer, sha1};
 
 /// The longest source, in bytes. Other clients wait while it is compiled.
 const LONGEST_SOURCE: usize = 128 << 10;
+
+/// The time for compiling the scripts of one command or one `EXEC`. An ordinary script of the
+/// greatest length needs a few milliseconds.
+pub(crate) const COMPILING: Time = Time::Processor(Duration::from_millis(250));
 
 /// The bytes of all cached scripts.
 const ROOM: usize = 64 << 20;
@@ -51,12 +56,13 @@ impl Scripts {
     }
 
     /// The script of `EVAL`. It is cached if there is room.
-    pub(super) fn evaluate(&self, source: &[u8]) -> Result<Arc<Script>, Response> {
+    pub(super) fn evaluate(&self, source: &[u8], timer: &Timer) -> Result<Arc<Script>, Response> {
         let sha = sha1(source);
         if let Some(script) = self.find(sha.as_bytes()) {
             return Ok(script);
         }
-        let (script, mut cache) = (Arc::new(Script::compile(source, sha.clone())?), self.cache());
+        let (script, mut cache) =
+            (Arc::new(Script::compile(source, sha.clone(), timer)?), self.cache());
         if cache.add(&script) {
             cache.evictable.push_back(sha);
         }
@@ -64,8 +70,8 @@ impl Scripts {
     }
 
     /// Keeps a script until the next flush. Returns its SHA-1.
-    pub(super) fn load(&self, source: &[u8]) -> Result<String, Response> {
-        let sha = self.evaluate(source)?.program.sha.clone();
+    pub(super) fn load(&self, source: &[u8], timer: &Timer) -> Result<String, Response> {
+        let sha = self.evaluate(source, timer)?.program.sha.clone();
         let mut cache = self.cache();
         if let Some(at) = cache.evictable.iter().rposition(|other| *other == sha) {
             cache.evictable.remove(at);
@@ -98,7 +104,7 @@ impl Cache {
 }
 
 impl Script {
-    fn compile(source: &[u8], sha: String) -> Result<Self, Response> {
+    fn compile(source: &[u8], sha: String, timer: &Timer) -> Result<Self, Response> {
         if source.len() > LONGEST_SOURCE {
             return Err(Response::error(format!("a script has at most {LONGEST_SOURCE} bytes")));
         }
@@ -111,7 +117,7 @@ impl Script {
                 (forbids_writes(&String::from_utf8_lossy(&rest[..end]))?, &rest[end..])
             }
         };
-        let program = Program::compile(code, sha).map_err(|problem| {
+        let program = Program::compile(code, sha, timer).map_err(|problem| {
             Response::error(format!("Error compiling script (new function): {problem}"))
         })?;
         Ok(Self { program, needs_time: AtomicBool::new(false), has_no_writes })
@@ -149,14 +155,17 @@ mod tests {
     #[test]
     fn scripts_of_eval_make_room_and_loaded_ones_stay_until_a_flush() {
         let (scripts, count) = (Scripts::default(), ROOM / LONGEST_SOURCE + 1);
-        let loaded = scripts.load(b"return 1").expect("there is room");
-        (0..count).for_each(|number| assert!(scripts.evaluate(&long(number)).is_ok()));
+        let timer = Timer::new(Time::Processor(Duration::MAX / 2));
+        let loaded = scripts.load(b"return 1", &timer).expect("there is room");
+        (0..count).for_each(|number| assert!(scripts.evaluate(&long(number), &timer).is_ok()));
         let is_cached = |source: &[u8]| scripts.find(sha1(source).as_bytes()).is_some();
         assert!(is_cached(b"return 1") && !is_cached(&long(0)) && is_cached(&long(count - 1)));
-        let refused = (0..count).find_map(|number| scripts.load(&long(number)).err());
+        let refused = (0..count).find_map(|number| scripts.load(&long(number), &timer).err());
         assert!(matches!(refused, Some(Response::Error(text)) if text.starts_with("OOM ")));
-        assert!(scripts.evaluate(&long(count)).is_ok(), "a full cache does not stop EVAL");
+        assert!(scripts.evaluate(&long(count), &timer).is_ok(), "a full cache does not stop EVAL");
         scripts.flush();
-        assert!(scripts.find(loaded.as_bytes()).is_none() && scripts.load(&long(0)).is_ok());
+        assert!(
+            scripts.find(loaded.as_bytes()).is_none() && scripts.load(&long(0), &timer).is_ok()
+        );
     }
 }

@@ -8,13 +8,14 @@ use std::sync::Arc;
 
 use holdfast_models::vocabulary::Key;
 
-pub(crate) use cache::Scripts;
+pub(crate) use cache::{COMPILING, Scripts};
 
 use super::arguments::{integer, unknown_subcommand};
 use super::database::Database;
 use super::table::{Eval, wrong_number};
 use crate::random::Random;
 use crate::redis::codec::{Arguments, Response};
+use crate::redis::lua::Timer;
 use crate::time;
 use cache::Script;
 
@@ -38,7 +39,7 @@ impl Invocation {
     pub(super) fn of(
         eval: Eval,
         (mut words, database): (Arguments, Database),
-        scripts: &Scripts,
+        (scripts, timer): (&Scripts, &Timer),
         may_write: bool,
     ) -> Result<Self, Response> {
         let count = usize::try_from(integer(&words[2])?);
@@ -51,7 +52,7 @@ impl Invocation {
                 || Response::Error("NOSCRIPT No matching script. Please use EVAL.".to_owned());
             scripts.find(&words[1]).ok_or_else(unknown)?
         } else {
-            scripts.evaluate(&words[1])?
+            scripts.evaluate(&words[1], timer)?
         };
         let read_only = if !may_write {
             Some("NOPERM this user may read only, also in a script")
@@ -72,16 +73,22 @@ impl Invocation {
 }
 
 /// `SCRIPT LOAD script`, `SCRIPT EXISTS sha…` and `SCRIPT FLUSH [ASYNC | SYNC]`.
-pub(super) fn manage(words: &[Vec<u8>], scripts: &Scripts, may_write: bool) -> Response {
+pub(super) fn manage(
+    words: &[Vec<u8>],
+    (scripts, timer): (&Scripts, &Timer),
+    may_write: bool,
+) -> Response {
     let subcommand = String::from_utf8_lossy(&words[1]).to_lowercase();
     let is_mode =
         |word: &[u8]| word.eq_ignore_ascii_case(b"async") || word.eq_ignore_ascii_case(b"sync");
     match (subcommand.as_str(), &words[2..]) {
         // A reader's scripts can be evicted, or they could leave no room for those of writers.
         ("load", [source]) if !may_write => scripts
-            .evaluate(source)
+            .evaluate(source, timer)
             .map_or_else(|error| error, |it| Response::bulk(&it.program.sha)),
-        ("load", [source]) => scripts.load(source).map_or_else(|error| error, Response::bulk),
+        ("load", [source]) => {
+            scripts.load(source, timer).map_or_else(|error| error, Response::bulk)
+        }
         ("exists", shas @ [_, ..]) => {
             let exists = |sha: &Vec<u8>| Response::Integer(scripts.find(sha).is_some().into());
             Response::Array(shas.iter().map(exists).collect())

@@ -68,7 +68,9 @@ impl Task {
             [Err(Failure::Refused(Refusal::Conflict))] => Step::Replan,
             [Err(failure)] => Step::Answer(failed(*failure)),
             [Ok(siblings @ Outcome::Siblings(_))] => Step::Answer(value(siblings.clone())),
-            [Ok(Outcome::Found(Some(found)))] if !self.shown.is_empty() => self.delete_only(found),
+            [Ok(Outcome::Found(found))] if !self.shown.is_empty() => {
+                self.delete_only(found.clone())
+            }
             _ if self.scope().is_some_and(|scope| scope.is_leaderless) => self.begin(),
             _ if self.guard.is_some_and(|guard| guard.is_stale) => Step::Replan,
             _ if answers.iter().any(may_be_collection) => Step::Replan,
@@ -76,10 +78,10 @@ impl Task {
         }
     }
 
-    /// Deletes the value that the probe has found, and leaves siblings that have arrived since.
-    fn delete_only(&mut self, found: &Value) -> Step {
+    /// Deletes what the probe has found, and leaves siblings that have arrived since.
+    fn delete_only(&mut self, found: Option<Value>) -> Step {
         let deletions = self.keys.iter().map(|key| Operation::Delete { key: key.clone() });
-        let gather = Gather::Taken(found.clone());
+        let gather = Gather::Taken(found);
         self.form = Form::Each(Box::new(Each::new(deletions.collect(), gather)));
         self.known = Some(self.shown.clone());
         self.begin()

@@ -5,6 +5,7 @@
 //! and it runs again on a snapshot that includes that key.
 
 use std::sync::atomic::Ordering;
+use std::sync::{Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use super::snapshot::{MOST_KEYS, too_many_keys};
@@ -18,7 +19,7 @@ use crate::redis::command::plan::{Plan, Planned, plan_alone};
 use crate::redis::command::scope::Scope;
 use crate::redis::command::scripts::Invocation;
 use crate::redis::command::table::{Kind, Local, Meaning, find};
-use crate::redis::lua::{Limits, Stop, Time, Timer};
+use crate::redis::lua::{Limits, Stop, Time, Timer, processor_time};
 
 /// What a script may use on the gateway's own thread, while all other clients wait. One that needs
 /// more runs again on another thread.
@@ -30,6 +31,11 @@ const TIME: Duration = Duration::from_secs(2);
 
 /// The most memory of one script, in bytes.
 const MEMORY: usize = 64 << 20;
+
+/// A script that needs more memory than this runs again, once it holds one of the locks. That
+/// bounds the memory of all scripts together.
+const SMALL: usize = 8 << 20;
+static LARGE: [Mutex<()>; 2] = [const { Mutex::new(()) }; 2];
 
 /// The result of a run. Only a completed run can have changed the snapshot.
 pub(super) enum RunResult {
@@ -56,10 +62,16 @@ impl Job {
 
     /// Runs the job with the full limits, for at most the time that is `left`.
     pub(crate) fn run_slowly(mut self, mut snapshot: Snapshot, left: Duration) -> Ran {
-        let limits =
-            Limits { time: Time::ProcessorUntil(TIME, Instant::now() + left), memory: MEMORY };
-        let run =
-            self.run(&mut snapshot, limits).unwrap_or_else(|stop| RunResult::Done(exceeded(stop)));
+        let (deadline, end) = (Instant::now() + left, processor_time() + TIME);
+        let mut run_with = |memory| {
+            let time = Time::ProcessorUntil(end.saturating_sub(processor_time()), deadline);
+            self.run(&mut snapshot, Limits { time, memory })
+        };
+        let mut run = run_with(SMALL);
+        if matches!(run, Err(Stop::Memory)) {
+            run = lock_large(deadline).and_then(|_lock| run_with(MEMORY));
+        }
+        let run = run.unwrap_or_else(|stop| RunResult::Done(exceeded(stop)));
         Ran { job: self, snapshot, run }
     }
 
@@ -94,6 +106,18 @@ impl Job {
         *snapshot = changed;
         Ok(RunResult::Done(response))
     }
+}
+
+/// Waits until a script may use the full memory.
+fn lock_large(deadline: Instant) -> Result<MutexGuard<'static, ()>, Stop> {
+    while Instant::now() < deadline {
+        if let Some(lock) = LARGE.iter().find_map(|it| it.try_lock().ok()) {
+            return Ok(lock);
+        }
+        std::thread::sleep(Duration::from_millis(2));
+    }
+    let text = "BUSY too many large scripts are running at this node, nothing was changed";
+    Err(Stop::Refused(Response::Error(text.to_owned())))
 }
 
 /// The error for a script that was stopped on its thread.
