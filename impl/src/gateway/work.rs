@@ -378,8 +378,8 @@ impl Work {
         };
         match answered {
             Ok(_) => connection.pipeline.mark(owner.place, mark),
-            // The command tries again.
-            Err(Failure::Refused(Refusal::Conflict)) => {}
+            // The command tries again, or key by key.
+            Err(Failure::Refused(Refusal::Conflict) | Failure::AnswerTooLong) => {}
             Err(_) => connection.pipeline.fail(owner.place),
         }
         // Without a common log, no answer shows how old the replica's copy is.

@@ -262,7 +262,7 @@ fn connections_can_set_quorums_and_read_siblings() {
 #[test]
 fn a_node_that_does_not_store_a_key_serves_a_lone_client_by_paxos() {
     let settings = "agreement = \"everything\"\nn = 3\nw = 3\n\
-        [timers]\ndeadline = \"30s\"\n[clients]\ndeadline = \"60s\"";
+        [clients]\ndeadline = \"60s\"\n[timers]\ndeadline = \"30s\"";
     let mut processes = Processes::of("leaderless", "foreign-ballot", 4, settings);
     processes.start_all();
     processes.wait("all run", |of| (0..4).all(|id| of.state(id).is_some()));

@@ -31,7 +31,7 @@ impl Shown {
             // Concurrent reads are answered in any order.
             known.merge(&context);
             // The latest context matters most, and memory is bounded.
-            if !known.is_within(u64::MAX, MOST_GAPS) {
+            if is_long(known) {
                 *known = context;
             }
             return;
@@ -46,14 +46,9 @@ impl Shown {
     }
 
     /// What is worth keeping of the `context` of an acknowledged leaderless update. The update has
-    /// replaced all else in it, and each write of another client would add a gap. Release
-    /// 0.6.0 cannot decode a long run of dots behind a gap either.
+    /// replaced all else in it, and each write of another client would add a gap.
     pub(crate) fn shortened(context: Context) -> Context {
-        let has_long_run = context.replicas().any(|replica| {
-            let counter = context.latest(replica).saturating_sub(LONGEST_RUN);
-            counter > context.counter(replica) && context.contains(Dot { replica, counter })
-        });
-        if context.is_within(u64::MAX, MOST_GAPS) && !has_long_run {
+        if !is_long(&context) {
             return context;
         }
         context
@@ -74,6 +69,16 @@ impl Shown {
     }
 }
 
+/// Whether a context has many gaps, or a long run of dots behind one. Release 0.6.0 cannot
+/// decode a very long run.
+fn is_long(context: &Context) -> bool {
+    let has_long_run = context.replicas().any(|replica| {
+        let counter = context.latest(replica).saturating_sub(LONGEST_RUN);
+        counter > context.counter(replica) && context.contains(Dot { replica, counter })
+    });
+    has_long_run || !context.is_within(u64::MAX, MOST_GAPS)
+}
+
 #[cfg(test)]
 mod tests {
     use holdfast_models::vocabulary::ReplicaId;
@@ -91,6 +96,10 @@ mod tests {
         };
         assert_eq!(Shown::shortened(run(10)), run(10));
         assert_eq!(Shown::shortened(run(100)), context(100));
+        let (mut shown, key) = (Shown::default(), Key::from("x"));
+        shown.note(key.clone(), run(99));
+        shown.note(key.clone(), context(100));
+        assert_eq!(shown.of(&key), context(100));
     }
 
     #[test]
