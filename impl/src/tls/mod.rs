@@ -264,7 +264,7 @@ mod tests {
         let expected = "node.crt: no certificate in PEM form, with its line breaks";
         assert_eq!(refusal(&(certificate + &joined), &key), expected);
         let pasted = read_secret(Path::new(&key)).expect_err("it is no file").to_string();
-        assert!(pasted.starts_with("the cluster file: it has the content of a key"), "{pasted}");
+        assert!(pasted.starts_with("the cluster file: ") && !pasted.contains("KEY"), "{pasted}");
     }
 
     #[test]

@@ -4,7 +4,7 @@ use holdfast_contract::consistency::{History, OperationId, Phase};
 use holdfast_contract::vocabulary::{LogPosition, Operation, Outcome, Refusal, ReplicaId};
 
 use crate::model::{Freshness, Reference, Verdict, WrongAnswer};
-use crate::store::keys;
+use crate::register::keys;
 use crate::ttl::{NEVER, Timing};
 
 /// A request with its answer.

@@ -13,7 +13,8 @@ use rustc_hash::FxHashMap;
 use crate::call::{Call, is_read};
 use crate::model::{Freshness, Verdict};
 use crate::register::is_special;
-use crate::store::{Store, Writes, execute, keys};
+use crate::register::keys;
+use crate::store::{Store, Writes, execute};
 
 /// The search is exponential in the number of updates without an answer, so it gives up after this
 /// many detours.

@@ -1,7 +1,7 @@
 //! Specifies the names under which a transaction reads and writes TTLs, clocks and whole databases,
 //! and what counts as a number.
 
-use holdfast_contract::vocabulary::{Key, Value};
+use holdfast_contract::vocabulary::{Key, Operation, Timed, Value};
 
 /// The name of [`Register::TimeOfDay`].
 pub(crate) const TIME_OF_DAY: &str = "\0expires\0time";
@@ -55,4 +55,11 @@ pub fn is_special(name: &Key) -> bool {
 pub(crate) fn number(value: &Value) -> Option<i64> {
     let text = str::from_utf8(value.as_bytes()).ok()?;
     text.parse().ok().filter(|number: &i64| number.to_string() == text)
+}
+
+/// The keys that `operation` names.
+pub(crate) fn keys(operation: &Operation) -> Vec<Key> {
+    let owner =
+        |name: &Key| if let Register::Ttl(key) = Register::of(name) { key } else { name.clone() };
+    operation.keys().map(owner).chain(Timed::of(operation).map(|it| it.key)).collect()
 }

@@ -153,10 +153,3 @@ fn set_with_ttl(old: Option<&Entry>, timed: &Timed, at: Timing) -> Vec<(Outcome,
     results.dedup();
     results
 }
-
-/// The keys that `operation` names.
-pub(crate) fn keys(operation: &Operation) -> Vec<Key> {
-    let owner =
-        |name: &Key| if let Register::Ttl(key) = Register::of(name) { key } else { name.clone() };
-    operation.keys().map(owner).chain(Timed::of(operation).map(|it| it.key)).collect()
-}

@@ -68,6 +68,8 @@ fn a_promise_of_an_earlier_ballot_counts_for_nothing() {
 #[test]
 fn a_read_proposes_what_it_finds() {
     let mut bench = Bench::start(AGREEING, 0);
+    // Without a copy of the key, the coordinator would first ask whether any replica has one.
+    bench.receive(1, propose(version(0, 6, 1), "40"));
     bench.ask(1, 1, super::bench::read());
     let found = register(version(0, 7, 2), "41");
     let ballot = version(1, 1, 0);

@@ -36,8 +36,8 @@ impl Pipeline {
         })
     }
 
-    /// Drops the results of reads that ran ahead of their turn, so that they run again. If there are
-    /// none, it drops those of a read that waits for room. Returns whether it has dropped any.
+    /// Drops the results of reads that ran ahead of their turn, so that they run again. If there
+    /// are none, it drops those of a read that waits for room. Returns whether it has dropped any.
     pub(in crate::gateway) fn drop_results(&mut self) -> bool {
         let mut has_dropped = false;
         for entry in self.entries.iter_mut().filter(|entry| entry.may_repeat()) {

@@ -1,7 +1,7 @@
 //! The glob patterns of `SCAN` and `CONFIG GET`: `*`, `?`, sets such as `[^a-f]`, and `\` to escape
 //! the next character.
 
-/// The steps after which a pattern gives up, about a tenth of a second. No single key needs as many.
+/// The steps after which a pattern gives up, about a tenth of a second. No key needs as many.
 const MOST_STEPS: usize = 64 << 20;
 
 /// A parsed pattern, with the work that it has done.

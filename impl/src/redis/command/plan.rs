@@ -56,7 +56,10 @@ impl Plan {
     /// The plan that refuses this one with `error`, if this one may write.
     pub(crate) fn without_writes(&self, error: &Response) -> Option<Self> {
         let may_write = match self {
-            Self::Transaction(it) => return it.without_writes(error),
+            Self::Transaction(it) if it.is_exec() && it.may_write() => {
+                return Some(Self::Task(Task::unwatch(error.clone())));
+            }
+            Self::Transaction(it) => it.may_write(),
             Self::Task(task) => task.is_update(),
             Self::Look(look) => matches!(look, Inspection::Flush(_)),
             Self::Answer(_) | Self::Connection(..) | Self::Wait(_) => false,

@@ -22,7 +22,6 @@ pub(crate) use lane::{Lane, Next, Ran};
 pub(crate) use snapshot::Snapshot;
 
 use super::deadline::Expiry;
-use super::plan::Plan;
 use super::scope::Scope;
 use super::scripts::Invocation;
 use super::task::Task;
@@ -138,12 +137,6 @@ impl Transaction {
         self.is_exec
     }
 
-    /// The plan that refuses the transaction with `error`, if it may write.
-    pub(crate) fn without_writes(&self, error: &Response) -> Option<Plan> {
-        let error = self.may_write().then(|| error.clone())?;
-        Some(if self.is_exec { Plan::Task(Task::unwatch(error)) } else { Plan::Answer(error) })
-    }
-
     pub(crate) const fn manner(&self) -> Manner {
         self.manner
     }
@@ -190,7 +183,7 @@ impl Transaction {
         self.watched.is_empty() && self.may_write()
     }
 
-    fn may_write(&self) -> bool {
+    pub(super) fn may_write(&self) -> bool {
         self.commands.iter().any(Queued::may_write)
     }
 
