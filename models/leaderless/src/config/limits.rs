@@ -108,10 +108,13 @@ const OTHERS: &[Limit<Leaderless>] = &[
         "fallback",
         "a fallback replica counts toward a quorum",
         Leaderless::is_sloppy,
-        &[
-            (INTERSECTION, "design-sloppy-quorums-write"),
-            (FRESH_READS, "design-sloppy-quorums-read"),
-        ],
+        &[(FRESH_READS, "design-sloppy-quorums-read")],
+    ),
+    Limit::new(
+        "fallback",
+        "replicas that are cut off count fallback replicas toward a quorum",
+        |it, _| it.counts_fallbacks(),
+        &[(INTERSECTION, "design-sloppy-quorums-write")],
     ),
     Limit::new(
         "",
@@ -187,10 +190,13 @@ impl Leaderless {
         self.write_quorum + self.read_quorum <= self.copies
     }
 
-    fn is_sloppy(&self, faults: &Faults) -> bool {
+    fn counts_fallbacks(&self) -> bool {
         matches!(self.fallback, Fallback::CountsForWrites | Fallback::CountsForReads)
             && self.copies < self.replicas
-            && faults.timeouts
+    }
+
+    fn is_sloppy(&self, faults: &Faults) -> bool {
+        self.counts_fallbacks() && faults.timeouts
     }
 
     fn spreads_siblings(&self) -> bool {

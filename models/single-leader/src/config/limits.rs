@@ -353,6 +353,25 @@ const STALLS: &[Limit<SingleLeader>] = &[
         },
         &[(PROGRESS, "backup-names-a-removed-member")],
     ),
+    Limit::new(
+        "witnesses",
+        "an election needs a witness, which knows of an entry that a restored disk has lost",
+        |it, faults| {
+            let members = faults.fewest_members;
+            let needs_one = members.saturating_sub(it.witnesses.len()) < majority(members);
+            !it.witnesses.is_empty() && needs_one && faults.restored_disks > 0
+        },
+        &[(PROGRESS, "witness-outlives-a-restored-copy")],
+    ),
+    Limit::new(
+        "persistence",
+        "replicas that store nothing restart, and so many have to recover that no majority is left",
+        |it, faults| {
+            let recovers = it.rejoin != Rejoin::Trusted && it.can_doubt();
+            it.persistence == Persistence::Nothing && recovers && faults.restarts
+        },
+        &[(PROGRESS, "majority-restarts-without-disks")],
+    ),
 ];
 
 /// All limits.

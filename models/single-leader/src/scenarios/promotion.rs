@@ -5,7 +5,8 @@ use super::in_sync::{controlled, in_sync};
 use super::membership::{add_replica, remove};
 use super::*;
 use crate::config::designs::SYNCHRONOUS;
-use crate::{Eviction, Persistence, Rejoin};
+use crate::single_replica::STEPS_ARE_RIGHT;
+use crate::{AckTimeout, Eviction, Persistence, Rejoin};
 use holdfast_cluster::script::call;
 use holdfast_cluster::{Crash, Directive, Stage};
 
@@ -408,6 +409,39 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
             0,
         )])];
         violated MAKES_PROGRESS 3;
+
+    "witness-outlives-a-restored-copy"
+        "Does the cluster serve again if its only replica with data is restored from a backup that lacks a write?"
+        SingleLeader { witnesses: ReplicaSet::of(&[1]), ..SingleLeader::majority(2) }, IN_ORDER,
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Copy(0),
+                Stage::Succeed(Ask::Write("x", "1"), 0),
+                Stage::Crash(0, Crash::Forgetful),
+            ]),
+            0,
+        )])];
+        violated MAKES_PROGRESS 3;
+
+    "majority-restarts-without-disks"
+        "Does the cluster serve again if two of three replicas restart, store nothing, and then have to recover?"
+        SingleLeader { persistence: Persistence::Nothing, rejoin: Rejoin::InDoubt, ..MAJORITY },
+        IN_ORDER.with_crashes(2), ONE_WRITE;
+        violated MAKES_PROGRESS 11;
+
+    "follower-without-a-disk-is-refilled"
+        "Does a leader send its log again to a follower that has restarted, and has forgotten its epoch?"
+        SingleLeader { persistence: Persistence::Nothing, ..SingleLeader::majority(2) },
+        IN_ORDER.with_crashes(1).sparing(&[0]), WRITE_TWICE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds STEPS_ARE_RIGHT;
+
+    "degraded-leader-waits-again-under-load"
+        "Does a degraded leader wait for its follower again, although a later write is still on its way?"
+        SingleLeader { ack: AckRule::Followers(1), ack_timeout: AckTimeout::Degrade, ..LED },
+        IN_ORDER.with_suspicions(1), WRITE_TWICE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds STEPS_ARE_RIGHT;
 
     "restored-leader-writes-again"
         "Do replicas converge if a leader that is never replaced is restored from a backup, and accepts another write?"

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use holdfast_contract::consistency::Record;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
-    Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId, Terms,
+    Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId,
 };
 use holdfast_reference::{missing_unseen, missing_update, shows_only_acknowledged};
 
@@ -116,6 +116,8 @@ impl<'a, P: Protocol> Probe<'a, P> {
         let mut start = Calm::without(self.view, self.rules, absent);
         // A probe starts from any state, and a search does not show it the notices in flight.
         start.run.repeat_notices();
+        // The guarantees may rest on the read quorum that the clients choose.
+        start.run.terms.read_quorum = self.view.terms().next().and_then(|it| it.read_quorum);
         let start = start.restarted(self.view, absent);
         let mut firsts = side.iter();
         let settled = move |next| Calm { next, ..start.clone() }.settled();
@@ -254,7 +256,7 @@ impl<P: Protocol> Calm<'_, P> {
     fn answer(&self, operation: Operation, replica: ReplicaId) -> Option<Outcome> {
         let mut calm = self.clone();
         // Only a read with a causal context shows all siblings.
-        calm.run.terms = Terms::knowing(Context::default());
+        calm.run.terms.context = Some(Context::default());
         calm.client.0 += 1;
         calm.run.ask((calm.client, RequestId(1)), operation, replica);
         for _ in 0..ATTEMPTS {

@@ -6,7 +6,9 @@ use holdfast_contract::protocol::Input;
 use holdfast_contract::vocabulary::{Author, Key, Operation, Outcome, Refusal, ReplicaSet};
 
 use super::{Postconditions, Verdict};
-use crate::{Fallback, Message, PartialWrite, Pending, Stage, Tag, Timer, Versions, Wanted};
+use crate::{
+    Agreement, Fallback, Message, PartialWrite, Pending, Stage, Tag, Timer, Versions, Wanted,
+};
 
 /// The replicas whose answers count for a stage.
 pub(in crate::single_replica) fn counted(stage: &Stage) -> ReplicaSet {
@@ -176,8 +178,12 @@ impl Postconditions<'_> {
             _ => heard = heard.with(from),
         }
         let (homes, needed) = self.quorum(key, &pending.stage);
+        let is_plain =
+            matches!(pending.operation, Operation::Write { .. } | Operation::Delete { .. });
+        let is_for_paxos = self.policy.agreement == Agreement::Everything
+            || self.policy.agreement == Agreement::Conditional && !is_plain;
         let enough = match &pending.stage {
-            Stage::Asking { .. } if self.policy.reads_from_stand_ins() => heard,
+            Stage::Asking { .. } if self.policy.reads_from_stand_ins() && !is_for_paxos => heard,
             Stage::Storing { hinted, wanted: Wanted::Homes(_), .. }
                 if self.policy.fallback == Fallback::CountsForWrites =>
             {
