@@ -443,6 +443,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_RIGHT;
 
+    "degraded-leader-removes-itself"
+        "Does a leader keep timing a change of members that still waits when it stops degrading?"
+        SingleLeader { ack: AckRule::Asynchronous, ack_timeout: AckTimeout::Degrade, ..SingleLeader::majority(2) },
+        IN_ORDER.with_suspicions(1), &[client(&[write("x", "1", 0), remove(0, 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED;
+
     "restored-leader-writes-again"
         "Do replicas converge if a leader that is never replaced is restored from a backup, and accepts another write?"
         LED, IN_ORDER.with_older_copies(1).with_suspicions(1), WRITE_TWICE;

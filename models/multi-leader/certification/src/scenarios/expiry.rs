@@ -2,7 +2,7 @@
 //! to the log.
 
 use super::*;
-use holdfast_cluster::script::{Expiring, Limited, call};
+use holdfast_cluster::script::{Expiring, Limited, Transaction, call};
 use holdfast_cluster::{Custom, Directive, Stage};
 use holdfast_contract::vocabulary::{Only, Timestamp, Until};
 
@@ -14,6 +14,32 @@ const EXTEND: Step = call(&Limited { key: "x", value: None, ticks: 1_000 }, 0);
 
 /// The deadline is extended at one replica, and another one finds the key expired.
 const EXTEND_AND_READ: &[Client] = &[client(&[SET, EXTEND, read("x", 0)]), client(&[read("x", 1)])];
+
+/// One client reads only the TTL of x, flushes the database, and has the time of day logged.
+/// Another one sets x with a TTL.
+const TTL_IS_READ_ALONE: &[Client] = &[
+    client(&[
+        call(&Directive::Prepare(&[Stage::StartClocks(&[1_800_000_000_000; 2])]), 0),
+        call(
+            &Transaction::new(
+                &["\0expires:x", "\0expires;", "\0expires\0time", "\0expires\0time?"],
+                &[("y", Some("1")), ("\0expires\0flush\0", None), ("\0expires\0time?", None)],
+                &["w"],
+            ),
+            0,
+        ),
+    ]),
+    client(&[call(
+        &Expiring::new(
+            "x",
+            Some("1"),
+            Until::At(Timestamp(1_800_000_000_025)),
+            Only::Always,
+            false,
+        ),
+        0,
+    )]),
+];
 
 /// One of the clocks runs ahead.
 const ONE_IS_AHEAD: Environment = QUIET.with_ticks(1).with_skew(1);
@@ -104,4 +130,11 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadl
         reached A_KEY_EXPIRES;
         holds DECISIONS_AGREE;
         violated EXTENDED_KEYS_STAY 17;
+
+    "ttl-is-read-without-its-key"
+        "Is a transaction serializable if it reads only the TTL of a key, which another client sets at the same time?"
+        Certification { certificate: Certificate::ReadsAndWrites, ..Certification::write_sets(2) },
+        QUIET, TTL_IS_READ_ALONE;
+        reached EVERY_CLIENT_IS_DONE;
+        holds ANSWERS_ARE_ALLOWED;
 };
