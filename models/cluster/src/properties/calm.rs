@@ -205,15 +205,25 @@ impl<P: Protocol> Cluster<P> {
     ) -> Result<(), String> {
         let calm =
             || Calm::without(view, rules, ReplicaSet::EMPTY).restarted(view, ReplicaSet::EMPTY);
+        // A replica whose clock was set back keeps its promises for that much longer.
+        let patient = || {
+            let (mut calm, environment) = (calm(), view.environment());
+            let back = environment.jump_ticks.min(0).unsigned_abs();
+            let ticks = back.saturating_mul(environment.faults.clock_jumps.into());
+            if ticks > 0 {
+                calm.run.wait(ticks);
+            }
+            calm
+        };
         match goal {
-            Goal::Progress => progress(view, calm()),
+            Goal::Progress => progress(view, patient()),
             Goal::Service => {
                 let (mut calm, cut) = (calm(), view.own().cluster.environment.cut);
                 calm.run.cut(|from, to| cut.contain(from, to));
                 calm.trusted_by = FixedOrderRun::heard_by;
                 calm.serves_whoever_times_out_first(|calm| calm.serve(&[]))
             }
-            Goal::Recovery => recovery(&mut calm()),
+            Goal::Recovery => recovery(&mut patient()),
             Goal::FullService => full_service::check(view, calm()),
             Goal::FinalReads(reference) => final_reads::check(view, calm(), reference),
             Goal::Probe(check) => invariants::check(view, rules, check),

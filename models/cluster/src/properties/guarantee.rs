@@ -161,7 +161,12 @@ impl Conditions {
         faults.repeated_requests = self.retries_elsewhere()
             || self.repeats_requests() && outlives_a_boot && self.restarts();
         faults.repeated_edits = self.retries_elsewhere()
-            && self.asks(|it| matches!(it, Operation::Add { .. } | Operation::Edit { .. }));
+            && self.asks(|it| {
+                matches!(
+                    it,
+                    Operation::Add { .. } | Operation::Edit { .. } | Operation::Take { .. }
+                )
+            });
         faults.takes = self.asks(|it| matches!(it, Operation::Take { .. }));
         faults.deletions = faults.takes || self.asks(|it| matches!(it, Operation::Delete { .. }));
         faults.mixed_types = self.mixes_types();

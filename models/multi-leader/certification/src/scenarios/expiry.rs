@@ -41,6 +41,26 @@ const TTL_IS_READ_ALONE: &[Client] = &[
     )]),
 ];
 
+/// One client overwrites a key that has a TTL. Another one reads only that TTL, and writes y.
+const TTL_IS_READ_AND_REMOVED: &[Client] = &[
+    client(&[
+        call(&Directive::Prepare(&[Stage::StartClocks(&[1_800_000_000_000; 2])]), 0),
+        call(&Limited { key: "x", value: Some("1"), ticks: 2 }, 0),
+        write("x", "2", 0),
+    ]),
+    client(&[call(&Transaction::new(&["\0expires:x", "\0expires;"], &[("y", Some("1"))], &[]), 0)]),
+];
+
+/// A client watches x from a position that replica 1 may not have applied, and then once more.
+const WATCH_IS_AHEAD: &[Client] = &[client(&[
+    call(&Directive::Prepare(&[Stage::StartClocks(&[1_800_000_000_000; 2])]), 0),
+    SET,
+    write("y", "1", 0),
+    read("x", 0),
+    call(&Transaction::new(&[], &[("z", Some("1"))], &["x"]), 1),
+    call(&Transaction::new(&["x"], &[("z", Some("2"))], &["x"]), 0),
+])];
+
 /// One of the clocks runs ahead.
 const ONE_IS_AHEAD: Environment = QUIET.with_ticks(1).with_skew(1);
 
@@ -136,5 +156,18 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadl
         Certification { certificate: Certificate::ReadsAndWrites, ..Certification::write_sets(2) },
         QUIET, TTL_IS_READ_ALONE;
         reached EVERY_CLIENT_IS_DONE;
+        holds ANSWERS_ARE_ALLOWED;
+
+    "ttl-is-read-while-its-key-is-overwritten"
+        "Is a transaction serializable if it reads only the TTL of a key, which a concurrent write removes?"
+        Certification { certificate: Certificate::ReadsAndWrites, ..Certification::write_sets(2) },
+        QUIET, TTL_IS_READ_AND_REMOVED;
+        reached EVERY_CLIENT_IS_DONE;
+        holds ANSWERS_ARE_ALLOWED;
+
+    "watched-key-expires-at-a-lagging-replica"
+        "Does a transaction fail if its watched key has expired, although its replica is behind the watch?"
+        Certification::write_sets(2), QUIET.with_ticks(2), WATCH_IS_AHEAD;
+        reached EVERY_CLIENT_IS_DONE, A_KEY_EXPIRES;
         holds ANSWERS_ARE_ALLOWED;
 };

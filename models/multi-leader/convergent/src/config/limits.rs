@@ -80,7 +80,7 @@ const OTHERS: &[Limit<Convergent>] = &[
     ),
     Limit::new(
         "",
-        "a client repeats an addition or an edit at another replica, which nodes and `kv` never do",
+        "a client repeats an addition, an edit or a `DEL` at another replica, which nodes and `kv` never do",
         |_, faults| faults.repeated_edits,
         &[(DURABILITY, "repeated-insertion-outlives-its-erasure")],
     ),
