@@ -246,6 +246,9 @@ impl<P: Subject> Simulation<P> {
             let length = if has_room { any(&mut locks.random, &[0, 0, 0, MAX_KEY]) } else { 0 };
             let name = format!("{:-<length$}", format!("lock-{}", locks.all.len()));
             let fastest = self.sites.iter().map(|site| site.ahead).max().unwrap_or_default();
+            // The manual says that the time of scripts can hide a step back of up to a second.
+            let once = locks.all.iter().map(|it| it.fastest).max().unwrap_or_default();
+            let fastest = once.clamp(fastest, fastest + Duration::from_secs(1));
             locks.all.push(Lock {
                 name,
                 history: History::detailed(self.plan.lockers),
