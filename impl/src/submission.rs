@@ -108,6 +108,8 @@ struct Shared {
     placement: RwLock<Option<Placement>>,
     /// Whether a transaction that only reads may miss updates that other clients have completed.
     reads_may_lag: AtomicBool,
+    /// Whether leaderless replicas keep concurrent values.
+    keeps_siblings: AtomicBool,
     is_stopping: AtomicBool,
     /// Whether the replica could serve clients at the last report.
     is_ready: AtomicBool,
@@ -162,6 +164,7 @@ impl Submitter {
             placement: RwLock::default(),
             // That is the safe assumption until the driver has reported.
             reads_may_lag: AtomicBool::new(true),
+            keeps_siblings: AtomicBool::new(false),
             is_stopping: AtomicBool::new(false),
             is_ready: AtomicBool::new(false),
             has_been_ready: AtomicBool::new(false),
@@ -377,6 +380,14 @@ impl Submitter {
 
     pub(crate) fn set_reads_may_lag(&self, may_lag: bool) {
         self.shared.reads_may_lag.store(may_lag, Ordering::Relaxed);
+    }
+
+    pub(crate) fn keeps_siblings(&self) -> bool {
+        self.shared.keeps_siblings.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_keeps_siblings(&self, keeps_siblings: bool) {
+        self.shared.keeps_siblings.store(keeps_siblings, Ordering::Relaxed);
     }
 
     pub(crate) fn unbound(&self) -> ReplicaSet {

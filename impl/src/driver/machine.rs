@@ -89,6 +89,10 @@ impl<P: Hosted> Machine<P> {
         self.protocol.reads_may_lag()
     }
 
+    pub(super) fn takes_siblings(&self) -> bool {
+        self.protocol.takes_siblings()
+    }
+
     pub(super) fn contents(&self) -> Contents {
         P::contents(&self.replica)
     }

@@ -87,6 +87,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         let (waiting, boot) = (self.waiting(), self.boot());
         let status = Status { observation, waiting, boot, ..before };
         submitter.set_reads_may_lag(self.machine.reads_may_lag());
+        submitter.set_keeps_siblings(self.machine.takes_siblings());
         submitter.publish(status.clone());
         submitter.set_placement(self.machine.placement());
         submitter.set_unbound(self.peers.wire.unbound());

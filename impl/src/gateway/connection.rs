@@ -101,7 +101,7 @@ impl<S: Read + Write> Connection<S> {
         id: u64,
         stream: Stream<S>,
         (peer, asked): (SocketAddr, Option<IpAddr>),
-        (config, scripts): (&Config, &Scripts),
+        (config, scripts, has_siblings): (&Config, &Scripts, bool),
         now: Instant,
     ) -> Self {
         let limits = config.limits;
@@ -113,7 +113,7 @@ impl<S: Read + Write> Connection<S> {
             planner: Planner::new(config.transacts)
                 .expiring(config.expiry)
                 .limited(config.longest_value)
-                .leaderless(config.service.coordination == Coordination::Anyone)
+                .with_siblings(has_siblings)
                 .at_node(scripts.clone()),
             pipeline: Pipeline::default(),
             is_active: false,

@@ -1,11 +1,10 @@
 //! Carries messages from the node's event loop to the thread that serves clients (the *gateway*).
 
-use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
-use holdfast_models::vocabulary::{ClientId, Key, LogPosition, ReplicaId, Reply};
+use holdfast_models::vocabulary::{ClientId, Key, LogPosition, Map, ReplicaId, Reply};
 
 use super::pipeline::Place;
 use crate::hosted::Contents;
@@ -57,8 +56,8 @@ pub(super) struct Looking {
     pub(super) deadline: Instant,
 }
 
-/// The time and key of one write for each home region.
-pub(super) type Written = BTreeMap<ReplicaId, (u64, Key)>;
+/// Acknowledged writes by their time and key, each with the region that seemed to be its home.
+pub(super) type Written = Map<(u64, Key), ReplicaId>;
 
 /// The number of a lane. It is never used again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

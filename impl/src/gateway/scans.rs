@@ -13,7 +13,7 @@ use holdfast_models::multi_leader::home_region::Record;
 use holdfast_models::vocabulary::{Key, Map, Refusal, Token};
 
 use super::mailbox::{Letter, Looking, Mailbox, Written};
-use crate::hosted::{Contents, Facts};
+use crate::hosted::{Contents, Facts, RegionFacts};
 use crate::native::Failure;
 use crate::redis::command::{Cursors, Plan, failed};
 use crate::submission::Submitter;
@@ -44,23 +44,31 @@ pub(super) struct Looks {
     cursors: Cursors,
     /// The commands that found the store behind, each with the time of its next attempt.
     paused: VecDeque<(Instant, Looking)>,
-    /// With home regions, the key and time of the latest write that each home has acknowledged
-    /// through this node. A home's writes arrive in order.
+    /// With home regions, the writes that were acknowledged through this node, and may not have
+    /// arrived. The latest write of each home is not enough, because a key may have moved.
     written: Written,
 }
 
 impl Looks {
-    pub(super) const fn new(mailbox: Arc<Mailbox>, submitter: Submitter, cursors: Cursors) -> Self {
+    pub(super) fn new(mailbox: Arc<Mailbox>, submitter: Submitter, cursors: Cursors) -> Self {
         Self { mailbox, submitter, cursors, paused: VecDeque::new(), written: Written::new() }
     }
 
     /// Notes that a home region has acknowledged a write of `key` at this time.
-    pub(super) fn on_written(&mut self, key: Key, Token(time): Token) {
-        let home = self.submitter.homes(&key).and_then(|homes| homes.iter().next());
-        if let Some(home) = home
-            && self.written.get(&home).is_none_or(|(before, _)| *before < time.0)
+    pub(super) fn on_written(&mut self, key: Key, Token(time): Token, facts: &RegionFacts) {
+        if let Some(home) = self.submitter.homes(&key).and_then(|homes| homes.iter().next()) {
+            self.written.insert((time.0, key), home);
+        }
+        // A region that has closed no time yet is missing from the list.
+        let closed = facts.closed.iter().filter(|(region, _)| !facts.suspected.contains(region));
+        let is_complete =
+            facts.closed.len() + facts.suspected.len() + 1 >= self.submitter.replicas();
+        let arrived = closed.map(|(_, time)| *time).min().unwrap_or(u64::MAX);
+        while let Some((oldest, _)) = self.written.get_min().cloned()
+            && is_complete
+            && oldest.0 <= arrived
         {
-            self.written.insert(home, (time.0, key));
+            self.written.remove(&oldest);
         }
     }
 
@@ -74,7 +82,7 @@ impl Looks {
     fn lacks(&self, written: &Written, records: &Map<Key, Record>) -> bool {
         let status = self.submitter.status();
         let Facts::Regions(facts) = status.facts() else { return false };
-        written.iter().any(|(home, (time, key))| {
+        written.iter().any(|((time, key), home)| {
             let record = records.get(key);
             // The key may have moved before the write, unknown to this replica.
             let home = record.map_or(home, |it| &it.home);

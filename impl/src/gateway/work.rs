@@ -46,7 +46,7 @@ pub(super) struct Work {
     pub(super) scripts: Scripts,
     pub(super) lanes: Lanes,
     pub(super) looks: Looks,
-    submitter: Submitter,
+    pub(super) submitter: Submitter,
     status: Status,
     /// The position of the latest update that this node has acknowledged in the present epoch.
     acknowledged: Token,
@@ -366,8 +366,8 @@ impl Work {
             }
             connection.pipeline.show(owner.place, (key, context), &answered);
         }
-        if let (Some(key), hosted::Facts::Regions(_)) = (written, self.status.facts()) {
-            self.looks.on_written(key, seen);
+        if let (Some(key), hosted::Facts::Regions(facts)) = (written, self.status.facts()) {
+            self.looks.on_written(key, seen, facts);
         }
         self.arrivals += 1;
         let order = self.read_order();

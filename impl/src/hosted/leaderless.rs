@@ -154,6 +154,10 @@ impl Hosted for Leaderless {
         Service { coordination: Coordination::Anyone, guaranteed_followers: 0 }
     }
 
+    fn takes_siblings(&self) -> bool {
+        self.keeps_siblings()
+    }
+
     fn admits(&self, request: &Request) -> Result<(), Refusal> {
         let is_plausible = request.terms.context.iter().all(|context| {
             context.is_empty()

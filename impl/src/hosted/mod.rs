@@ -129,6 +129,11 @@ pub trait Hosted:
         false
     }
 
+    /// Whether a `Take` may delete concurrent values, which its client could not be shown.
+    fn takes_siblings(&self) -> bool {
+        false
+    }
+
     /// Whether replica `me` has to take part with `durable` without recovering first, because the
     /// other replicas cannot make progress without it.
     fn is_needed(&self, _me: ReplicaId, _durable: &Self::Durable) -> bool {

@@ -200,6 +200,8 @@ impl Node {
             Some(folder) => Some(tracer(folder, cluster, options, boot)?),
             None => None,
         };
+        // A client may connect before the driver's first report.
+        submitter.set_keeps_siblings(protocol.takes_siblings());
         let config = gateway_config(&protocol, cluster, keys, me);
         let settings =
             Settings { me, timers: cluster.timers, limits: cluster.limits, seed: boot.salt };

@@ -305,11 +305,12 @@ impl Recovering for Leaderless {
     }
 
     /// With commit wait, a coordinator waits until its clock has passed a version, which may come
-    /// from the fastest clock.
+    /// from the fastest clock, or from before a step back.
     fn ticks_per_round(view: &Moment<'_>) -> u64 {
         let Versions::CommitWait { uncertainty } = view.protocol().versions else { return 1 };
         let clocks = || view.ids().flat_map(|id| [view.clock(id).0, view.wall_clock(id).0]);
-        uncertainty.max(1) + clocks().max().unwrap_or(0) - clocks().min().unwrap_or(0)
+        let back = view.ids().map(|id| view.steps_back(id)).max().unwrap_or(0);
+        uncertainty.max(1) + back + clocks().max().unwrap_or(0) - clocks().min().unwrap_or(0)
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {

@@ -266,7 +266,7 @@ fn only_values_that_a_client_is_shown_count_as_seen() {
         ("APPEND x !", siblings(), false),
     ] {
         let mut pipeline = Pipeline::default();
-        let mut planner = Planner::new(false).leaderless(true);
+        let mut planner = Planner::new(false).with_siblings(true);
         pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
         let Some(Start::Ask(place, asked)) = pipeline.start(Instant::now()) else { panic!() };
         assert_eq!(asked, [Operation::Read { key: "x".into() }], "{words}");
@@ -274,6 +274,16 @@ fn only_values_that_a_client_is_shown_count_as_seen() {
         assert_eq!(pipeline.answer(place, 0, answered), None, "{words} changes nothing");
         assert_eq!(!pipeline.revealed.is_empty(), is_seen, "{words}");
     }
+}
+
+#[test]
+fn getdel_deletes_no_sibling_that_arrives_after_it_has_found_nothing() {
+    let (mut pipeline, mut planner) =
+        (Pipeline::default(), Planner::new(false).with_siblings(true));
+    pipeline.push("", planner.plan(vec![b"GETDEL".into(), b"x".into()]), 0);
+    assert_eq!(started(&mut pipeline), [Place(0)]);
+    assert_eq!(pipeline.answer(Place(0), 0, Ok(Outcome::Found(None))), None);
+    assert!(pipeline.pop().is_some(), "the command is answered without a deletion");
 }
 
 #[test]

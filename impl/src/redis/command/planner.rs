@@ -47,7 +47,7 @@ impl Planner {
             expiry: Expiry::NoLog,
             longest: MAX_VALUE,
             has_collections: false,
-            is_leaderless: false,
+            has_siblings: false,
             database: Database::FIRST,
         };
         Self {
@@ -70,9 +70,9 @@ impl Planner {
         Self { scope: Scope { expiry, ..self.scope }, ..self }
     }
 
-    /// Sets whether any replica coordinates updates.
-    pub(crate) fn leaderless(self, is_leaderless: bool) -> Self {
-        Self { scope: Scope { is_leaderless, ..self.scope }, ..self }
+    /// Sets whether leaderless replicas keep concurrent values.
+    pub(crate) fn with_siblings(self, has_siblings: bool) -> Self {
+        Self { scope: Scope { has_siblings, ..self.scope }, ..self }
     }
 
     /// Sets the maximum length of values.

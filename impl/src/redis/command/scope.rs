@@ -11,8 +11,8 @@ pub(super) struct Scope {
     /// Whether there are hashes, sorted sets and numbered databases. They need a node whose store
     /// has transactions.
     pub(super) has_collections: bool,
-    /// Whether any replica coordinates, in which case a key may have siblings.
-    pub(super) is_leaderless: bool,
+    /// Whether leaderless replicas keep concurrent values.
+    pub(super) has_siblings: bool,
     pub(super) database: Database,
 }
 

@@ -59,8 +59,10 @@ impl<P: Subject> Simulation<P> {
             Fault::SetClock { replica, ahead } => {
                 let sites =
                     self.sites.iter_mut().filter(|site| replica.is_none_or(|id| id == site.me));
-                sites.for_each(|site| site.ahead = ahead);
-                self.locks.note_clock(ahead);
+                for site in sites {
+                    let shown = now - Moment(0) + std::mem::replace(&mut site.ahead, ahead);
+                    self.locks.note_clock(shown, ahead);
+                }
             }
             Fault::PutBack { .. } | Fault::WrittenOver { .. } | Fault::DiskLoss { .. }
                 if self.repair.is_some() => {}

@@ -48,6 +48,8 @@ pub(super) struct Locks {
     /// The lock that has just got a new TTL, which the next request reads.
     renewed: Option<usize>,
     is_stopped: bool,
+    /// The latest time that a wall clock has shown before it was set.
+    latest_time: Duration,
 }
 
 struct Lock {
@@ -73,10 +75,13 @@ impl Locks {
             renewed: None,
             pending,
             is_stopped: false,
+            latest_time: Duration::ZERO,
         }
     }
 
-    pub(super) fn note_clock(&mut self, ahead: Duration) {
+    /// Notes that a wall clock, which has shown the time `shown`, is set to be `ahead`.
+    pub(super) fn note_clock(&mut self, shown: Duration, ahead: Duration) {
+        self.latest_time = self.latest_time.max(shown);
         self.all.iter_mut().for_each(|lock| lock.fastest = lock.fastest.max(ahead));
     }
 
@@ -247,8 +252,8 @@ impl<P: Subject> Simulation<P> {
             let name = format!("{:-<length$}", format!("lock-{}", locks.all.len()));
             let fastest = self.sites.iter().map(|site| site.ahead).max().unwrap_or_default();
             // The manual says that the time of scripts can hide a step back of up to a second.
-            let once = locks.all.iter().map(|it| it.fastest).max().unwrap_or_default();
-            let fastest = once.clamp(fastest, fastest + Duration::from_secs(1));
+            let hidden = locks.latest_time.saturating_sub(self.now - Moment(0));
+            let fastest = hidden.clamp(fastest, fastest + Duration::from_secs(1));
             locks.all.push(Lock {
                 name,
                 history: History::detailed(self.plan.lockers),

@@ -207,11 +207,9 @@ impl<P: Protocol> Cluster<P> {
             || Calm::without(view, rules, ReplicaSet::EMPTY).restarted(view, ReplicaSet::EMPTY);
         // A replica whose clock was set back keeps its promises for that much longer.
         let patient = || {
-            let (mut calm, environment) = (calm(), view.environment());
-            let back = environment.jump_ticks.min(0).unsigned_abs();
-            let ticks = back.saturating_mul(environment.faults.clock_jumps.into());
-            if ticks > 0 {
-                calm.run.wait(ticks);
+            let mut calm = calm();
+            if let back @ ..0 = view.environment().jump_ticks {
+                calm.run.wait(back.unsigned_abs().saturating_mul(view.clock_jumps().into()));
             }
             calm
         };

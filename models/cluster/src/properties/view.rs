@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 
 use crate::erased::{Erased, KeptPlace, Places};
 use crate::inspection::notes;
+use crate::model::clocks::wall_clock_steps;
 use crate::model::handled::{Handled, Trial};
 use crate::{Client, ClientState, Cluster, Disk, Environment, FaultBudget, Place, State, Step};
 use holdfast_contract::consistency::History;
@@ -263,6 +264,13 @@ impl<'a, P: Protocol> View<'a, P> {
         untyped!(self, |own| own.cluster.readings(replica, own.place(replica)).wall)
     }
 
+    /// By how many ticks the wall clock of `replica` steps back in the whole run.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn steps_back(&self, replica: ReplicaId) -> u64 {
+        wall_clock_steps(self.clients(), replica).map(|(_, by)| by.min(0).unsigned_abs()).sum()
+    }
+
     /// The timers that `replica` has armed, if it runs.
     #[must_use]
     pub fn timers(&self, replica: ReplicaId) -> &'a [P::Timer] {
@@ -347,6 +355,16 @@ impl<'a, P: Protocol> View<'a, P> {
     pub(crate) fn ticks_passed(&self) -> u8 {
         self.reads.look(|seen| seen.clients = true);
         untyped!(self, |own| own.cluster.ticks_passed(own.state))
+    }
+
+    /// How often a clock may have jumped so far.
+    pub(crate) fn clock_jumps(&self) -> u8 {
+        let budget = self.environment().faults.clock_jumps;
+        self.reads.look(|seen| seen.clients |= budget > 0);
+        match untyped!(self, |own| own.state.budget.clock_jumps) {
+            FaultBudget::UNLIMITED => budget,
+            left => budget.saturating_sub(left),
+        }
     }
 
     /// Whether every fault of the budget has happened, and every copy of a disk was put back.

@@ -78,7 +78,8 @@ pub struct Faults {
     /// Whether a request may be executed twice, because it reaches a second replica, or a replica
     /// that has restarted since.
     pub repeated_requests: bool,
-    /// Whether a client may send one addition, or one edit of a set or a text, to several replicas.
+    /// Whether a client may send one addition, one edit of a set or a text, or one `Take` to
+    /// several replicas.
     pub repeated_edits: bool,
     /// Whether clients may delete keys.
     pub deletions: bool,

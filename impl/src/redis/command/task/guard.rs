@@ -3,8 +3,8 @@
 //! Only a transaction can tell a value's type. So a command that meets a marked value starts again
 //! as a transaction. `GETDEL` and `GETEX` would have changed the key by then, so they first *probe*
 //! it with a read. They are not always transactions, because the increments of a busy counter would
-//! starve them. Without a leader, `GETDEL` probes too, so that it deletes no siblings, which it
-//! could not return.
+//! starve them. Where leaderless replicas keep siblings, `GETDEL` probes too, so that it deletes
+//! only the value that it returns.
 
 use holdfast_models::vocabulary::{Operation, Outcome, Refusal, Value};
 
@@ -29,7 +29,7 @@ pub(super) struct Guard {
 impl Task {
     /// Adds a guard to the task, if it needs one in this scope.
     pub(in crate::redis::command) fn guarded(self, scope: Scope) -> Self {
-        let is_needed = (scope.has_collections || scope.is_leaderless && self.needs_probe())
+        let is_needed = (scope.has_collections || scope.has_siblings && self.needs_probe())
             && matches!(&self.form, Form::Each(each) if each.gather.depends_on_type());
         Self {
             guard: is_needed.then(|| Guard {
@@ -64,14 +64,14 @@ impl Task {
 
     pub(super) fn on_probed(&mut self, answers: &[Answered]) -> Step {
         self.guard = self.guard.map(|guard| Guard { is_probing: false, ..guard });
+        let has_siblings = self.scope().is_some_and(|scope| scope.has_siblings);
         match answers {
             [Err(Failure::Refused(Refusal::Conflict))] => Step::Replan,
             [Err(failure)] => Step::Answer(failed(*failure)),
             [Ok(siblings @ Outcome::Siblings(_))] => Step::Answer(value(siblings.clone())),
-            [Ok(Outcome::Found(found))] if !self.shown.is_empty() => {
-                self.delete_only(found.clone())
-            }
-            _ if self.scope().is_some_and(|scope| scope.is_leaderless) => self.begin(),
+            [Ok(Outcome::Found(None))] if has_siblings => Step::Answer(value(Outcome::Found(None))),
+            [Ok(Outcome::Found(found))] if has_siblings => self.delete_only(found.clone()),
+            _ if has_siblings => self.begin(),
             _ if self.guard.is_some_and(|guard| guard.is_stale) => Step::Replan,
             _ if answers.iter().any(may_be_collection) => Step::Replan,
             _ => self.begin(),
@@ -87,16 +87,10 @@ impl Task {
         self.begin()
     }
 
-    /// The next step, if one of the task's final answers may be about a collection, or has siblings
-    /// that the probe has missed.
+    /// The next step, if one of the task's final answers may be about a collection.
     pub(super) fn on_possible_collection(&self, answers: &[Answered]) -> Option<Step> {
-        if self.scope()?.is_leaderless {
-            let text =
-                "INDETERMINATE the key got siblings during the command, which has deleted them";
-            let has_siblings = matches!(answers, [Ok(Outcome::Siblings(_))]);
-            return has_siblings.then(|| Step::Answer(Response::Error(text.to_owned())));
-        }
-        self.guard.filter(|_| answers.iter().any(may_be_collection))?;
+        self.scope()
+            .filter(|scope| scope.has_collections && answers.iter().any(may_be_collection))?;
         let text = "INDETERMINATE the key became a hash or sorted set during the command, which may have changed it";
         Some(if self.needs_probe() {
             Step::Answer(Response::Error(text.to_owned()))

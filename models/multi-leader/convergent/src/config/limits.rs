@@ -82,7 +82,10 @@ const OTHERS: &[Limit<Convergent>] = &[
         "",
         "a client repeats an addition, an edit or a `DEL` at another replica, which nodes and `kv` never do",
         |_, faults| faults.repeated_edits,
-        &[(DURABILITY, "repeated-insertion-outlives-its-erasure")],
+        &[
+            (DURABILITY, "repeated-insertion-outlives-its-erasure"),
+            (DURABILITY, "repeated-take-deletes-unseen"),
+        ],
     ),
     Limit::new(
         "",

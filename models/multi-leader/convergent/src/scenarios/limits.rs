@@ -99,6 +99,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Limits";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 8;
 
+    "repeated-take-deletes-unseen"
+        "Does a write survive a `DEL` that has found nothing, if the `DEL` also reached another replica?"
+        MERGING, ONCE.with_retries(1),
+        &[client(&[write("x", "1", 0), Step::Ask(Ask::Take("x"), At::Any)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 8;
+
     "unnoticed-copy-reuses-an-id"
         "Do replicas converge if one is restored from a backup without noticing, and accepts a write?"
         MERGING, ONCE.unnoticed(), RESTORED;
