@@ -6,6 +6,8 @@ mod by_flags;
 
 #[doc(hidden)]
 pub mod runs;
+#[doc(hidden)]
+pub mod variant;
 
 use clap::ArgMatches;
 use holdfast_cluster::interned;
@@ -28,6 +30,7 @@ use crate::suggest::unknown;
 use crate::trial::{self, Trial};
 use crate::verdict::Statement;
 use runs::RandomRuns;
+use variant::Variant;
 
 /// One protocol with all its settings and scenarios.
 #[derive(Debug)]
@@ -99,6 +102,7 @@ impl Family {
         let design = |it: &Design<P>| {
             Design::new(it.name, it.title, it.about, differences(table.as_ref(), &it.settings))
         };
+        let deployed = P::deployment().map(|it| it.designs).unwrap_or_default();
         Self {
             name: P::NAME,
             aliases: P::ALIASES,
@@ -106,7 +110,7 @@ impl Family {
             safeguards: P::safeguards(),
             properties: P::properties().iter().map(Statement::of).collect(),
             invariants: P::SHARED_INVARIANTS.iter().map(Statement::of).collect(),
-            designs: P::deployment().iter().flat_map(|it| &it.designs).map(design).collect(),
+            designs: deployed.iter().chain(P::DESIGNS.rows).map(design).collect(),
             never_violated: P::NEVER_VIOLATED,
             never_exercised: P::NEVER_EXERCISED,
             never_delivered: P::NEVER_DELIVERED,
@@ -227,7 +231,8 @@ pub fn find<'a>(families: &'a [Family], name: &str) -> Result<&'a Entry, Failure
     found.and_then(Entry::sensible)
 }
 
-/// The scenario called `name`, if it is made on demand: a relaxed, generated or single-replica one.
+/// The scenario called `name`, if it is made on demand: a relaxed, generated or single-replica one,
+/// or one of a [`Variant`].
 fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a Entry, Failure>> {
     if let Some(strict) = name.strip_suffix(RELAXED) {
         let relaxed = find(families, strict).map(Entry::relaxed).transpose()?;
@@ -237,6 +242,13 @@ fn generated<'a>(families: &[Family], name: &str) -> Option<Result<&'a Entry, Fa
         RandomRuns::named(families, name).and_then(|(_, runs, seed)| runs.extended_scenario(seed))
     {
         return Some(Ok(Box::leak(Box::new(run))));
+    }
+    if entries(families).all(|entry| entry.name != name)
+        && let Some(variant) = Variant::named(families, name)
+    {
+        // A part of a name is a filter, and selects the written scenarios.
+        let scenario = variant.map(|(variant, part)| variant.scenario(part)).transpose()?;
+        return Some(scenario.and_then(|entry| Box::leak(Box::new(entry)).sensible()));
     }
     let (of, features) = name.split_once(SEPARATOR)?;
     let family = family(families, of).ok()?;

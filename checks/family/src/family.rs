@@ -7,7 +7,9 @@ mod command_line;
 use std::fmt::Debug;
 
 use clap::{ArgMatches, Command};
-use holdfast_cluster::{Alone, Client, Environment, Narrate, Promise, Property, Section, interned};
+use holdfast_cluster::{
+    Alone, Client, Designs, Environment, Narrate, Promise, Property, Section, interned,
+};
 use holdfast_contract::settings::{self, Deployment, Table};
 use holdfast_prove::theorem::Theorem;
 
@@ -49,6 +51,8 @@ pub trait Protocols: Narrate {
     /// The names of the scenarios whose claims rely on their exact requests, or on their limits of
     /// timeouts and ticks. They get no long random runs.
     const BOUNDED: &'static [&'static str] = &[];
+    /// The rows of a user's protocol in the table of designs.
+    const DESIGNS: Designs<Self> = Designs::NONE;
     /// Whether it is a user's protocol. Its scenarios are then started before any search, so that a
     /// mistake in one is reported as such.
     #[doc(hidden)]

@@ -87,6 +87,19 @@ impl Invariant {
     }
 }
 
+/// The sentence that names the invariant which `lemma` serves, if it is a lemma.
+#[doc(hidden)]
+#[must_use]
+pub fn served(lemma: &str) -> Option<String> {
+    // These keep a write in every later leader's log, but cannot stand in for the invariant.
+    const OF_THE_LOG: [&str; 3] = ["leaders-are-complete", "logs-match", "one-leader-per-epoch"];
+    let own =
+        INVARIANTS.into_iter().find(|it| it.lemmas.iter().any(|(_, all)| all.contains(&lemma)));
+    let invariant =
+        own.or(OF_THE_LOG.contains(&lemma).then_some(&NO_ACKNOWLEDGED_WRITE_IS_LOST))?;
+    Some(format!("This lemma serves the invariant {}.", invariant.name))
+}
+
 /// Why the invariant `name` does not apply to `family`, if it does not.
 #[must_use]
 pub fn exemption(name: &str, family: &str) -> Option<String> {

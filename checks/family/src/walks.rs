@@ -238,7 +238,7 @@ impl Walks {
         self.kinds.extend(kinds);
         for (property, seed, trace) in violated {
             let statement = &places[place].statements[property];
-            let rank = |at, trace: &Trace| (!is_promised(at, statement), trace.steps());
+            let rank = |at, trace: &Trace| (!is_promised(at, statement), trace.length());
             let is_better =
                 |known: &Violation| rank(place, &trace) < rank(known.place, &known.trace);
             if self.found.get(statement.name).is_none_or(is_better) {

@@ -98,14 +98,17 @@ pub use nodes::main;
 /// The names that a protocol and its scenarios usually need.
 pub mod prelude {
     pub use holdfast_cluster::Verdict::{Holds, Reached, Unreachable, Violated};
+    pub use holdfast_cluster::calm::Recovering;
+    pub use holdfast_cluster::invariants::Replicated;
     pub use holdfast_cluster::script::{add, call, client, read, write, write_anywhere};
     pub use holdfast_cluster::{
-        Alone, Ask, At, Client, CrashPoints, Environment, FaultBudget, Handled, Heard, Links,
-        Narrate, NetworkKind, Peers, Property, Scenario, Section, Session, Stability, Step, Tier,
-        View, claims, properties, scenarios, then,
+        Alone, Ask, At, Client, CrashPoints, Designs, Environment, FaultBudget, Handled, Heard,
+        Links, Narrate, NetworkKind, Peers, Property, Scenario, Section, Session, Stability, Step,
+        Tier, View, claims, properties, scenarios, then,
     };
     pub use holdfast_contract::consistency::{Guarantee, Specification};
     pub use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
+    pub use holdfast_contract::settings::Design;
     pub use holdfast_contract::vocabulary::{
         ClientId, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Request,
         RequestId, Timestamp, Value,

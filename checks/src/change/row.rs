@@ -36,11 +36,27 @@ impl Row {
     /// The row in `text` whose name is `quoted`.
     pub(crate) fn find(text: &str, quoted: &str) -> Option<Self> {
         invocations(text.parse().ok()?, "scenarios").iter().find_map(|(_, body)| {
-            let mut statements = statements(body);
-            let head = statements.find(|it| it[0].to_string() == quoted && it.len() > 2)?;
-            let claims = statements.take_while(|it| matches!(it[0], TokenTree::Ident(_)));
-            Some(Self { line: head[0].span().start().line, claims: Claims::of(claims)? })
+            Self::after(body, |head| head[0].to_string() == quoted && head.len() > 2)
         })
+    }
+
+    /// The trial in the macro `designs!` of `text` from which the scenario `name` is derived.
+    pub(crate) fn of_design(text: &str, name: &str) -> Option<Self> {
+        let all = invocations(text.parse().ok()?, "designs");
+        all.iter().flat_map(|(_, body)| body.chunks(3)).find_map(|design| {
+            let [constant, _, TokenTree::Group(trials)] = design else { return None };
+            let row = constant.to_string().to_lowercase().replace('_', "-");
+            let trial = format!("{:?}", name.strip_prefix(&format!("design-{row}-"))?);
+            Self::after(&Vec::from_iter(trials.stream()), |head| head[0].to_string() == trial)
+        })
+    }
+
+    /// The claims among `tokens` that follow the statement which `is_head`.
+    fn after(tokens: &[TokenTree], is_head: impl Fn(&[TokenTree]) -> bool) -> Option<Self> {
+        let mut statements = statements(tokens);
+        let head = statements.find(|it| is_head(it))?;
+        let claims = statements.take_while(|it| matches!(it[0], TokenTree::Ident(_)));
+        Some(Self { line: head[0].span().start().line, claims: Claims::of(claims)? })
     }
 }
 

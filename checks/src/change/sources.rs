@@ -5,6 +5,8 @@ use std::cell::OnceCell;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
 
+use holdfast_cluster::designs::DESIGNS;
+
 use super::row::Row;
 use crate::catalog::{Entry, Family, is_own};
 use crate::error::Failure;
@@ -42,9 +44,12 @@ impl Sources {
     /// The row of a scenario, with the path and the text of its file.
     pub(crate) fn row(&self, entry: &Entry) -> Option<(&Path, &str, Row)> {
         let quoted = format!("{:?}", entry.name);
-        let mut naming = self.tables().iter().filter(|(_, text)| text.contains(&quoted));
-        naming.find_map(|(file, text)| {
-            Some((file.as_path(), text.as_str(), Row::find(text, &quoted)?))
+        self.tables().iter().find_map(|(file, text)| {
+            let row = match entry.section {
+                DESIGNS if text.contains("designs!") => Row::of_design(text, entry.name),
+                _ => text.contains(&quoted).then(|| Row::find(text, &quoted))?,
+            };
+            Some((file.as_path(), text.as_str(), row?))
         })
     }
 
@@ -80,7 +85,7 @@ impl Sources {
                 }
             } else if path.extension().is_some_and(|it| it == "rs")
                 && let Ok(text) = fs::read_to_string(found.path())
-                && (text.contains("scenarios!") || text.contains("claims!"))
+                && ["scenarios!", "designs!", "claims!"].iter().any(|it| text.contains(it))
             {
                 tables.push((path, text));
             }

@@ -5,14 +5,16 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use holdfast_cluster::Verdict;
-use holdfast_family::invariants::exemption;
+use holdfast_family::invariants::{exemption, served};
 use holdfast_family::runs::RandomRuns;
 
 use super::Limits;
+use crate::catalog::variant::VARIANTS;
 use crate::catalog::{Entry, Family, families, find, program};
 use crate::change::{Locator, Sources};
 use crate::describe::{clients, configuration, faults, network};
-use crate::designs::{cell, context};
+use crate::designs::context;
+use crate::designs::searched::cell;
 use crate::error::Failure;
 use crate::explore::{End, Exploration, interrupt};
 use crate::files;
@@ -32,7 +34,8 @@ use crate::verdict::{Judged, Judgement, Status, qualified, words};
 /// Options of `check explain`.
 #[derive(Args, Debug)]
 pub struct Explain {
-    /// The scenario, or a row of the table of designs, such as design-majority.
+    /// The scenario, or a row of the table of designs, such as design-majority. A row may have
+    /// other settings, as in design-majority+ack=async.
     scenario: String,
     /// The property, or one of the invariants no-acknowledged-write-is-lost, quorums-intersect and
     /// replicas-converge [default: the one that answers the scenario's question].
@@ -67,7 +70,8 @@ impl Explain {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
         interrupt::listen();
-        let (scenario, property) = meant(&self.scenario, self.property.as_deref())?;
+        let (scenario, property) =
+            meant(&families, (&self.scenario, self.property.as_deref()), &self.limits)?;
         if self.format == Format::Text
             && print_exemption(find(&families, &scenario)?, property, out)?
         {
@@ -79,7 +83,10 @@ impl Explain {
         let trace = judged.trace.as_ref();
         let finding = marked(&judged.statement, trace);
         let film = trace.and_then(|trace| {
-            let mut film = entry.cluster.film(&trace.path)?;
+            let searched = entry.cluster.film(&trace.path)?;
+            // The states of an ITF file are those of the search.
+            let finished = searched.finished(property).filter(|_| self.format == Format::Text);
+            let mut film = finished.unwrap_or(searched);
             film.story = trace.story.clone();
             Some(film)
         });
@@ -139,10 +146,11 @@ impl Explain {
 /// The scenario and the property that a user means, who may have named a cell of the table of
 /// designs.
 pub(super) fn meant<'a>(
-    scenario: &str,
-    property: Option<&'a str>,
+    families: &[Family],
+    (scenario, property): (&str, Option<&'a str>),
+    limits: &Limits,
 ) -> Result<(String, Option<&'a str>), Failure> {
-    Ok(cell(scenario, property)?.map_or_else(
+    Ok(cell(families, (scenario, property), limits)?.map_or_else(
         || (scenario.to_owned(), property),
         |cell| (cell.scenario.to_owned(), Some(cell.property)),
     ))
@@ -192,7 +200,7 @@ pub(super) fn shown<'a>(
     let (entry, index) = to_show(written, property)?;
     let Some((_, runs, seed)) = RandomRuns::named(families, scenario) else {
         let mut judgement = nearest(entry, index, limits);
-        if !std::ptr::eq(entry, written) {
+        if !std::ptr::eq(entry, written) || entry.section == VARIANTS {
             judgement.judged[index].claimed = None;
         }
         return Ok((Outcome { entry, judgement }, index));
@@ -233,6 +241,7 @@ pub(crate) fn introduce(
         judged.claimed.map_or_else(String::new, |it| format!("expected: {}; ", words(it)));
     writeln!(out, "{}", styled(Tone::Loud, statement.name))?;
     writeln!(out, "  {}", rule(statement))?;
+    served(statement.name).iter().try_for_each(|it| writeln!(out, "  {it}"))?;
     writeln!(out, "  {expected}found: {finding}")?;
     writeln!(out)?;
     Ok(())
@@ -277,7 +286,8 @@ fn ending(
         End::Exhausted | End::Satisfied | End::Truncated(_) => {}
     }
     // An added invariant has no claim. Its violation is no surprise beside a claimed one.
-    let shows_a_violation = entry.claims.iter().any(|it| matches!(it.1, Verdict::Violated { .. }));
+    let shows_a_violation = entry.section == VARIANTS
+        || entry.claims.iter().any(|it| matches!(it.1, Verdict::Violated { .. }));
     Ok(if judged.is_fine() || judged.claimed.is_none() && shows_a_violation {
         Status::Fine
     } else {

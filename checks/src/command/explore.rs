@@ -36,8 +36,11 @@ pub struct Explore {
 impl Explore {
     pub(super) fn execute(self, out: &mut dyn Write) -> Result<Status, Failure> {
         let families = families();
-        let meant =
-            self.scenario.as_ref().map(|it| meant(it, self.property.as_deref())).transpose()?;
+        let meant = self
+            .scenario
+            .as_ref()
+            .map(|it| meant(&families, (it, self.property.as_deref()), &self.limits))
+            .transpose()?;
         // Report a wrong name or a busy port before a long search.
         if let Some((name, property)) = &meant {
             let entry = find(&families, name)?;

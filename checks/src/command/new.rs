@@ -11,14 +11,15 @@ use crate::files::{self, failed};
 use crate::verdict::Status;
 
 /// The files below `src`.
-const SOURCES: [(&str, &str); 3] = [
+const SOURCES: &[(&str, &str)] = &[
+    ("invariants.rs", include_str!("../../templates/primary-backup/invariants.rs")),
     ("main.rs", include_str!("../../templates/primary-backup/main.rs")),
     ("protocol.rs", include_str!("../../templates/primary-backup/protocol.rs")),
     ("scenarios.rs", include_str!("../../templates/primary-backup/scenarios.rs")),
 ];
 
 /// The files below `src` with `--wrap`.
-const WRAPPER: [(&str, &str); 3] = [
+const WRAPPER: &[(&str, &str)] = &[
     ("main.rs", include_str!("../../templates/wrapper/main.rs")),
     ("adapter.rs", include_str!("../../templates/wrapper/adapter.rs")),
     ("library.rs", include_str!("../../templates/wrapper/library.rs")),
@@ -29,8 +30,8 @@ const PROFILE: &str = include_str!("../../templates/profile.toml");
 
 /// What a new package holds, and the commands to try.
 const ABOUT_PROTOCOL: (&str, &str) = (
-    "a primary-backup protocol with two scenarios",
-    "  cargo run                            # explores both scenarios
+    "a primary-backup protocol with two scenarios and two designs",
+    "  cargo run                            # explores them, and prints a table
   cargo run -- explain does-not-wait   # the counterexample, step by step
   cargo run --features nodes -- demo   # a cluster that answers redis-cli",
 );

@@ -22,6 +22,7 @@ mod http;
 mod model;
 mod plain;
 mod open_scenario;
+mod table;
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -32,7 +33,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 use serde_json::Value;
 
 use crate::catalog::{Family, entries, families, find};
-use crate::designs::{Answer, Cell, Designs};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::report::html::trace::{Exhibit, Source, film, spelt};
@@ -153,13 +153,19 @@ impl OpenScenarios {
         let query = referred.map_or(query, |(_, query)| query);
         match place {
             "/list" => return Ok((HTML, self.list())),
-            "/designs" => return Ok((HTML, self.start_page())),
+            "/designs" => return Ok((HTML, self.start_page(query)?)),
+            "/cell" => {
+                let [row, property] = ["row", "property"].map(|it| value(query, it));
+                let cell =
+                    table::cell(&self.families, (row.unwrap_or_default(), property), &self.limits);
+                return Ok((JSON, cell.map_err(|it| it.to_string())?.to_string()));
+            }
             "/evidence" => return Ok((HTML, self.evidence(query).map_err(|it| it.to_string())?)),
             _ => {}
         }
         let Some((query, world)) = self.world(query)? else {
-            let page = is_page.then(|| (HTML, self.start_page()));
-            return page.ok_or_else(|| "no scenario is open".to_owned());
+            let page = is_page.then(|| Ok((HTML, self.start_page(query)?)));
+            return page.unwrap_or_else(|| Err("no scenario is open".to_owned()));
         };
         let (room, rest) = place
             .get(1..)
@@ -193,17 +199,9 @@ impl OpenScenarios {
     }
 
     /// The table of designs, or the list of scenarios for a protocol that is not in that table.
-    fn start_page(&self) -> String {
-        let table = Designs::claimed();
-        if table.cells().next().is_none() {
-            return self.list();
-        }
-        let address = |Cell { scenario, property, answer, .. }: &Cell| {
-            let page = if matches!(answer, Answer::Fails(_)) { "" } else { "evidence" };
-            format!("/{page}?scenario={scenario}&property={property}")
-        };
-        let said = "These are the claimed answers, and a scenario is searched when you open it.";
-        designs::table(table, said, &address, "/list")
+    fn start_page(&self, query: &str) -> Result<String, String> {
+        let page = table::page(&self.families, value(query, "row"), &self.limits);
+        Ok(page.map_err(|it| it.to_string())?.unwrap_or_else(|| self.list()))
     }
 
     /// Explores the whole scenario that a query names, and renders the evidence for its property.
@@ -245,7 +243,7 @@ impl OpenScenarios {
 /// The query that names `exhibit`. A browser keeps its page if only the part after `#` changes, so
 /// two exhibits must not share a query.
 fn query(exhibit: &Exhibit) -> String {
-    let is_special = |it: char| !it.is_ascii_alphanumeric() && !"-_.:/=+".contains(it);
+    let is_special = |it: char| !it.is_ascii_alphanumeric() && !"-_.:/=+,".contains(it);
     let name = &exhibit.case.name;
     let mut query = format!("scenario={}", name.replace(is_special, "-"));
     if let Some(judged) = exhibit.findings.first() {

@@ -55,6 +55,8 @@ impl OpenScenario {
 
     pub(super) fn picture(&self, path: &[usize]) -> Result<String, String> {
         let mut film = self.film(path)?;
+        let violated = film.frames.last().and_then(|frame| frame.violations.first());
+        film = violated.and_then(|(property, _)| film.finished(*property)).unwrap_or(film);
         let traces = self.exhibit.findings.iter().filter_map(|judged| judged.trace.as_ref());
         film.story.cycle =
             traces.filter(|trace| trace.path == path).map(|it| it.story.cycle).next().unwrap_or(0);

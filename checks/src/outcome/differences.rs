@@ -197,7 +197,7 @@ pub(crate) fn differences<'a>(
 ) -> Vec<Difference<'a>> {
     let all = outcomes.flat_map(|it| Difference::all(it.entry, &it.judgement));
     let mut all: Vec<_> = all.collect();
-    all.sort_by_key(|it| (it.gravity, it.trace.map_or(usize::MAX, Trace::steps)));
+    all.sort_by_key(|it| (it.gravity, it.trace.map_or(usize::MAX, Trace::length)));
     all
 }
 

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use serde_json::{Value, json};
 
 use super::{Tone, columns, styled};
-use crate::designs::{Answer, COLUMNS, Cell, Designs, ROUND_TRIPS, Row};
+use crate::designs::{Answer, COLUMNS, Cell, Designs, LATENCY, Latency};
 
 pub(crate) const LEGEND: [(&str, &str); 3] = [
     (
@@ -13,7 +13,7 @@ pub(crate) const LEGEND: [(&str, &str); 3] = [
         "follows from a theorem about an abstraction of the code, for any cluster size. For ABD, it covers plain reads and writes that are executed once.",
     ),
     ("holds", "true in every reachable state, with 3 copies and up to 3 requests."),
-    ("no", "a limit of the design, not a bug. The first column names one cause."),
+    ("no, loses", "a limit of the design, not a bug. The first column names one cause."),
 ];
 
 /// The meaning of `holds*`.
@@ -23,28 +23,28 @@ pub(crate) const CALM: &str =
 /// The same for a terminal, in which the table and the stages have to fit 30 lines.
 pub(super) const SHORT_LEGEND: [&str; 3] = [
     "holds: in every state with 3 copies. proved: for any number, in an abstraction of the code.",
-    "no: a limit of the design, not a bug. Round trips are those between replicas.",
+    "no, loses: a limit of the design, not a bug. Two sites are 10 ms apart, and the far one 80 ms.",
     CALM,
 ];
 
 pub(crate) const FAULTS: &str = "Messages may be late or lost. The first column tries a failover with a crash, skewed clocks, \
     two writers with a timeout, and the loss of one machine. A fresh read returns the last acknowledged write or a concurrent one. \
-    Round trips are those between replicas, and depend on which replica the client asks.";
-
-/// The row whose first cell the table suggests to look at first.
-pub(super) const EXAMPLE: &str = "design-asynchronous";
+    The last column is computed for two sites with a round trip of 10 ms, and a far site that is 80 ms from both. \
+    It is for a client at the first site, which has the leader, and for one at the far site. A range depends on the key.";
 
 /// The two lines of each column's heading.
 pub(crate) fn headings() -> impl Iterator<Item = [&'static str; 2]> {
-    COLUMNS.into_iter().map(|it| it.title).chain([ROUND_TRIPS])
+    COLUMNS.into_iter().map(|it| it.title).chain([LATENCY])
 }
 
-pub(crate) fn round_trips(row: &Row) -> String {
-    match &row.round_trips {
+/// A latency as "10 / 90". One that depends on the key is a range.
+pub(crate) fn milliseconds(latency: &Latency) -> String {
+    let each = latency.each_ref().map(|it| match it {
         Some(it) if it.start() == it.end() => it.start().to_string(),
-        Some(it) => format!("{} to {}", it.start(), it.end()),
-        None => "unknown".to_owned(),
-    }
+        Some(it) => format!("{}–{}", it.start(), it.end()),
+        None => "?".to_owned(),
+    });
+    each.join(" / ")
 }
 
 /// Writes the table. Columns that do not fit into `width` follow in further tables.
@@ -57,9 +57,9 @@ pub(crate) fn write(designs: &Designs, width: usize, out: &mut dyn Write) -> io:
         lines.extend(group.iter().map(|row| {
             let cells = row.cells.iter().map(|it| match it.answer {
                 Answer::Proved | Answer::Holds => styled(Tone::Good, &it.words),
-                Answer::Fails(_) => styled(Tone::Open, &it.words),
+                Answer::Fails(_) | Answer::Undecided => styled(Tone::Open, &it.words),
             });
-            (format!("  {}", row.design.title), cells.chain([round_trips(row)]).collect())
+            (format!("  {}", row.design.title), cells.chain([milliseconds(&row.latency)]).collect())
         }));
     }
     let part = |start: usize, end: usize| {
@@ -85,6 +85,7 @@ pub(super) fn json(designs: &Designs) -> Value {
                 Answer::Fails(steps) => ("fails", Some(steps)),
                 Answer::Proved => ("proved", None),
                 Answer::Holds => ("holds", None),
+                Answer::Undecided => ("undecided", None),
             };
             json!({
                 "design": row.design.name,
@@ -93,9 +94,14 @@ pub(super) fn json(designs: &Designs) -> Value {
                 "steps": steps,
                 "scenario": scenario,
                 "property": property,
-                "answer": words,
+                // Programs may compare this text, which the table no longer prints.
+                "answer": words.replace("loses:", "no:"),
                 "scenarios": Vec::from_iter(trials.iter().map(|(it, _)| it)),
                 "round_trips": row.round_trips.as_ref().map(|it| [it.start(), it.end()]),
+                "latency_ms": {
+                    "near": row.latency[0].as_ref().map(|it| [it.start(), it.end()]),
+                    "far": row.latency[1].as_ref().map(|it| [it.start(), it.end()]),
+                },
             })
         },
     );

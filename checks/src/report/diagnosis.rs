@@ -152,7 +152,9 @@ impl<'a> Diagnosed<'a> {
         let steps: Vec<_> = round.iter().enumerate().filter(is_new).map(|(_, it)| it).collect();
         if !steps.is_empty() {
             text.line(2, "One round that brings no progress, without repeated steps:");
-        } else if !stuck.is_empty() {
+        } else if !stuck.is_empty()
+            && self.difference.trace.is_none_or(|it| it.story.calm_period().is_none())
+        {
             text.line(2, "No replica has a step left that could bring progress.");
         }
         for step in steps.iter().take(LONGEST_ROUND) {

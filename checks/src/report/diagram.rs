@@ -27,6 +27,7 @@ pub fn draw(story: &Story, width: usize, finding: &str) -> String {
             (Some(arrow), _) => canvas.arrival(story, step, moment, arrow),
             (None, Some(_)) if story.is_drawn_on_arrival(step) && moment.changes.is_empty() => {}
             (None, Some(place)) => canvas.event(story, step, moment, place),
+            (None, None) if story.calm_period() == Some(step) => canvas.divider(step, moment),
             (None, None) => canvas.everywhere(step, &moment.headline),
         }
     }
@@ -145,6 +146,14 @@ impl Canvas {
     fn everywhere(&mut self, step: usize, words: &str) {
         self.across(words);
         self.number(step);
+        self.row();
+    }
+
+    fn divider(&mut self, step: usize, moment: &Moment) {
+        let (words, width) = (format!(" {} ", moment.headline), self.width - GUTTER);
+        self.across(&format!("{words:─^width$}"));
+        self.number(step);
+        moment.changes.iter().for_each(|it| self.across(it));
         self.row();
     }
 

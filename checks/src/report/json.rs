@@ -205,7 +205,7 @@ pub(crate) fn finding(finding: Finding) -> Value {
 
 pub(crate) fn told(trace: Option<&Trace>) -> Value {
     let Some(trace) = trace else { return Value::Null };
-    let steps = trace.story.moments.iter().map(|moment| {
+    let steps = trace.story.searched().iter().map(|moment| {
         json!({ "headline": moment.headline, "details": moment.details().collect::<Vec<_>>() })
     });
     steps.collect()

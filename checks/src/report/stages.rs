@@ -37,7 +37,10 @@ pub(super) fn lines(findings: &Findings<'_>) -> impl Iterator<Item = Line> {
         };
         let text = match stage {
             Stage::Vectors => vectors(findings),
-            Stage::Table => scenarios(Part::Table),
+            Stage::Table => match &findings.own_designs {
+                Some(own) => format!("{name}: {} rows were searched.", own.0.len()),
+                None => scenarios(Part::Table),
+            },
             Stage::SingleReplica => single_replica::line(&findings.single_replica),
             Stage::RandomRuns => random::line(&findings.random),
             Stage::Backlogs => format!(
@@ -112,7 +115,7 @@ pub(super) fn stateright(findings: &Findings<'_>) -> String {
             all.iter().any(|it| it.scenario == *name && it.confirmed.contains(property))
         })
     };
-    if let Some(table) = findings.designs() {
+    if let Some(table) = findings.designs().filter(|_| findings.own_designs.is_none()) {
         said += &format!(
             ", and so {} cells of the table",
             table.cells().filter(|(_, it)| is_confirmed(it)).count()

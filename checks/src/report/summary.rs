@@ -7,6 +7,7 @@ use std::io::{self, Write};
 use std::time::Duration;
 
 use holdfast_family::generated::RANDOM_RUNS;
+use holdfast_family::invariants::served;
 
 use super::diagnosis::Diagnosed;
 use super::known_for::known_for;
@@ -18,6 +19,7 @@ use super::{
 };
 use crate::catalog::{Entry, program};
 use crate::describe::configuration;
+use crate::designs::Answer;
 use crate::explore::{Cause as Ending, Trace};
 use crate::outcome::differences::{Difference, Gravity};
 use crate::outcome::locate::Locate;
@@ -94,12 +96,9 @@ fn write_at(
         findings.vectors.iter().try_for_each(|diff| diff.write(width, out))?;
     }
     if let Some(table) = findings.designs() {
-        paragraph(
-            Tone::Good,
-            "The check has passed. This is what each design guarantees:",
-            width,
-            out,
-        )?;
+        let passed = if findings.status() == Status::Fine { "The check has passed. " } else { "" };
+        let said = format!("{passed}This is what each design guarantees:");
+        paragraph(Tone::of(findings.status()), &said, width, out)?;
         designs::write(&table, width, out)?;
         designs::SHORT_LEGEND.iter().try_for_each(|it| paragraph(Tone::Quiet, it, width, out))?;
     }
@@ -170,6 +169,9 @@ fn write_findings(
     if length == Length::Whole {
         return Ok(());
     }
+    // The edited rule is often not the handler in which a guarantee breaks.
+    let changed = findings.vectors.iter().flat_map(|it| it.sentences()).next();
+    changed.iter().try_for_each(|it| indented(&format!("Behaviour diff: {it}"), width, out))?;
     let omitted: String = omitted.iter().map(|it| format!("{}, too. ", it.heading())).collect();
     paragraph(
         Tone::Open,
@@ -277,6 +279,7 @@ pub(crate) fn in_full(
     let lines = [
         Some(diagnosed.headline()),
         judged.map(|judged| rule(&judged.statement)),
+        judged.and_then(|judged| served(judged.statement.name)),
         Some(format!("Scenario: {} ({}): {}", entry.name, entry.family, entry.question)),
         remarks.locator.row(entry).map(|place| format!("Row: {place}")),
         Some(format!("Configuration: {}", configuration(&entry.settings))),
@@ -430,12 +433,13 @@ fn next(
         commands.push((command, "give one undecided scenario more time"));
     } else if findings.status() != Status::Fine {
         return Ok(());
-    } else if findings.designs().is_some() {
+    } else if let Some(table) = findings.designs() {
         let program = if check == "check" { "cargo run --bin check --" } else { check };
-        let said = format!(
-            "To see why a cell says so: {program} explore (or explain {})",
-            designs::EXAMPLE
-        );
+        let mut failing =
+            table.0.iter().filter(|it| matches!(it.cells[0].answer, Answer::Fails(_)));
+        let example = failing.next().unwrap_or(&table.0[0]).design.name;
+        let said =
+            format!("To see why a cell says so: {program} explore (or explain design-{example})");
         return paragraph(Tone::Loud, &said, width, out);
     } else {
         let broken = findings.scenarios.iter().find(|outcome| {

@@ -7,7 +7,7 @@ use crate::explore::Trace;
 use crate::spelling::capitalised;
 
 /// The maximum number of steps with effects in a summary.
-const FEW_STEPS: usize = 8;
+const FEW_STEPS: usize = 16;
 
 /// The steps for a terminal. Effects are on lines of their own.
 #[must_use]
@@ -33,7 +33,10 @@ fn signed(trace: &Trace, sign: &str) -> String {
             out.push_str("  and then for ever:\n");
         }
         let sign = if index + 1 == last && trace.story.cycle == 0 { sign } else { " " };
-        out += &format!("{sign} {:>width$}. {}.\n", index + 1, moment.headline);
+        out += &match divider(trace, index) {
+            Some(divider) => format!("  {:>width$}. {divider}\n", index + 1),
+            None => format!("{sign} {:>width$}. {}.\n", index + 1, moment.headline),
+        };
         for detail in moment.details() {
             out += &format!("  {:width$}    {detail}\n", "");
         }
@@ -42,6 +45,12 @@ fn signed(trace: &Trace, sign: &str) -> String {
         out += &format!("  {ending}\n");
     }
     out
+}
+
+/// The headline of the step `index` as a divider, if a calm period begins there.
+fn divider(trace: &Trace, index: usize) -> Option<String> {
+    let headline = &trace.story.moments[index].headline;
+    (trace.story.calm_period() == Some(index)).then(|| format!("──── {headline} ────"))
 }
 
 /// The steps in lines of `width` characters, with changed states but without sent messages. Long
@@ -60,7 +69,9 @@ pub(super) fn brief(trace: &Trace, width: usize) -> String {
         let is_last = index + 1 == moments.len() && trace.story.cycle == 0;
         let sign = if is_last { "✗" } else { " " };
         let mut words = moment.headline.clone();
-        if (moments.len() <= FEW_STEPS || is_last) && !moment.changes.is_empty() {
+        if let Some(divider) = divider(trace, index) {
+            words = format!("{divider} {}", moment.changes.concat());
+        } else if (moments.len() <= FEW_STEPS || is_last) && !moment.changes.is_empty() {
             words.push_str(&format!(": {}", moment.changes.join("; ")));
         }
         out += &format!("{sign} {:>digits$}. {}\n", index + 1, wrapped(&words));

@@ -31,6 +31,8 @@ const HARM: &str = "a check is violated, or a handler panics";
 pub(crate) struct Findings<'a> {
     pub(crate) vectors: Vec<BehaviourDiff>,
     pub(crate) scenarios: Vec<Outcome<'a>>,
+    /// The table of a user's designs, which have no claims.
+    pub(crate) own_designs: Option<Designs>,
     /// The stage of each handwritten scenario, by its name.
     pub(crate) parts: BTreeMap<&'static str, Part>,
     /// The recorded numbers of states, and those that this run has seen.
@@ -97,7 +99,9 @@ impl<'a> Findings<'a> {
         let of_part = |part| self.part(part).map(|it| it.judgement.status()).max();
         match stage {
             Stage::Vectors => self.vectors.iter().map(BehaviourDiff::status).max(),
-            Stage::Table => of_part(Part::Table),
+            Stage::Table => {
+                of_part(Part::Table).max(self.own_designs.as_ref().and_then(Designs::status))
+            }
             Stage::SingleReplica => {
                 self.single_replica.iter().map(SingleReplicaResult::status).max()
             }
@@ -136,7 +140,9 @@ impl<'a> Findings<'a> {
                     .iter()
                     .any(|it| it.theorem.name == theorem.name && it.status() == Status::Fine)
             });
-        designs.filter(|_| self.status() == Status::Fine)
+        // A user's table says itself which of its cells are not decided.
+        let own = self.own_designs.clone().filter(|_| !self.has_violation());
+        designs.filter(|_| self.status() == Status::Fine).or(own)
     }
 
     pub(crate) fn refuted(&self) -> impl Iterator<Item = &TheoremResult> {

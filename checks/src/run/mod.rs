@@ -19,6 +19,8 @@ pub(crate) mod stages;
 
 use holdfast_family::progress::labelled;
 
+use crate::catalog::is_own;
+use crate::designs::Designs;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use findings::Findings;
@@ -121,7 +123,13 @@ fn perform<'a>(
     let mut explore = |part| scenarios.run(part, &mut findings.scenarios);
     match stage {
         Stage::Vectors => findings.vectors = vectors::run(plan)?,
-        Stage::Table => explore(Part::Table),
+        Stage::Table => {
+            explore(Part::Table);
+            if is_own() && plan.options.filter.is_none() {
+                let designs = Designs::searched(plan.whole(), &plan.options.limits)?;
+                findings.own_designs = Some(designs).filter(|it| !it.0.is_empty());
+            }
+        }
         Stage::SingleReplica => findings.single_replica = single_replica::run(plan),
         Stage::RandomRuns => {
             let only = findings.suspected_family().filter(|_| has_to_stop(plan, findings));

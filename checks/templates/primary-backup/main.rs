@@ -1,5 +1,6 @@
 //! Try `cargo run`, `cargo run -- explain does-not-wait` and `cargo run -- --help`.
 
+mod invariants;
 mod protocol;
 mod scenarios;
 
@@ -8,6 +9,7 @@ use protocol::PrimaryBackup;
 
 impl Own for PrimaryBackup {
     const NAME: &'static str = env!("CARGO_PKG_NAME");
+    const DESIGNS: Designs<Self> = scenarios::DESIGNS;
 
     fn sections() -> &'static [Section<Self>] {
         scenarios::SECTIONS
@@ -15,7 +17,9 @@ impl Own for PrimaryBackup {
 }
 
 /// The text of traces. Everything is derived; override what reads badly.
-impl Narrate for PrimaryBackup {}
+impl Narrate for PrimaryBackup {
+    const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
+}
 
 fn main() -> std::process::ExitCode {
     holdfast::main::<PrimaryBackup>()

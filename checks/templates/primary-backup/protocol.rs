@@ -138,9 +138,7 @@ impl PrimaryBackup {
         effects: &mut Effects<Self>,
     ) {
         let outcome = match request.operation {
-            Operation::Read { key } => {
-                Outcome::Found(replica.store.get(&key).map(|entry| entry.value.clone()))
-            }
+            Operation::Read { key } => replica.read(&key),
             Operation::Write { .. } if me != PRIMARY => {
                 Outcome::Refused(Refusal::NotLeader { leader: Some(PRIMARY) })
             }
@@ -203,6 +201,16 @@ impl PrimaryBackup {
 }
 
 impl Replica {
+    /// The value of `key`, as a read finds it.
+    pub fn read(&self, key: &Key) -> Outcome {
+        Outcome::Found(self.store.get(key).map(|entry| entry.value.clone()))
+    }
+
+    /// Whether every backup has acknowledged every entry of this replica.
+    pub fn is_idle(&self) -> bool {
+        self.unconfirmed.is_empty()
+    }
+
     /// Stores an entry, unless it has a later one of the key.
     fn keep(&mut self, entry: Entry) {
         if self.store.get(&entry.key).is_none_or(|known| known.number < entry.number) {

@@ -7,6 +7,22 @@ use crate::protocol::{Acknowledge, NUMBERS_ARE_UNIQUE, PrimaryBackup};
 
 pub static SECTIONS: &[Section<PrimaryBackup>] = &[READS];
 
+/// The rows of the table with which `cargo run` ends: name, title, description and configuration.
+pub const DESIGNS: Designs<PrimaryBackup> = Designs::of(&[
+    Design::new(
+        "synchronous",
+        "synchronous",
+        "The primary acknowledges a write once both backups have stored it.",
+        PrimaryBackup { replicas: 3, acknowledge: Acknowledge::AfterBackups },
+    ),
+    Design::new(
+        "asynchronous",
+        "asynchronous",
+        "The primary acknowledges a write at once.",
+        PrimaryBackup { replicas: 3, acknowledge: Acknowledge::AtOnce },
+    ),
+]);
+
 /// Messages are lost, late and out of order; lost ones may be repeated once.
 const WORLD: Environment =
     Environment { faults: FaultBudget { repeats: 1, ..FaultBudget::NONE }, ..Environment::CALM };

@@ -82,12 +82,17 @@ pub use reductions::renaming::{renamed_envelope, renamed_place};
 pub use scenarios::cost::{Cost, costs};
 #[doc(hidden)]
 pub use scenarios::designs;
+pub use scenarios::designs::Designs;
+#[doc(hidden)]
+pub use scenarios::latency;
 pub use scenarios::scenario::{Scenario, Section, Tier, Verdict};
 #[doc(hidden)]
 pub use scenarios::table::claimed;
 #[doc(hidden)]
 pub use scenarios::traffic;
 pub use single_replica::Alone;
+#[doc(hidden)]
+pub use traces::calm::finish;
 #[doc(hidden)]
 pub use traces::diagnosis;
 pub use traces::frame::{Choice, Film, Frame};

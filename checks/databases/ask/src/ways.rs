@@ -180,7 +180,7 @@ fn shrunk(entry: &Entry, case: &Case, index: usize) -> Option<(Environment, &'st
 
 /// The replicas that take a step without a message, for example to suspect a peer.
 fn acting(trace: &Trace) -> ReplicaSet {
-    let alone = trace.story.moments.iter().filter(|moment| moment.arrow.is_none());
+    let alone = trace.story.searched().iter().filter(|moment| moment.arrow.is_none());
     let places = alone.filter_map(|moment| match moment.place? {
         Address::Replica(replica) => Some(replica),
         Address::Client(_) => None,
@@ -190,7 +190,7 @@ fn acting(trace: &Trace) -> ReplicaSet {
 
 /// Whether a message arrives twice.
 fn has_copies(trace: &Trace) -> bool {
-    let mut arrived = trace.story.moments.iter().filter_map(|moment| moment.arrow.as_ref());
+    let mut arrived = trace.story.searched().iter().filter_map(|moment| moment.arrow.as_ref());
     let mut known = Vec::new();
     arrived.any(|arrow| {
         let is_known = known.contains(&arrow);

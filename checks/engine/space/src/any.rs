@@ -99,6 +99,13 @@ impl AnyCluster {
         self.0.can_serve()
     }
 
+    /// See [`holdfast_cluster::latency::write_latency`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn write_latency(&self, site: u8) -> Option<std::ops::RangeInclusive<u64>> {
+        unless_it_panics(|| holdfast_cluster::latency::write_latency(&self.0.protocol, site))
+    }
+
     /// The largest symmetry of replicas and clients that this cluster can declare.
     #[must_use]
     pub fn widest_symmetry(&self) -> Symmetry {

@@ -1,6 +1,6 @@
 //! Turns a path through a cluster's states into a trace that can be reported.
 
-use holdfast_cluster::{Judge, Story, Violation, narrate, violation, wrongly_obsolete};
+use holdfast_cluster::{Judge, Story, Violation, finish, narrate, violation, wrongly_obsolete};
 use holdfast_search::found::Then;
 
 use crate::action::{next_state, possible};
@@ -20,9 +20,18 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// The number of steps, without the cycle at the end.
+    /// The number of steps that the search has taken, without a cycle or a calm period at the end.
     #[must_use]
     pub const fn steps(&self) -> usize {
+        match self.story.calm_period() {
+            Some(steps) => steps,
+            None => self.length(),
+        }
+    }
+
+    /// The number of steps that a reader follows up to the failure. A calm period counts.
+    #[must_use]
+    pub const fn length(&self) -> usize {
         self.story.moments.len() - self.story.cycle
     }
 
@@ -156,6 +165,9 @@ pub(crate) fn describe_path(
     if violated.is_some_and(|it| it.name == Property::OBSOLETE_MESSAGES_ARE_IGNORED.name) {
         // No path has this step, since the message was dropped.
         story.moments.extend(wrongly_obsolete(cluster, steps));
+    }
+    if let (Some(property), Some((end, _))) = (violated, steps.last()) {
+        finish(&mut story, cluster, property, end);
     }
     Trace { path, story, then, violation }
 }

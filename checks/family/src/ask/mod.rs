@@ -37,6 +37,7 @@ pub use stake::modifies;
 pub(crate) use subject::subjects;
 pub use subject::{Subject, Subjects};
 pub use within::is_within;
+pub(crate) use workloads::of_the_table;
 pub use workloads::workloads;
 pub use world::{Data, NETWORKS, Triggers, World};
 

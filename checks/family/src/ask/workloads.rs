@@ -20,6 +20,8 @@ use holdfast_cluster::{
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
+pub(crate) use designs::of_the_table;
+
 use super::world::Pairs;
 use super::{Data, Promises, Question, Workload, World};
 use crate::error::Failure;
@@ -52,7 +54,6 @@ pub fn workloads<P: Narrate>(
         workloads.extend(plan.reads());
     }
     workloads.extend(plan.transactions());
-    workloads.extend(plan.of_the_table());
     workloads.retain(Workload::judges_something);
     Ok(workloads)
 }
@@ -183,6 +184,10 @@ impl<P: Narrate> Plan<'_, P> {
             properties.retain(|property| self.question.is_wanted(property.name));
         }
         promises.retain(|promises| !promises.properties.is_empty());
+        // With skew, a wait takes too many ticks. The known ways try that.
+        let may_wait = environment.clock_skew == 0 && !self.world.is_given("ticks");
+        let patient = may_wait.then(|| self.question.protocol.patient(environment, &clients));
+        let environment = patient.unwrap_or(environment);
         let repeats_for_ever = environment.faults.repeats == FaultBudget::UNLIMITED;
         let environment = Environment {
             suspecting: self.world.suspecting.unwrap_or(environment.suspecting),

@@ -5,12 +5,16 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
+use holdfast_cluster::designs::{FRESH, TRIALS, Trial, WRITABLE};
 use holdfast_cluster::{Client, Environment, Symmetry, interned};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings;
 
 use super::{Choice, Configuration};
-use crate::ask::{Question, Subjects, Workload, World, subjects, workloads};
+use crate::ask::{Question, Subjects, Workload, World, of_the_table, subjects, workloads};
+use crate::catalog::variant::{Occasion, entry};
+use crate::cluster_file;
+use crate::entry::Entry;
 use crate::error::Failure;
 use crate::explore::{AnyCluster, Explorable};
 use crate::family::{Protocols, Setting};
@@ -45,10 +49,13 @@ pub(super) trait Asked: Any + fmt::Debug + Send + Sync {
         clients: &'static [Client],
     ) -> Promised;
     fn workloads(&self, only: Option<&[&'static str]>) -> Result<Vec<Workload>, Failure>;
+    fn row(&self, properties: &[&'static str]) -> Result<Vec<Workload>, Failure>;
     fn situations(&self, except: Option<&str>) -> Result<Vec<Workload>, Failure>;
     fn mixtures(&self) -> Result<Vec<Workload>, Failure>;
     fn tried(&self, ways: &[Way]) -> Result<Vec<Workload>, Failure>;
     fn recorded(&self, guarantee: Guarantee, clients: &[Client]) -> Result<Workload, Failure>;
+    fn entry(&self, occasion: &Occasion<'_>) -> Entry;
+    fn cluster_file(&self, chosen: &[Setting]) -> String;
     fn equals(&self, other: &dyn Asked) -> bool;
 }
 
@@ -155,7 +162,13 @@ impl<P: Protocols> Asked for Of<P> {
             return Ok(Vec::new());
         }
         let question = Question { wanted: only.map(<[_]>::to_vec), ..self.question.clone() };
-        let mut found = workloads(&self.world, question.clone())?;
+        // A lost machine takes a flag, and other workloads try more kinds of reads.
+        let is_tried = |it: &&Trial| match it.environment.faults.permanent_crashes {
+            0 => only.is_some() && !it.properties.contains(&FRESH),
+            _ => only.is_some_and(|only| only.contains(&WRITABLE)),
+        };
+        let mut found = of_the_table(&self.world, &question, TRIALS.iter().filter(is_tried))?;
+        found.extend(workloads(&self.world, question.clone())?);
         // Some policies only have an effect after more faults. A controller is one more
         // participant, with a timer for each replica: two suspicions then take millions of states
         // where a client reads, and the workloads from handwritten scenarios already cover that
@@ -164,6 +177,11 @@ impl<P: Protocols> Asked for Of<P> {
             found.extend(grown(&self.world, &question)?);
         }
         Ok(found)
+    }
+
+    fn row(&self, properties: &[&'static str]) -> Result<Vec<Workload>, Failure> {
+        let question = Question { wanted: Some(properties.to_vec()), ..self.question.clone() };
+        of_the_table(&self.world, &question, TRIALS.iter())
     }
 
     fn situations(&self, except: Option<&str>) -> Result<Vec<Workload>, Failure> {
@@ -181,6 +199,14 @@ impl<P: Protocols> Asked for Of<P> {
 
     fn recorded(&self, guarantee: Guarantee, clients: &[Client]) -> Result<Workload, Failure> {
         recorded(&self.world, &self.question, guarantee, clients)
+    }
+
+    fn entry(&self, occasion: &Occasion<'_>) -> Entry {
+        entry(&self.question, occasion)
+    }
+
+    fn cluster_file(&self, chosen: &[Setting]) -> String {
+        cluster_file::text(&self.question.protocol, chosen)
     }
 
     fn equals(&self, other: &dyn Asked) -> bool {

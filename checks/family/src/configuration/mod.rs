@@ -13,6 +13,8 @@ use holdfast_contract::settings::GivenUp;
 
 pub use crate::ask::Worlds;
 use crate::ask::{Subjects, Workload};
+use crate::catalog::variant::Occasion;
+use crate::entry::Entry;
 use crate::error::Failure;
 use crate::explore::Explorable;
 use crate::family::{Protocols, Setting, question};
@@ -139,6 +141,20 @@ impl Configuration {
         Some((enough, self.with("replicas", &enough.to_string()).ok()?))
     }
 
+    /// The same leaderless configuration with three replicas, if it has more, and reads and writes
+    /// use majorities of all of them. Any two majorities intersect, whatever their size.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_majorities_of_three(&self) -> Option<(u8, Self)> {
+        let choices = self.choices();
+        let size = |name| choices.iter().find(|it| it.name == name)?.value.as_ref()?.parse().ok();
+        let (n, w, r): (u8, u8, u8) = (size("n")?, size("w")?, size("r")?);
+        let is_alike = size("replicas") == Some(n) && w == n / 2 + 1 && r == w;
+        (n > 3 && n % 2 == 1 && is_alike && self.limits().is_empty()).then_some(())?;
+        let usual = |it: Self, name| it.with_usual(name).ok();
+        Some((3, ["w", "r", "replicas", "n"].into_iter().try_fold(self.clone(), usual)?))
+    }
+
     /// The properties that hold for any number of replicas, each with the theorem. Guarantees come
     /// first.
     pub fn proved(&self) -> Vec<Proved> {
@@ -192,6 +208,15 @@ impl Configuration {
         self.0.workloads(Some(properties))
     }
 
+    /// The workloads of all trials of the table of designs, restricted to `properties`.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    #[doc(hidden)]
+    pub fn row(&self, properties: &[&'static str]) -> Result<Vec<Workload>, Failure> {
+        self.0.row(properties)
+    }
+
     /// Whether a read-modify-write operation runs as a separate read and write, so that other
     /// updates can come in between.
     #[must_use]
@@ -213,6 +238,16 @@ impl Configuration {
     /// If a limit names a replica that does not exist.
     pub fn recorded(&self, guarantee: Guarantee, clients: &[Client]) -> Result<Workload, Failure> {
         self.0.recorded(guarantee, clients)
+    }
+
+    /// One scenario of a row of the table of designs.
+    pub(crate) fn entry(&self, occasion: &Occasion<'_>) -> Entry {
+        self.0.entry(occasion)
+    }
+
+    /// See [`crate::cluster_file::text`].
+    pub(crate) fn cluster_file(&self, chosen: &[Setting]) -> String {
+        self.0.cluster_file(chosen)
     }
 
     /// The configuration that `flags` choose.

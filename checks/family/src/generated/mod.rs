@@ -29,6 +29,7 @@ use std::sync::Arc;
 use holdfast_cluster::Tier;
 
 pub use crate::repertoire::{Events, Failover, Repertoire, Roles};
+pub(crate) use generator::design_run;
 pub use plan::Coverage;
 
 use crate::entry::Entry;

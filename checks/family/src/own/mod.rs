@@ -9,7 +9,7 @@ pub mod policies;
 
 use std::convert::Infallible;
 
-use holdfast_cluster::{Alone, Ask, Judge, Narrate, Property, Scenario, Section};
+use holdfast_cluster::{Alone, Ask, Designs, Judge, Narrate, Property, Scenario, Section};
 use holdfast_contract::settings::Table;
 use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_prove::theorem::Theorem;
@@ -47,6 +47,10 @@ pub trait Own: Narrate + Serialize + DeserializeOwned {
     /// timeouts and ticks. They get no long random runs.
     const BOUNDED: &'static [&'static str] = &[];
 
+    /// Named configurations. A run that passes ends with a table that compares them under the same
+    /// clients and faults as the built-in designs.
+    const DESIGNS: Designs<Self> = Designs::NONE;
+
     /// The scenarios by section.
     fn sections() -> &'static [Section<Self>];
 
@@ -82,6 +86,7 @@ impl<P: Own> Protocols for P {
     const NEVER_EXERCISED: &'static [(&'static str, &'static str)] = &[];
     const NEVER_DELIVERED: &'static [(&'static str, &'static str)] = <P as Own>::NEVER_DELIVERED;
     const BOUNDED: &'static [&'static str] = <P as Own>::BOUNDED;
+    const DESIGNS: Designs<Self> = <P as Own>::DESIGNS;
     const IS_OWN: bool = true;
     const LEFT_OUT: &'static [(&'static str, &'static str)] = &[];
     const THEOREMS: &'static [&'static Theorem] = <P as Own>::THEOREMS;

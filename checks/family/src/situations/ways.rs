@@ -13,6 +13,7 @@ use holdfast_cluster::Ask;
 use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_cluster::{Client, Environment, FaultBudget, Judge, Property, Subject, Symmetry};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::vocabulary::{Request, RequestId, Terms, Token};
 
 use super::{adapted, changes_members, limits};
 use crate::ask::limits::among;
@@ -55,6 +56,12 @@ pub fn tried<P: Protocols>(
     let limits = limits(world, question)?;
     let mut properties = properties::<P>();
     properties.extend(question.shared_invariants(world));
+    let repertoire = P::repertoire();
+    let is_supported = |ask: Ask| {
+        let (id, token, terms) = (RequestId(1), Token::default(), Terms::default());
+        let request = Request { id, token, operation: ask.operation(), terms };
+        repertoire.as_ref().is_none_or(|it| (it.supports)(&question.protocol, &request))
+    };
     let mut found: Vec<Tried<P>> = Vec::new();
     for way in ways {
         let clients = adapted(way.clients, question);
@@ -80,7 +87,10 @@ pub fn tried<P: Protocols>(
         let can_change = (!question.members.is_empty() || !changes_members(&clients))
             && !clients.iter().flat_map(super::asks).any(is_absent);
         let Some(property) = property.filter(is_asked).filter(|_| can_change) else { continue };
-        if !limits.allow(&clients) {
+        let is_refused = property.is_shared_invariant()
+            && !world.is_given("data")
+            && clients.iter().flat_map(super::asks).any(|ask| !is_supported(ask));
+        if !limits.allow(&clients) || is_refused {
             continue;
         }
         if property.is_shared_invariant() && property.name == CONVERGENCE.0 {

@@ -17,6 +17,9 @@ use crate::suggest::unknown;
 /// If the file cannot be read, or nodes would refuse its structure or its policies.
 pub(crate) fn spelt_out(mut words: Vec<OsString>) -> Result<Vec<OsString>, Failure> {
     let Some(ask) = words.iter().position(|word| word == "ask") else { return Ok(words) };
+    if let Some(design) = words.get(ask + 1).and_then(|it| abbreviated(it.to_str()?)) {
+        words.splice(ask + 1..=ask + 1, ["--design".into(), design.into()]);
+    }
     let Some(at) =
         (ask..words.len()).find(|at| words[*at] == "--cluster" || words[*at] == "--design")
     else {
@@ -33,9 +36,18 @@ pub(crate) fn spelt_out(mut words: Vec<OsString>) -> Result<Vec<OsString>, Failu
     };
     settings.retain(|(name, _)| given.iter().all(|(other, _)| other != name));
     let flags = settings.into_iter().flat_map(|(name, value)| [format!("--{name}"), value]);
+    let flags = flags.chain(is_design.then(|| "--whole-row".to_owned()));
     let read = std::iter::once(family.to_owned()).chain(flags).map(OsString::from);
     words.splice(ask + 1..ask + 1, read.collect::<Vec<_>>());
     Ok(words)
+}
+
+/// The one design whose name begins with `word`, such as `semi-sync`, unless a family has that name.
+fn abbreviated(word: &str) -> Option<&'static str> {
+    let families = families();
+    let designs = families.iter().flat_map(|it| &it.designs).map(|it| it.name);
+    let [only] = Vec::from_iter(designs.filter(|it| it.starts_with(word)))[..] else { return None };
+    (word.len() > 3 && family(&families, word).is_err()).then_some(only)
 }
 
 fn design(families: &[Family], name: &str) -> Result<(&'static str, Settings), Failure> {

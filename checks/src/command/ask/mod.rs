@@ -32,6 +32,7 @@ use std::time::{Duration, Instant};
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
+use holdfast_cluster::designs::WRITABLE;
 use holdfast_contract::consistency::Guarantee;
 use holdfast_family::invariants::{Invariant, required};
 use holdfast_products::{Chosen, Product, Promise};
@@ -269,6 +270,9 @@ impl Ask {
         } else {
             Decision::about(family, configuration, &judged)?
         };
+        if self.options.whole_row {
+            decision = decision.with_row(configuration)?;
+        }
         let is_usual = self.options.properties.is_empty() && !is_about_everything;
         if let Some(kept) = asked.first().filter(|_| is_usual) {
             decision = decision.first(kept);
@@ -408,6 +412,7 @@ fn known<'a>(families: &'a [Family], name: &str) -> Result<&'a Family, Failure> 
 
 /// The properties of `family` that `names` select.
 fn wanted(family: &Family, names: &[String]) -> Result<Vec<&'static str>, Failure> {
-    let known = properties(family);
+    let mut known = properties(family);
+    known.extend((!family.designs.is_empty()).then_some(WRITABLE));
     names.iter().map(|name| required(name, family.name, known.iter().copied())).collect()
 }

@@ -31,6 +31,9 @@ pub(super) struct Options {
     /// Asks about this property only. May be repeated.
     #[arg(long = "property", id = "property", value_name = "NAME")]
     pub(super) properties: Vec<String>,
+    /// Whether the settings are those of `--design`, which also asks for all trials of its row.
+    #[arg(long, hide = true)]
+    pub(super) whole_row: bool,
     /// Explores only the smallest scenarios. This is faster, but a guarantee that holds in them may
     /// still be violated in a larger one.
     #[arg(long)]

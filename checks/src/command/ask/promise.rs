@@ -63,6 +63,10 @@ pub(super) fn says(words: &Words, of: &Family, statement: &Statement, is_kept: b
         "replicas-converge" => {
             ("lets all replicas converge", "can leave replicas different for ever")
         }
+        "every-key-stays-writable" => (
+            "accepts writes of every key after a machine is lost",
+            "can refuse writes after a machine is lost",
+        ),
         "read-your-writes" => {
             ("shows clients their own writes", "can answer a client without its own writes")
         }

@@ -1,9 +1,12 @@
 //! What an answer says about a configuration besides its verdicts.
 
-use holdfast_cluster::Environment;
+use holdfast_cluster::designs::TRIALS;
+use holdfast_cluster::{Ask, Environment, FaultBudget};
 use holdfast_contract::vocabulary::ReplicaSet;
 
+use crate::ask::{Workload, asks};
 use crate::catalog::Configuration;
+use crate::explore::{Shrunk, Trace};
 use crate::family::Setting;
 
 /// The sentences that apply to `configuration`.
@@ -27,6 +30,46 @@ fn small_quorums(configuration: &Configuration) -> Option<String> {
 pub(super) fn lasting_machines(configuration: &Configuration) -> Option<&'static str> {
     let is_tried = |fault| number(configuration.limits(), fault).is_some_and(|it| it > 0);
     (!is_tried("permanent-crashes") && !is_tried("amnesias")).then_some("That assumes that no machine is lost for good. To try such a loss, add --permanent-crashes 1.")
+}
+
+/// A coordinator without a log remembers requests only in memory.
+pub(super) fn single_deliveries(configuration: &Configuration) -> Option<&'static str> {
+    let is_tried = configuration.limits().iter().any(|it| it.flag == "network");
+    (configuration.family() == "leaderless" && !is_tried).then_some(
+        "That assumes that no copy of a request reaches its coordinator after a restart. To try \
+         such copies, add --network datagram.",
+    )
+}
+
+/// What the counterexample `trace` of `world` needs that no trial of the table of designs has.
+pub(super) fn beyond_the_table(world: &Workload, trace: &Trace) -> Option<String> {
+    let Shrunk { environment, clients, .. } = world.cluster.shrunk(&trace.path)?;
+    let extra = |count: fn(FaultBudget) -> u8| {
+        let most = TRIALS.iter().map(|it| count(it.environment.faults)).max().unwrap_or(0);
+        Some(count(environment.faults)).filter(|it| *it > most).unwrap_or(0)
+    };
+    let faults = FaultBudget {
+        crashes: extra(|it| it.crashes),
+        permanent_crashes: extra(|it| it.permanent_crashes),
+        suspicions: extra(|it| it.suspicions),
+        ticks: extra(|it| it.ticks),
+        losses: 0,
+        repeats: 0,
+        ..environment.faults
+    };
+    let mut needs = Vec::from_iter(
+        (faults != FaultBudget::NONE)
+            .then(|| crate::describe::faults(&Environment { faults, ..Environment::CALM })),
+    );
+    let arrows = Vec::from_iter(trace.story.searched().iter().filter_map(|it| it.arrow.as_ref()));
+    let has_copies = (0..arrows.len()).any(|at| arrows[..at].contains(&arrows[at]));
+    needs.extend(has_copies.then(|| "a message that arrives twice".to_owned()));
+    let asked = Vec::from_iter(clients.iter().flat_map(asks));
+    let other = asked.iter().find(|it| !matches!(it, Ask::Read(_) | Ask::Write(..)));
+    needs.extend(other.map(|it| format!("a request to {}", it.operation())));
+    needs.extend((asked.len() > 3).then(|| format!("{} requests", asked.len())));
+    (!needs.is_empty())
+        .then(|| format!("Beyond the trials of the table, this needs {}.", needs.join(", and ")))
 }
 
 /// A cluster that stops keeps its guarantees, which alone would make it look good.

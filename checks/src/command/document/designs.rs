@@ -3,7 +3,7 @@
 use super::tables::diagram;
 use crate::designs::{Answer, Cell, Designs, Row};
 use crate::report::Outcome;
-use crate::report::designs::{CALM, FAULTS, LEGEND, headings, round_trips};
+use crate::report::designs::{CALM, FAULTS, LEGEND, headings, milliseconds};
 use crate::verdict::Status;
 
 const DIAGRAMS: &str = "spec-docs/reference/where-designs-fail.md";
@@ -35,7 +35,7 @@ pub(super) fn table(outcomes: &[&Outcome<'_>]) -> String {
                 text += &format!(" {words} |");
             }
         }
-        text += &format!(" {} |\n", round_trips(row));
+        text += &format!(" {} |\n", milliseconds(&row.latency));
     }
     let legend = LEGEND.map(|(word, meaning)| format!("- *{word}:* {meaning}\n"));
     format!("{text}\n{}\n{FAULTS} {CALM}\n", legend.concat())

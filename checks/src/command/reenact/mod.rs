@@ -77,8 +77,8 @@ impl Reenact {
                 out,
             );
         }
-        let (scenario, property) =
-            super::explain::meant(&self.scenario, self.property.first().map(String::as_str))?;
+        let named = (self.scenario.as_str(), self.property.first().map(String::as_str));
+        let (scenario, property) = super::explain::meant(&families, named, &self.limits)?;
         let entry = find(&families, &scenario)?;
         let family = family(&families, entry.family)?;
         let property = property.map_or(Ok(known_for(entry)), |it| entry.property(it))?;

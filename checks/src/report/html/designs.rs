@@ -6,12 +6,12 @@ use std::path::Path;
 use holdfast_cluster::Verdict;
 
 use super::trace::{Exhibit, Source};
-use super::{escaped, tone, whole};
+use super::{escaped, scenario, tone, whole};
 use crate::catalog::program;
-use crate::designs::{Answer, Cell, Designs};
+use crate::designs::{Answer, Cell, Designs, Row};
 use crate::error::Failure;
 use crate::files;
-use crate::report::designs::{CALM, FAULTS, LEGEND, headings, round_trips};
+use crate::report::designs::{CALM, FAULTS, LEGEND, headings, milliseconds};
 use crate::report::{Outcome, marked, rule, steps_to};
 use crate::units::thousands;
 use crate::verdict::{Finding, Judged, qualified};
@@ -25,7 +25,14 @@ const CSS: &str = ".designs{overflow-x:auto}.designs thead{display:table-header-
     .designs tr{display:table-row}\
     .designs td{display:table-cell;padding:.4rem .6rem .4rem 0;white-space:nowrap;\
     border-bottom:1px solid var(--edge)}\
-    .designs tbody th[scope=row]{color:var(--ink)}pre{white-space:pre-wrap}summary{cursor:pointer}";
+    .designs tbody th[scope=row]{color:var(--ink)}pre{white-space:pre-wrap}summary{cursor:pointer}\
+    .designs th a{color:inherit;text-decoration-style:dotted}.opened{background:var(--note)}\
+    .designs .opened td[colspan]{white-space:normal}.opened p{margin:0 0 .4rem}\
+    .opened label{display:inline-block;margin:.15rem .6rem .15rem 0}.opened details{margin-top:.4rem}\
+    .opened input{width:4.5rem}.opened input,.opened select,.opened button{padding:.2rem .5rem;\
+    background:var(--paper)}.changed{font-weight:600}.changed::after{content:\" ◀\"}";
+
+const JS: &str = include_str!("designs.js");
 
 /// Writes the table and the page of each cell. `outcomes` has the scenarios of all cells.
 pub(super) fn site(
@@ -34,10 +41,12 @@ pub(super) fn site(
     folder: &Path,
 ) -> Result<(), Failure> {
     let file = |cell: &Cell| format!("{}-{}.html", cell.scenario, cell.property);
-    for (_, cell) in designs.cells() {
-        let Some(outcome) = outcomes.iter().find(|it| it.entry.name == cell.scenario) else {
-            continue;
-        };
+    for (row, cell) in designs.cells() {
+        let mut outcomes = outcomes.iter().chain(&row.searched);
+        let Some(outcome) = outcomes.find(|it| it.entry.name == cell.scenario) else { continue };
+        if !row.searched.is_empty() {
+            files::write(&folder.join(format!("{}.html", cell.scenario)), &scenario(outcome))?;
+        }
         let page = match (cell.answer, outcome.entry.selected(cell.property)) {
             (Answer::Fails(_), Some(index)) => {
                 let findings = vec![outcome.judgement.judged[index].clone()];
@@ -48,33 +57,34 @@ pub(super) fn site(
         files::write(&folder.join(file(cell)), &page)?;
     }
     let said = "These are the results of a run of Holdfast's model checker.";
-    files::write(&folder.join(FILE), &table(designs, said, &file, "index.html"))
+    files::write(&folder.join(FILE), &table(designs, said, (&file, "index.html"), None))
 }
 
 /// The page with the table. `said` names the source of its answers, and `list` is the address of
-/// the list of all scenarios.
+/// the list of all scenarios. On a server, each row opens a form, which `below` renders.
 pub(crate) fn table(
     designs: &Designs,
     said: &str,
-    address: &dyn Fn(&Cell) -> String,
-    list: &str,
+    (address, list): (&dyn Fn(&Cell) -> String, &str),
+    below: Option<&dyn Fn(&Row) -> String>,
 ) -> String {
     let headings =
         String::from_iter(headings().map(|it| format!("<th scope=\"col\">{}</th>", it.join(" "))));
     let mut rows = String::new();
     for (index, row) in designs.groups().flat_map(|group| group.iter().enumerate()) {
         let group = if index == 0 { row.group } else { "" };
-        rows +=
-            &format!("<tr><th>{group}</th><th scope=\"row\">{}</th>", escaped(row.design.title));
+        let mut title = escaped(row.design.title);
+        if below.is_some() {
+            title =
+                format!("<a href=\"/designs?row=design-{}\">{title}</a>", escaped(row.design.name));
+        }
+        rows += &format!("<tr><th>{}</th><th scope=\"row\">{title}</th>", escaped(group));
         for cell in &row.cells {
-            let tone = match cell.answer {
-                Answer::Proved | Answer::Holds => "good",
-                Answer::Fails(_) => "bad",
-            };
-            let (address, words) = (escaped(&address(cell)), &cell.words);
+            let (tone, address, words) = (tone_of(cell), escaped(&address(cell)), &cell.words);
             rows += &format!("<td><a class=\"{tone}\" href=\"{address}\">{words}</a></td>");
         }
-        rows += &format!("<td>{}</td></tr>\n", round_trips(row));
+        rows += &format!("<td>{}</td></tr>\n", milliseconds(&row.latency));
+        rows.extend(below.map(|below| below(row)));
     }
     let legend = LEGEND.map(|(word, meaning)| format!("<dt>{word}</dt><dd>{meaning}</dd>"));
     let body = format!(
@@ -86,7 +96,19 @@ pub(crate) fn table(
          <dl>{}</dl>\n<p class=\"faint\">{FAULTS} {CALM}</p>\n",
         legend.concat()
     );
-    whole("Holdfast: what each replication design guarantees", &body, (CSS, ""))
+    whole(
+        "Holdfast: what each replication design guarantees",
+        &body,
+        (CSS, if below.is_some() { JS } else { "" }),
+    )
+}
+
+pub(crate) const fn tone_of(cell: &Cell) -> &'static str {
+    match cell.answer {
+        Answer::Proved | Answer::Holds => "good",
+        Answer::Fails(_) => "bad",
+        Answer::Undecided => "open",
+    }
 }
 
 /// The page about a `property` of a scenario: its result, the bounds of the search, and the

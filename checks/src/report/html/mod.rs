@@ -4,6 +4,7 @@
 pub(crate) mod designs;
 mod overview;
 pub(crate) mod trace;
+pub(crate) mod variant;
 
 use holdfast_cluster::Verdict;
 use holdfast_text::escaped;

@@ -59,7 +59,9 @@ async function open() {
     return tell("open", `This path cannot be shown: ${error.message}`);
   }
   if (hash !== location.hash) return;
-  const film = films.get(key);
+  const searched = films.get(key);
+  const property = ending(path)?.property ?? searched.frames.at(-1).violations[0]?.property;
+  const film = searched.finished[property] ?? searched;
   const isOther = film !== shown.film;
   shown = { path, film, at: Math.max(film.steps.length - Number(offset ?? 0), 0) };
   if (isOther) showPath();
@@ -74,8 +76,8 @@ function tell(tone, text, more) {
 }
 
 /** The finding that the path was searched for, the asked one first. */
-function ending() {
-  const [asked, key] = [world.findings[world.shown], shown.path.join("/")];
+function ending(path = shown.path) {
+  const [asked, key] = [world.findings[world.shown], path.join("/")];
   return asked?.path?.join("/") === key ? asked : endings.get(key);
 }
 
@@ -105,6 +107,9 @@ function showPath() {
   if (cycle > 0) rows.push(element("li", { className: "note" }, `↻ The state is that after step ${start} again.`));
   if (found?.then) rows.push(element("li", { className: "note" }, `■ … ${found.then}.`));
   byId("steps").replaceChildren(...rows);
+  byId("trace").style.setProperty("--lanes", `${film.participants.length * LANE + 8}px`);
+  byId("lanes").replaceChildren(
+    ...film.participants.map((title) => element("abbr", { title }, title[0] + (title.match(/\d+$/)?.[0] ?? title.slice(1, 3)))), controls);
 }
 
 function stepRow(number, step, isCycle = false) {
@@ -112,7 +117,7 @@ function stepRow(number, step, isCycle = false) {
   const before = new Set(shown.film.frames[number - 1]?.violations.map((it) => it.property));
   const broken = frame.violations.filter((it) => !before.has(it.property)).map((it) => world.properties[it.property].name);
   const breaks = broken.length > 0;
-  const words = step.arrow ? [element("b", {}, world.participants[step.arrow.to]), ` ← ${step.arrow.label}`] : [step.headline];
+  const words = step.arrow ? [element("b", {}, shown.film.participants[step.arrow.to]), ` ← ${step.arrow.label}`] : [step.headline];
   const changes = step.changes.filter((change) => change !== "persists").join("; ");
   const text = element("span", { className: "text" },
     element("span", {}, frame.fault && "⚡ ", words), changes !== "" && element("small", {}, ` ⇒ ${changes}`),
@@ -120,7 +125,8 @@ function stepRow(number, step, isCycle = false) {
   const title = [step.headline, ...step.changes, ...(step.sends ?? [])].join("\n");
   const button = element("button", { title, onclick: () => goToStep(number), tabIndex: -1 },
     element("span", { className: "number" }, `${number}`), text);
-  return element("li", { className: `${breaks ? "violated" : ""} ${isCycle ? "cycle" : ""}` }, button);
+  const classes = [breaks && "violated", isCycle && "cycle", number - 1 === shown.film.calm && "divider"];
+  return element("li", { className: classes.filter(Boolean).join(" ") }, button);
 }
 
 /** Lifelines beside the steps, with an arrow from the step that sends a message to the one that receives it. */
@@ -129,8 +135,8 @@ function drawArrows() {
   const top = byId("drawn").getBoundingClientRect().top;
   const ys = [...byId("steps").querySelectorAll("button")].map((row) => row.getBoundingClientRect().top - top + 12);
   const x = (lane) => lane * LANE + LANE / 2;
-  const clients = world.participants.length - film.frames[0].replicas.length;
-  const drawn = world.participants.map((_, lane) => shape("path", { class: "life", d: `M${x(lane)},0V${ys.at(-1) + 10}` }));
+  const clients = shown.film.participants.length - film.frames[0].replicas.length;
+  const drawn = shown.film.participants.map((_, lane) => shape("path", { class: "life", d: `M${x(lane)},0V${ys.at(-1) + 10}` }));
   film.steps.forEach((step, index) => {
     const [number, y] = [index + 1, ys[index + 1]];
     const when = number === at ? "now" : "";
@@ -170,7 +176,7 @@ function showStep() {
     heard.length > 0 ? [element("li", {}, element("b", {}, `Client ${id}`), ` ${heard.join("; ")}`)] : []));
   byId("flight-count").textContent = `In flight: ${frame.flight.length}`;
   byId("flight").replaceChildren(...frame.flight.map(({ from, to, label, sent }) =>
-    element("li", {}, `${world.participants[from]} → ${world.participants[to]}: ${label}`, element("small", {}, `sent in step ${sent}`))));
+    element("li", {}, `${shown.film.participants[from]} → ${shown.film.participants[to]}: ${label}`, element("small", {}, `sent in step ${sent}`))));
   byId("properties").replaceChildren(...world.properties.flatMap((property, index) => propertyRow(property, index, frame)));
   if (world.live) showChoices();
   if (world.live) byId("plain").href = `/plain${location.search}#/steps/${pathHere().join("/")}`;
@@ -203,7 +209,7 @@ function propertyRow({ name, kind, rule }, index, frame) {
   // step.
   const brokenAt = shown.film.frames.slice(0, shown.at + 1).findIndex((it) => it.violations.some((of) => of.property === index));
   const isBroken = brokenAt >= 0;
-  if (kind === "foundation" && !isBroken) return [];
+  if (!isBroken && (kind === "foundation" || shown.at > (shown.film.calm ?? Infinity))) return [];
   const [sign, tone, said] = isBroken ? ["✗", "bad", brokenAt === shown.at ? "violated" : `violated in step ${brokenAt}`] : isTrue === undefined ? ["·", "faint", "not judged here"] : {
     witness: isTrue ? ["●", "good", "reached"] : ["○", "faint", "not reached"],
     liveness: isTrue ? ["●", "good", "true now"] : ["○", "open", "not true now"],
@@ -224,7 +230,8 @@ function propertyRow({ name, kind, rule }, index, frame) {
 
 async function showChoices() {
   const [from, path] = [shown, pathHere()];
-  byId("live").hidden = shown.at < shown.film.prepared;
+  // The steps of a preparation and of a calm period are fixed.
+  byId("live").hidden = shown.at < shown.film.prepared || shown.at > (shown.film.calm ?? Infinity);
   byId("choices").replaceChildren();
   const choices = await ask(`/.states/${path.join("/")}`).catch((error) => tell("open", `The server does not answer: ${error.message}`));
   if (from !== shown || !choices) return;
@@ -256,7 +263,7 @@ async function search(property, verb) {
 // The parts that never change
 
 byId("question").textContent = world.question;
-byId("world").textContent = [world.name, world.situation[0][1], `faults: ${world.situation[1]?.[1] ?? "none"}`].filter(Boolean).join(" · ");
+byId("world").textContent = world.summary;
 byId("situation").append(...world.situation.flatMap(([name, text]) => [element("dt", {}, name), element("dd", {}, text)]));
 byId("in-flight").open = !world.live;
 byId("ways").hidden = !world.live;
@@ -264,12 +271,9 @@ byId("links").append(...world.links.map(([title, href]) => element("a", { href }
 // A path means nothing without its scenario, so an address that may be copied has to name both.
 if (world.live && !location.search) history.replaceState(null, "", `?${world.query}${location.hash}`);
 if (world.live) byId("links").append(element("a", { id: "plain" }, "Stateright's page"));
-byId("trace").style.setProperty("--lanes", `${world.participants.length * LANE + 8}px`);
-byId("lanes").append(
-  ...world.participants.map((title) => element("abbr", { title }, title[0] + (title.match(/\d+$/)?.[0] ?? title.slice(1, 3)))),
-  element("span", { id: "controls" }, element("span", {}, "⚡ a fault or a timeout"),
-    element("button", { onclick: () => goToStep(shown.at - 1), title: "Left or up arrow" }, "← Back"),
-    element("button", { onclick: () => goToStep(shown.at + 1), title: "Right or down arrow" }, "Next →")));
+const controls = element("span", { id: "controls" }, element("span", {}, "⚡ a fault or a timeout"),
+  element("button", { onclick: () => goToStep(shown.at - 1), title: "Left or up arrow" }, "← Back"),
+  element("button", { onclick: () => goToStep(shown.at + 1), title: "Right or down arrow" }, "Next →"));
 addEventListener("keydown", (event) => {
   const step = { ArrowLeft: shown.at - 1, ArrowUp: shown.at - 1, ArrowRight: shown.at + 1, ArrowDown: shown.at + 1, Home: 0, End: Infinity }[event.key];
   if (step === undefined || !shown.film || event.altKey || event.ctrlKey || event.metaKey) return;

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_cluster::{Address, Arrow, Field, Film, Frame, Item, Story};
+use holdfast_family::invariants::served;
 use holdfast_text::escaped;
 use serde_json::{Value, json};
 
@@ -85,16 +86,16 @@ impl Exhibit {
         let films =
             paths.into_iter().filter_map(|path| Some((spelt(path), self.case.cluster.film(path)?)));
         let films: BTreeMap<_, _> = films.collect();
-        let story = films.values().next().map(|film| &film.story);
-        let participants = story.into_iter().flat_map(|story| &story.participants);
         let properties = self.case.statements.iter().map(|statement| {
-            json!({ "name": statement.name, "kind": kind(statement.kind), "rule": rule(statement) })
+            let served = served(statement.name).map(|it| format!(" {it}"));
+            let rule = rule(statement) + &served.unwrap_or_default();
+            json!({ "name": statement.name, "kind": kind(statement.kind), "rule": rule })
         });
         let data = json!({
             "name": self.case.name,
             "question": self.question,
+            "summary": self.summary(),
             "situation": self.situation,
-            "participants": participants.map(|(_, title)| title).collect::<Vec<_>>(),
             "properties": properties.collect::<Value>(),
             "findings": self.findings.iter().map(|judged| self.finding(judged)).collect::<Value>(),
             "shown": 0,
@@ -109,6 +110,17 @@ impl Exhibit {
             escaped(&self.as_text())
         );
         whole(&self.question, &body, (CSS, JS))
+    }
+
+    /// The line below the question, which opens the whole situation.
+    fn summary(&self) -> String {
+        let line = |name: &str| {
+            self.situation.iter().find(|(it, _)| it.starts_with(name)).map(|(_, text)| text)
+        };
+        let usual = || line("Configuration").map(|it| format!("The configuration is: {it}."));
+        let faults = line("Faults").map(|it| format!("The faults are at most: {it}."));
+        let sentences = line("Design").cloned().or_else(usual).into_iter().chain(faults);
+        Vec::from_iter(sentences.chain([format!("The scenario is {}.", self.case.name)])).join(" ")
     }
 
     /// A finding, with its path if it has one.
@@ -141,7 +153,12 @@ pub(crate) fn spelt(path: &[usize]) -> String {
     path.iter().map(usize::to_string).collect::<Vec<_>>().join("/")
 }
 
-pub(crate) fn film(Film { story, frames, prepared, .. }: &Film) -> Value {
+/// A path, and for each property that fails in a calm period after it, the path with that period.
+pub(crate) fn film(whole: &Film) -> Value {
+    let Film { story, frames, prepared, .. } = whole;
+    let violated = frames.last().into_iter().flat_map(|it| &it.violations);
+    let finished =
+        violated.filter_map(|(at, _)| Some((at.to_string(), film(&whole.finished(*at)?))));
     let steps = story.moments.iter().map(|moment| {
         json!({
             "headline": moment.headline,
@@ -153,6 +170,9 @@ pub(crate) fn film(Film { story, frames, prepared, .. }: &Film) -> Value {
     });
     json!({
         "prepared": prepared,
+        "calm": story.calm_period(),
+        "finished": finished.collect::<Value>(),
+        "participants": story.participants.iter().map(|(_, title)| title).collect::<Vec<_>>(),
         "columns": columns(frames),
         "steps": steps.collect::<Value>(),
         "frames": frames.iter().map(|it| frame(story, it)).collect::<Value>(),

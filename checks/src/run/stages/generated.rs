@@ -254,7 +254,7 @@ fn shrink(failed: &mut [Outcome<'static>], generated: &Generated, exploring: &Ex
     let violations = failed.iter().enumerate().flat_map(|(at, outcome)| {
         let wrong = outcome.judgement.judged.iter().filter(|judged| judged.is_wrong());
         wrong.filter_map(move |judged| {
-            Some((judged.trace.as_ref()?.steps(), at, judged.statement.name))
+            Some((judged.trace.as_ref()?.length(), at, judged.statement.name))
         })
     });
     let (mut properties, mut worlds) = (BTreeSet::new(), BTreeSet::new());

@@ -175,10 +175,9 @@ impl<'a> Runs<'a> {
         let shortest = |alike: &[(RunFailure, u64)]| {
             let shrink = |(_, seed): &(_, u64)| counterexample(self.source, *seed, self.options);
             let shrunk = on_threads(&alike[..alike.len().min(SHRUNK)], self.threads, shrink);
-            shrunk
-                .into_iter()
-                .flatten()
-                .min_by_key(|it| Some(Difference::gravest(it.entry, &it.judgement)?.trace?.steps()))
+            shrunk.into_iter().flatten().min_by_key(|it| {
+                Some(Difference::gravest(it.entry, &it.judgement)?.trace?.length())
+            })
         };
         let by_property = self.failures.chunk_by(|one, next| one.0.property == next.0.property);
         let failed = by_property.take(REPORTED).filter_map(shortest).collect();

@@ -45,7 +45,9 @@ pub(crate) struct Notes {
     pub(crate) probes: Vec<StepReport>,
     /// A reaction to a message that was declared obsolete.
     pub(crate) acted_on: Option<StepReport>,
-    /// The `State` in which a calm period failed. Then `steps` are its last round.
+    /// The `Recording` of the calm period that failed.
+    pub(crate) calm: Option<Box<dyn Any>>,
+    /// The `State` at its end.
     pub(crate) stuck_in: Option<Box<dyn Any>>,
 }
 

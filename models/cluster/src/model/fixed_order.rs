@@ -4,10 +4,13 @@
 //! Every message arrives before the next timer fires, unless its link is cut. Orderly runs are used
 //! to prepare the initial state of a search, and to check progress after the last fault.
 
+use std::rc::Rc;
+
+use crate::model::recording::{Event, Recording};
 use crate::model::replica_step::Extent;
 use crate::{
-    Address, Body, Cluster, Crash, CrashPoints, Envelope, Environment, FaultBudget, Network,
-    NetworkKind, Shared, State, View,
+    Action, Address, Body, Cluster, Crash, CrashPoints, Envelope, Environment, FaultBudget,
+    Network, NetworkKind, Shared, State, View,
 };
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{
@@ -39,6 +42,8 @@ pub(crate) struct FixedOrderRun<P: Protocol> {
     pub(crate) token: Token,
     /// The request that is awaited, and its answer.
     awaited: Option<(ClientId, RequestId, Option<Outcome>)>,
+    /// The steps so far, if they are recorded.
+    pub(crate) recording: Option<Recording<P>>,
 }
 
 impl<P: Protocol> FixedOrderRun<P> {
@@ -72,6 +77,14 @@ impl<P: Protocol> FixedOrderRun<P> {
             terms: Terms::default(),
             token: Token::default(),
             awaited: None,
+            recording: None,
+        }
+    }
+
+    /// Notes the event that has led to the present state.
+    pub(crate) fn record(&mut self, event: impl FnOnce() -> Event<P>) {
+        if let Some(recording) = &mut self.recording {
+            recording.push(Rc::new((event(), self.state.clone())));
         }
     }
 
@@ -86,7 +99,11 @@ impl<P: Protocol> FixedOrderRun<P> {
     /// From now on, exactly the links for which `is_cut` holds are cut.
     pub(crate) fn cut(&mut self, is_cut: impl Fn(ReplicaId, ReplicaId) -> bool) {
         let ids = || self.cluster.replicas();
-        self.unreached = ids().map(|from| ids().filter(|to| is_cut(from, *to)).collect()).collect();
+        let unreached = ids().map(|from| ids().filter(|to| is_cut(from, *to)).collect()).collect();
+        if self.unreached != unreached {
+            self.record(|| Event::Cut(Vec::clone(&unreached)));
+            self.unreached = unreached;
+        }
     }
 
     pub(crate) fn delay(&mut self, from: ReplicaId, to: ReplicaId) {
@@ -124,6 +141,7 @@ impl<P: Protocol> FixedOrderRun<P> {
             let place = self.state.place(replica);
             if place.process.is_none() && !place.is_gone {
                 self.cluster.start(&mut self.state, replica);
+                self.record(|| Event::Act(Action::Restart { replica }));
             }
         }
         self.drain();
@@ -147,6 +165,7 @@ impl<P: Protocol> FixedOrderRun<P> {
         for place in &mut self.state.places {
             place.clock = place.clock.plus(ticks);
         }
+        self.record(|| Event::Wait(ticks));
     }
 
     /// The armed timers with this purpose, by replica.
@@ -159,6 +178,7 @@ impl<P: Protocol> FixedOrderRun<P> {
 
     pub(crate) fn fire(&mut self, replica: ReplicaId, timer: P::Timer) {
         self.cluster.fire(&mut self.state, replica, timer, Extent::Whole);
+        self.record(|| Event::Act(Action::Fire { replica, timer }));
         self.drain();
     }
 
@@ -180,8 +200,9 @@ impl<P: Protocol> FixedOrderRun<P> {
         self.awaited = Some((client, id, None));
         let request = Request { id, token: self.token, operation, terms: self.terms.clone() };
         let (from, to) = (Address::Client(client), Address::Replica(at));
-        let envelope = Envelope { from, to, body: Body::Request(request) };
-        self.cluster.send(&mut self.state, [Shared::new(envelope)]);
+        let envelope = Shared::new(Envelope { from, to, body: Body::Request(request) });
+        self.cluster.send(&mut self.state, [envelope.clone()]);
+        self.record(|| Event::Ask(envelope));
         self.drain();
         self.answer()
     }
@@ -200,7 +221,10 @@ impl<P: Protocol> FixedOrderRun<P> {
             let next = self.state.network.iter().next().cloned();
             match (next, self.unsynced()) {
                 (Some(envelope), _) => self.deliver(&envelope),
-                (None, Some(replica)) => self.cluster.flush(&mut self.state, replica),
+                (None, Some(replica)) => {
+                    self.cluster.flush(&mut self.state, replica);
+                    self.record(|| Event::Act(Action::Flush { replica }));
+                }
                 (None, None) => return,
             }
         }
@@ -228,13 +252,14 @@ impl<P: Protocol> FixedOrderRun<P> {
             (from, to, _) if self.slow.contains(&(from, to)) => self.delayed.push(envelope.clone()),
             (_, Address::Replica(_), _) => {
                 self.cluster.deliver(&mut self.state, envelope, Extent::Whole);
-                return;
+                return self.record(|| Event::Act(Action::Deliver(envelope.clone())));
             }
             (_, Address::Client(to), Body::Reply(reply)) => {
                 if let Some((client, request, outcome)) = &mut self.awaited
                     && (*client, *request) == (to, reply.request)
                 {
                     *outcome = Some(reply.outcome.clone());
+                    self.record(|| Event::Act(Action::Deliver(envelope.clone())));
                 }
             }
             (_, Address::Client(_), Body::Request(_) | Body::Message(_)) => {}

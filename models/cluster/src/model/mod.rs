@@ -3,6 +3,7 @@
 pub(crate) mod action;
 pub(crate) mod client_step;
 pub(crate) mod clocks;
+pub(crate) mod recording;
 pub(crate) mod enabled;
 pub(crate) mod fixed_order;
 pub(crate) mod handled;

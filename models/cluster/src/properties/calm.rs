@@ -12,13 +12,14 @@
 mod final_reads;
 mod full_service;
 pub mod invariants;
-pub(super) mod probe;
+pub(crate) mod probe;
 
 use std::cmp::Reverse;
 
 use crate::erased::Erased;
 use crate::inspection::notes;
 use crate::model::fixed_order::{FixedOrderRun, is_success};
+use crate::model::recording::Event;
 use crate::properties;
 use crate::properties::view::{Data, Goal, Rules};
 use crate::{
@@ -268,7 +269,6 @@ fn recovery<P: Protocol>(calm: &mut Calm<'_, P>) -> Result<(), String> {
         if is_over(calm) {
             return calm.concluded(Ok(()));
         }
-        begin_round();
         calm.pass_time();
         calm.time_out();
     }
@@ -279,11 +279,6 @@ fn recovery<P: Protocol>(calm: &mut Calm<'_, P>) -> Result<(), String> {
     calm.concluded(Err(format!(
         "the faults have ended, and after {rounds} rounds of timers {running} still differ or wait"
     )))
-}
-
-/// Drops the steps noted so far, since a diagnosis shows only the last round.
-fn begin_round() {
-    notes::note(|notes| notes.steps.clear());
 }
 
 /// Whether a fault of the search has taken a replica away, or put one in doubt.
@@ -340,7 +335,7 @@ fn subsets(all: ReplicaSet) -> impl Iterator<Item = ReplicaSet> {
     })
 }
 
-fn named(replicas: ReplicaSet) -> String {
+pub(crate) fn named(replicas: ReplicaSet) -> String {
     let ids: Vec<_> = replicas.iter().map(|id| id.0.to_string()).collect();
     format!("{} {}", if ids.len() == 1 { "replica" } else { "replicas" }, ids.join(", "))
 }
@@ -363,7 +358,7 @@ pub(crate) struct Calm<'a, P: Protocol> {
     has_timed_out: bool,
     /// The number of turns so far.
     turns: usize,
-    /// The client of the last request. Each request has a new one.
+    /// The client of the next request. Each request has a new one.
     client: ClientId,
 }
 
@@ -374,7 +369,12 @@ impl<'a, P: Protocol> Calm<'a, P> {
         let own = view.own();
         let places = view.ids().map(|id| view.place(id).clone()).collect();
         let mut run = FixedOrderRun::new(own.cluster, State { places, ..own.state.clone() });
-        absent.iter().for_each(|id| run.state.place_mut(id).process = None);
+        run.recording = notes::are_collected().then(Vec::new);
+        run.record(|| Event::Begin);
+        if !absent.is_empty() {
+            absent.iter().for_each(|id| run.state.place_mut(id).process = None);
+            run.record(|| Event::Isolate(absent));
+        }
         let client = ClientId(view.clients().len() as u64);
         Self {
             rules,
@@ -483,7 +483,6 @@ impl<'a, P: Protocol> Calm<'a, P> {
     fn succeed_anywhere(&mut self, operation: &Operation) -> Result<ReplicaId, String> {
         let mut answers = Vec::new();
         for _ in 0..self.rounds() {
-            begin_round();
             answers.clear();
             let (later, earlier): (Vec<_>, Vec<_>) =
                 self.side.iter().partition(|it| *it >= self.first_asked);
@@ -509,7 +508,6 @@ impl<'a, P: Protocol> Calm<'a, P> {
         let mut result = self.attempt(operation, replica);
         for _ in 1..ATTEMPTS {
             if result.is_err() {
-                begin_round();
                 self.pass_time();
                 result = self.attempt(operation, replica);
             }
@@ -519,8 +517,7 @@ impl<'a, P: Protocol> Calm<'a, P> {
 
     /// Sends one request, and waits for its answer while timers repeat messages.
     fn attempt(&mut self, operation: &Operation, replica: ReplicaId) -> Result<(), Answer> {
-        self.client.0 += 1;
-        let mut outcome = self.run.ask((self.client, RequestId(1)), operation.clone(), replica);
+        let mut outcome = self.ask(operation.clone(), replica);
         for _ in 0..ATTEMPTS {
             if outcome.is_none() {
                 self.pass_time();
@@ -531,6 +528,12 @@ impl<'a, P: Protocol> Calm<'a, P> {
         let is_done =
             |it: &Outcome| is_success(it) || *it == Outcome::Refused(Refusal::ChangeImpossible);
         if outcome.as_ref().is_some_and(is_done) { Ok(()) } else { Err(Answer(outcome)) }
+    }
+
+    fn ask(&mut self, operation: Operation, replica: ReplicaId) -> Option<Outcome> {
+        let client = self.client;
+        self.client.0 += 1;
+        self.run.ask((client, RequestId(1)), operation, replica)
     }
 
     fn pass_time(&mut self) {
@@ -590,8 +593,16 @@ impl<'a, P: Protocol> Calm<'a, P> {
             None => result,
         };
         result.inspect_err(|_| {
-            notes::note(|notes| notes.stuck_in = Some(Box::new(self.run.state.clone())));
+            notes::note(|notes| {
+                notes.stuck_in = Some(Box::new(self.run.state.clone()));
+                notes.calm = self.run.recording.clone().map(|it| Box::new(it) as _);
+            });
         })
+    }
+
+    /// Reports a violation at the end of this run.
+    pub(crate) fn fails(&self, why: String) -> Result<(), String> {
+        self.concluded(Err(why))
     }
 }
 

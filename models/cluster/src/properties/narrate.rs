@@ -42,8 +42,9 @@ pub trait Narrate: Protocol {
     #[doc(hidden)]
     const PROMISES: &'static [crate::Promise<Self>] = &[];
 
-    /// [`Property::INVARIANTS`], if the protocol has them. Commands add them to any scenario.
-    #[doc(hidden)]
+    /// Set this to [`Property::INVARIANTS`] if the protocol is
+    /// [`Replicated`](crate::invariants::Replicated). `explain`, `explore` and `ask` can then check
+    /// the three invariants in any scenario.
     const SHARED_INVARIANTS: &'static [Property<Self>] = &[];
 
     /// [`Property::REPLICAS_CONVERGE`], if the protocol has it.
@@ -76,6 +77,14 @@ pub trait Narrate: Protocol {
     #[must_use]
     fn in_place(&self) -> Self {
         self.clone()
+    }
+
+    /// `environment` with the ticks and timers without which the updates of `clients` could not be
+    /// acknowledged, such as those of a commit wait.
+    #[doc(hidden)]
+    fn patient(&self, environment: Environment, clients: &[crate::Client]) -> Environment {
+        let _ = clients;
+        environment
     }
 
     /// The kind of a message: the name of its variant by default.

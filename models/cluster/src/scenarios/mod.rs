@@ -3,6 +3,8 @@
 pub(crate) mod cost;
 #[doc(hidden)]
 pub mod designs;
+#[doc(hidden)]
+pub mod latency;
 pub(crate) mod problem;
 pub(crate) mod scenario;
 pub(crate) mod table;

@@ -35,7 +35,7 @@ pub struct Diagnosis {
     pub first_wrong: Option<FirstWrong>,
     /// The steps that the property tried on copies of replicas.
     pub probes: Vec<StepReport>,
-    /// For a liveness failure, the steps of one round that brings no progress.
+    /// For a cycle that brings no progress, its steps.
     pub round: Vec<StepReport>,
     /// For a liveness failure, the replicas at the end.
     pub stuck: Vec<StuckReplica>,
@@ -127,7 +127,7 @@ impl Cluster<Erased> {
         let objection = if is_of_a_step { objection } else { judged.objection };
         let diagnosis = Diagnosis { objection, probes: judged.probes, ..Diagnosis::default() };
         if let Some(state) = judged.stuck_in.as_ref().and_then(|it| it.downcast_ref()) {
-            return Diagnosis { round: judged.steps, stuck: self.stuck(state), ..diagnosis };
+            return Diagnosis { stuck: self.stuck(state), ..diagnosis };
         }
         let step = self.steps_along(path).next_back();
         if !property.is_liveness() {

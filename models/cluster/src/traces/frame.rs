@@ -1,6 +1,7 @@
 //! Describes each state along a path as plain data (a `Frame`), so that tools can display it
 //! without knowing the protocol.
 
+use crate::traces::calm::{CalmStep, calm_steps};
 use crate::traces::rows::{Row, columns, heard, rows};
 use crate::traces::titles::with_titles;
 use crate::traces::trace::{headline, label, moment, refusal, sent_after};
@@ -16,6 +17,8 @@ pub struct Film {
     pub frames: Vec<Frame>,
     /// The number of first steps that are stages of a preparation. A path begins after them.
     pub prepared: usize,
+    /// The calm periods in which properties fail after the last state, by the property's index.
+    calm_periods: Vec<(usize, Vec<CalmStep>)>,
 }
 
 /// One state.
@@ -62,7 +65,36 @@ impl Film {
         let prepared = frames.len();
         let frame = |end| Frame::after(cluster, &path[..end], prepared);
         frames.extend((1..=path.len()).map(frame));
-        Self { story: narrate(cluster, path), frames, prepared }
+        let story = narrate(cluster, path);
+        let violated = frames.last().into_iter().flat_map(|it| &it.violations);
+        let calm_periods =
+            violated.zip(path.last().into_iter().cycle()).map(|((at, _), (end, _))| {
+                (*at, calm_steps(cluster, &cluster.properties[*at], end, story.moments.len()))
+            });
+        let calm_periods = calm_periods.filter(|(_, steps)| !steps.is_empty()).collect();
+        Self { story, frames, prepared, calm_periods }
+    }
+
+    /// The same film, followed by the calm period in which the property with this index fails.
+    /// `None` if the property does not fail in a calm period.
+    #[must_use]
+    pub fn finished(&self, property: usize) -> Option<Self> {
+        let (_, steps) = self.calm_periods.iter().find(|(at, _)| *at == property)?;
+        let mut film = Self { calm_periods: Vec::new(), ..self.clone() };
+        // The violation moves to the step that shows it.
+        let end = film.frames.last_mut()?;
+        let violations = end.violations.extract_if(.., |(at, _)| *at == property).collect();
+        end.truths[property] = true;
+        film.story.append(steps);
+        for (at, CalmStep { replicas, clients, .. }) in steps.iter().enumerate() {
+            let later = steps[at + 1..].iter().filter_map(|it| it.moment.arrow.clone());
+            let in_flight = later.filter(|it| it.sent_after <= film.frames.len()).collect();
+            let (replicas, clients) = (replicas.clone(), clients.clone());
+            let (truths, violations, is_fault) = Default::default();
+            film.frames.push(Frame { replicas, clients, in_flight, truths, violations, is_fault });
+        }
+        film.frames.last_mut()?.violations = violations;
+        Some(film)
     }
 }
 

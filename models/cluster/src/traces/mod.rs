@@ -1,6 +1,7 @@
 //! Turns a path through the model into something that a person can read, or that real processes can
 //! follow.
 
+pub(crate) mod calm;
 pub(crate) mod cause;
 #[doc(hidden)]
 pub mod diagnosis;

@@ -63,15 +63,12 @@ pub fn violation<P: Narrate>(
         return told;
     }
     let alone = Cluster { properties: vec![*property], ..cluster.clone() };
-    let Notes { mut violation, pair, stuck_in, .. } =
+    let Notes { violation, pair, stuck_in, .. } =
         notes::collected(|| _ = alone.judge_end(0, state));
     let settled = stuck_in.as_ref().and_then(|it| it.downcast_ref());
     if let Some(mut told) = told {
         told.what.extend(settled.and_then(|it| first_difference(&rows(cluster, it), |_| true)));
         return Some(told);
-    }
-    if let Some(settled) = settled.filter(|_| property.is_shared_invariant()) {
-        violation = violation.map(|it| it + &calm_changes(cluster, state, settled));
     }
     let by_rule = || {
         let facts = if matches!(property.judge, Judge::Guarantee(_)) {
@@ -83,17 +80,6 @@ pub fn violation<P: Narrate>(
         format!("Broken rule: {} After step {step}, {facts}", property.sentence)
     };
     Some(Violation { what: violation.unwrap_or_else(by_rule), why: None })
-}
-
-/// A further sentence with the first change of each replica in the calm period from `state`, or
-/// nothing if none changes.
-fn calm_changes<P: Narrate>(cluster: &Cluster<P>, state: &State<P>, settled: &State<P>) -> String {
-    let (before, after) = (View::new(cluster, state), View::new(cluster, settled));
-    let changes = after.running().filter_map(|(id, replica)| {
-        Some(format!("{id} {}", cluster.protocol.change(before.replica(id), replica).first()?))
-    });
-    let changes = Vec::from_iter(changes).join("; ");
-    if changes.is_empty() { changes } else { format!(". After the last step, {changes}") }
 }
 
 /// The guard that the last step of `path` violates, or what its replica then says without reason.

@@ -7,7 +7,8 @@ use crate::{
 };
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::{
-    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds, named,
+    Client, Description, Environment, Item, Narrate, Property, Subject, View, Violation,
+    derived_kinds, named,
 };
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
@@ -17,6 +18,19 @@ impl Narrate for Leaderless {
     const RESTATEMENTS: &'static [Property<Self>] = super::restatements::ALL;
     const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
     const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
+
+    fn patient(&self, mut environment: Environment, clients: &[Client]) -> Environment {
+        let Versions::CommitWait { uncertainty } = self.versions else { return environment };
+        let updates = clients.iter().flat_map(Client::asks).filter(|it| it.operation().is_update());
+        let updates = u8::try_from(updates.count()).unwrap_or(u8::MAX);
+        // Clocks that may differ advance one at a time.
+        let clocks = if environment.clock_skew > 0 { self.replicas } else { 1 };
+        let wait = u8::try_from(uncertainty + 1).unwrap_or(u8::MAX);
+        let ticks = wait.saturating_mul(updates).saturating_mul(clocks).min(u8::MAX - 1);
+        let faults = &mut environment.faults;
+        (faults.ticks, faults.repeats) = (faults.ticks.max(ticks), faults.repeats.max(updates));
+        environment
+    }
     const SHARED_LIVENESS: Option<Property<Self>> = Some(Property::REPLICAS_CONVERGE);
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
         &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Reads, ABOUT_READS)];

@@ -74,6 +74,7 @@ pub const NOTICES: &[(&str, Notice)] = Notice::CHOICES;
 pub fn ack_rule(text: &str) -> Result<AckRule, String> {
     match text.split_once('=') {
         None if text == "async" => Ok(AckRule::Asynchronous),
+        None if text == "semi-sync" => Ok(AckRule::Followers(1)),
         None if text == "all" => Ok(AckRule::All),
         None if text == "majority" => Ok(AckRule::Majority),
         Some(("k", count)) => match number(count)? {

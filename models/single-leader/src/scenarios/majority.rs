@@ -64,6 +64,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
         violated STEPS_ARE_PROVED 10, LEADERS_ARE_COMPLETE 17;
 
+    "old-entry-is-acknowledged-and-lost"
+        "Can a client lose its write if a leader commits it in a later epoch by counting replicas?"
+        SingleLeader { batch: 1, ..without(Safeguard::OwnEpochCommits, MAJORITY) },
+        suspicions(3).suspected_by(&[0, 1]).at_most_once().with_retries(1), ONE_WRITE;
+        reached ANOTHER_REPLICA_LEADS;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 20, NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
+
     "old-entries-wait-for-a-new-one" [A38]
         "Is the log safe if a leader commits entries of earlier epochs only together with an entry of its own epoch?"
         SingleLeader { batch: 1, ..MAJORITY }, suspicions(3).suspected_by(&[0, 1]).at_most_once(),

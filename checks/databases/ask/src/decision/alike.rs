@@ -2,9 +2,10 @@
 //! of them has to be explored completely. For example, one scenario may include all the runs of
 //! another.
 
-use holdfast_cluster::Environment;
+use holdfast_cluster::{Environment, NetworkKind};
 
 use holdfast_family::ask::{Workload, is_within};
+use holdfast_family::explore::Exploration;
 use holdfast_family::invariants::Invariant;
 use holdfast_family::verdict::{Kind, Statement};
 
@@ -17,6 +18,9 @@ pub(super) struct Alike {
     /// For each scenario, whether another one includes all its runs. Such a scenario serves only as
     /// a quick first search.
     pub(super) is_part: Vec<bool>,
+    /// For each scenario, whether it only serves to decide its twin sooner. Twins differ in their
+    /// networks, and either may have fewer states.
+    pub(super) is_shortcut: Vec<bool>,
 }
 
 impl Alike {
@@ -24,20 +28,46 @@ impl Alike {
     pub(super) fn of(worlds: &[Workload], first: usize) -> Self {
         let others =
             |one: usize| (first..worlds.len()).filter(move |other| one >= first && *other != one);
-        let wholes: Vec<Vec<_>> = (0..worlds.len())
-            .map(|one| others(one).filter(|other| is_decided_by(worlds, one, *other)).collect())
-            .collect();
         let twin =
             |world: usize| others(world).find(|other| are_twins(&worlds[world], &worlds[*other]));
-        let deciding = wholes.iter().enumerate().map(|(one, wholes)| {
-            let these: Vec<_> = [one].into_iter().chain(wholes.iter().copied()).collect();
-            let twins: Vec<_> = these.iter().filter_map(|world| twin(*world)).collect();
-            [these, twins].concat()
-        });
+        let has_copies = |world: usize| worlds[world].environment.network == NetworkKind::Datagram;
+        // A way that is tried with copies of messages, although its counterexample has none.
+        let is_shortcut = Vec::from_iter((0..worlds.len()).map(|one| {
+            let ways = &worlds[one].ways;
+            let repeats = |twin: usize| ways.iter().all(|it| worlds[twin].ways.contains(it));
+            has_copies(one) && !ways.is_empty() && twin(one).is_some_and(repeats)
+        }));
+        let wholes = Vec::from_iter((0..worlds.len()).map(|one| {
+            let is_whole = |it: &usize| !is_shortcut[*it] && is_decided_by(worlds, one, *it);
+            Vec::from_iter(others(one).filter(is_whole))
+        }));
+        // Copies add runs, so a search with them decides the one without them, but not vice versa.
+        let deciding = |one: usize| {
+            let these = Vec::from_iter([one].into_iter().chain(wholes[one].iter().copied()));
+            let twins = these.iter().filter_map(|it| twin(*it)).filter(|it| has_copies(*it));
+            Vec::from_iter(these.iter().copied().chain(twins))
+        };
+        let served = |one: usize| twin(one).filter(|_| is_shortcut[one]).unwrap_or(one);
         Self {
-            deciding: deciding.collect(),
-            is_part: wholes.iter().map(|wholes| !wholes.is_empty()).collect(),
+            deciding: (0..worlds.len()).map(|one| deciding(served(one))).collect(),
+            is_part: (0..worlds.len()).map(|one| !wholes[served(one)].is_empty()).collect(),
+            is_shortcut,
         }
+    }
+
+    /// Puts so many worlds first, each of which decides only itself.
+    pub(super) fn prepend(&mut self, count: usize) {
+        self.deciding.iter_mut().flatten().for_each(|it| *it += count);
+        self.deciding.splice(..0, (0..count).map(|it| vec![it]));
+        self.is_part.splice(..0, vec![false; count]);
+        self.is_shortcut.splice(..0, vec![false; count]);
+    }
+
+    /// Whether the result of `world` counts. Which of two twins ends first depends on the load, so
+    /// a shortcut may only confirm what its twin would find.
+    pub(super) fn counts(&self, world: usize, exploration: &Exploration) -> bool {
+        let mut traces = exploration.traces.iter().flatten();
+        !self.is_shortcut[world] || traces.all(|it| it.violation.is_none())
     }
 
     /// Whether one of two worlds decides the other.

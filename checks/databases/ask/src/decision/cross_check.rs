@@ -74,6 +74,7 @@ impl Decision {
         self.judgements.push(None);
         self.alike.deciding.push(vec![index]);
         self.alike.is_part.push(false);
+        self.alike.is_shortcut.push(false);
         self.note(index, found);
     }
 }

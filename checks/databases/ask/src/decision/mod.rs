@@ -33,8 +33,9 @@ use holdfast_family::ask::{Answer, Workload, answers_of};
 use holdfast_family::catalog::{Configuration, Family};
 use holdfast_family::error::Failure;
 use holdfast_family::explore::Cause;
+use holdfast_family::invariants::Invariant;
 use holdfast_family::situations::Way;
-use holdfast_family::verdict::{Finding, Judgement, Kind, Status};
+use holdfast_family::verdict::{Finding, Judgement, Kind, Statement, Status};
 
 /// A question about some properties of a configuration, with the generated scenarios (worlds) that
 /// decide it.
@@ -45,6 +46,8 @@ pub struct Decision {
     judgements: Vec<Option<Judgement>>,
     /// Which worlds decide the same.
     alike: Alike,
+    /// The shortcuts that have found a violation, which says nothing about their twins.
+    given_up: BTreeSet<usize>,
     /// With how many replicas the worlds were made, if they are fewer than asked about.
     fewer: Option<u8>,
     violated: BTreeSet<&'static str>,
@@ -81,6 +84,27 @@ impl Decision {
         Ok(Self { wanted: properties.to_vec(), ..decision }.knowing(configuration))
     }
 
+    /// The same question, which begins with all trials of the table of designs.
+    ///
+    /// # Errors
+    /// If a limit names a replica that does not exist.
+    #[doc(hidden)]
+    pub fn with_row(mut self, configuration: &Configuration) -> Result<Self, Failure> {
+        let smaller = configuration.with_enough_replicas().filter(|_| self.fewer.is_some());
+        let mut row = smaller.as_ref().map_or(configuration, |it| &it.1).row(&self.wanted)?;
+        let is_searched = |it: &Statement| it.kind.is_promise() && self.theorem(it.name).is_none();
+        let is_new = |it: &Workload| self.worlds.iter().all(|known| known.name != it.name);
+        // The theorems are cited for the faults of the flags, which need not lose a machine.
+        let is_open = |it: &Workload| {
+            it.environment.faults.permanent_crashes > 0 || it.statements.iter().any(is_searched)
+        };
+        row.retain(|it| is_new(it) && is_open(it));
+        self.alike.prepend(row.len());
+        self.judgements.splice(..0, vec![None; row.len()]);
+        self.worlds.splice(..0, row);
+        Ok(self)
+    }
+
     /// Adds the theorems that cover `configuration`.
     pub fn knowing(self, configuration: &Configuration) -> Self {
         Self { proved: configuration.proved(), ..self }
@@ -102,7 +126,8 @@ impl Decision {
     /// The name of the theorem by which `property` holds for any number of replicas.
     #[must_use]
     pub fn theorem(&self, property: &str) -> Option<&'static str> {
-        self.proved.iter().find(|(name, _)| *name == property).map(|(_, theorem)| theorem.name)
+        let (_, theorem) = self.proved.iter().find(|(name, _)| *name == property)?;
+        (!self.is_violated(property)).then_some(theorem.name)
     }
 
     /// Like [`Self::about`], but ignores the violations that are known from the scenario `except`.
@@ -131,7 +156,10 @@ impl Decision {
         properties: &[&'static str],
         family: Option<&Family>,
     ) -> Result<Self, Failure> {
-        let enough = configuration.with_enough_replicas();
+        // Each state of an invariant tries every set of replicas.
+        let is_of_invariants = properties.iter().all(|it| Invariant::named(it).is_some());
+        let majorities = || configuration.with_majorities_of_three().filter(|_| is_of_invariants);
+        let enough = configuration.with_enough_replicas().or_else(majorities);
         let fewer = enough.as_ref().map(|(count, _)| *count);
         let configuration = enough.as_ref().map_or(configuration, |(_, smaller)| smaller);
         let other_sizes = match family {
@@ -156,6 +184,7 @@ impl Decision {
         Self {
             wanted: wanted.to_vec(),
             alike: Alike::of(&worlds, first),
+            given_up: BTreeSet::new(),
             fewer: None,
             judgements: vec![None; worlds.len()],
             worlds,

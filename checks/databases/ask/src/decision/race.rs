@@ -64,7 +64,8 @@ impl<'a> Race<'a> {
         let mut state = self.state();
         let State { waiting, running, ended, .. } = &mut *state;
         let is_decided = |world: usize| {
-            let mut whole = ended.iter().filter(|(_, exploration)| is_whole(exploration));
+            let mut whole =
+                ended.iter().filter(|(other, it)| is_whole(it) && self.alike.counts(*other, it));
             whole.any(|(other, _)| self.alike.deciding[world].contains(other))
         };
         let world = std::iter::from_fn(|| waiting.pop_front()).find(|world| !is_decided(*world))?;
@@ -75,7 +76,7 @@ impl<'a> Race<'a> {
 
     fn end(&self, world: usize, exploration: Exploration) {
         let mut state = self.state();
-        if is_whole(&exploration) {
+        if is_whole(&exploration) && self.alike.counts(world, &exploration) {
             let running = state.running.iter();
             let decided = running.filter(|(other, _)| self.alike.deciding[*other].contains(&world));
             decided.for_each(|(_, ticket)| ticket.stop(Cause::Time));

@@ -76,7 +76,7 @@ impl Decision {
 
     /// The indices of the properties that world `index` can still decide.
     fn open_in(&self, index: usize) -> Vec<usize> {
-        if self.is_over(index) {
+        if self.is_over(index) || self.given_up.contains(&index) {
             return Vec::new();
         }
         let world = &self.worlds[index];
@@ -127,6 +127,10 @@ impl Decision {
     }
 
     pub(super) fn note(&mut self, index: usize, exploration: Exploration) {
+        if !self.alike.counts(index, &exploration) {
+            self.given_up.insert(index);
+            return;
+        }
         let world = &self.worlds[index];
         let claims = world.statements.iter().map(|statement| (*statement, None));
         let judgement = Judgement::new(exploration, claims);

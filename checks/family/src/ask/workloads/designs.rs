@@ -1,63 +1,99 @@
-//! Gives the clients of the table of designs to the user's configuration, under the user's faults.
+//! Gives the trials of the table of designs to the user's configuration. A flag replaces a trial's
+//! limit on its kind of fault.
 
-use holdfast_cluster::designs::{
-    A_TIMEOUT_AT_0, A_WRITE, CLOCK_SKEW, TWO_WRITERS, TWO_WRITERS_REVERSED,
-};
-use holdfast_cluster::{Ask, At, Client, Environment, Narrate, NetworkKind, Step};
+use holdfast_cluster::designs::{FRESH, Trial};
+use holdfast_cluster::{Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Step};
 
-use super::{FEW, Plan};
-use crate::ask::Workload;
+use super::{FEW, Plan, REGISTER};
+use crate::ask::{Data, Promises, Question, Workload, World};
+use crate::catalog::variant::of_trial;
+use crate::error::Failure;
+use crate::family::Protocols;
 
-impl<P: Narrate> Plan<'_, P> {
-    /// The workloads for the invariants that were asked for by name.
-    pub(super) fn of_the_table(&self) -> Vec<Workload> {
-        if self.question.wanted.is_none() {
-            return Vec::new();
-        }
-        let is_small = self.question.replicas < FEW;
-        let suspecting = if is_small { Environment::CALM.suspecting } else { self.suspecting() };
-        let said = self.environment_on(NetworkKind::AtMostOnce, suspecting);
-        // A fault of the table is added, unless a flag says how often it happens.
-        let (mut crashing, mut skewed) = (said, said.with_suspicions(0));
-        if is_small && !self.world.is_given("crashes") && !said.faults.allows_crashes() {
-            crashing.faults.crashes = 1;
-        }
-        if !self.world.is_given("ticks") {
-            skewed.faults.ticks = CLOCK_SKEW.faults.ticks;
-        }
-        if !self.world.is_given("clock-skew") {
-            skewed.clock_skew = CLOCK_SKEW.clock_skew;
-        }
-        let mut trials = vec![("one-writer", crashing, A_WRITE)];
-        if self.world.writers > 1 || !self.world.is_given("writers") {
-            trials.push(("two-writers-and-clocks", skewed, TWO_WRITERS));
-            trials.push((
-                "two-writers",
-                Environment { suspecting: A_TIMEOUT_AT_0.suspecting, ..said },
-                TWO_WRITERS_REVERSED,
-            ));
-        }
-        let invariants = Vec::from_iter(self.question.shared_invariants(self.world));
-        let workload = |(name, environment, clients): (_, _, &[Client])| {
-            let clients = clients.iter().map(|it| self.adapted(it)).collect();
-            self.workload(name, environment, clients, vec![self.once_acknowledged(&invariants)])
+/// The workloads of `trials`, for the properties that were asked for by name.
+pub(crate) fn of_the_table<'a, P: Protocols>(
+    world: &World,
+    question: &Question<P>,
+    trials: impl Iterator<Item = &'a Trial>,
+) -> Result<Vec<Workload>, Failure> {
+    let deployed = P::deployment().and_then(|it| Some(it.designs.first()?.name));
+    let grown = world.grown(question.protocol.triggers(), |name| world.is_given(name));
+    let world = grown.as_ref().unwrap_or(world);
+    let environment = world.environment(question.replicas, question.spared)?;
+    let plan = Plan { world, question: question.clone(), environment, last: question.replicas - 1 };
+    let has_writers =
+        |it: &&Trial| !world.is_given("writers") || it.clients.len() <= usize::from(world.writers);
+    let workloads = trials.filter(has_writers).map(|trial| {
+        let (environment, properties) = of_trial::<P>(deployed.unwrap_or_default(), trial);
+        plan.of_trial(trial, environment, properties)
+    });
+    Ok(workloads.filter(Workload::judges_something).collect())
+}
+
+impl<P: Protocols> Plan<'_, P> {
+    fn of_trial(&self, trial: &Trial, usual: Environment, written: Vec<Property<P>>) -> Workload {
+        // The invariants are taken in the forms that suit any faults.
+        let feasible = Vec::from_iter(self.question.shared_invariants(self.world));
+        let form = |it: Property<P>| match P::SHARED_INVARIANTS.iter().any(|of| of.name == it.name)
+        {
+            true => feasible.iter().find(|of| of.name == it.name).copied(),
+            false => Some(it),
         };
-        trials.into_iter().map(workload).collect()
+        let properties = written.into_iter().filter_map(form).collect();
+        let read = trial.properties.contains(&FRESH).then_some(self.question.witnesses.answered);
+        let witnesses = [self.question.witnesses.acknowledged].into_iter().chain(read).collect();
+        let clients = trial.clients.iter().map(|it| self.adapted(it)).collect();
+        let promises = vec![Promises { properties, witnesses }];
+        self.workload(trial.name, self.within_the_flags(usual), clients, promises)
+    }
+
+    fn within_the_flags(&self, trial: Environment) -> Environment {
+        let (said, is_small) = (self.environment.faults, self.question.replicas <= FEW);
+        let own = |flag, said, usual| if self.world.is_given(flag) { said } else { usual };
+        let has_crash = is_small && !said.allows_crashes();
+        let suspicions = if is_small { trial.faults.suspicions } else { 0 };
+        let faults = FaultBudget {
+            crashes: own("crashes", said.crashes, if has_crash { trial.faults.crashes } else { 0 }),
+            permanent_crashes: own(
+                "permanent-crashes",
+                said.permanent_crashes,
+                trial.faults.permanent_crashes,
+            ),
+            suspicions: match trial.faults.suspicions {
+                0 => 0,
+                _ => own("suspicions", said.suspicions, suspicions.max(said.suspicions)),
+            },
+            ticks: own("ticks", said.ticks, trial.faults.ticks),
+            ..said
+        };
+        let suspecting = if is_small || trial.suspecting.len() == 1 {
+            trial.suspecting
+        } else {
+            self.suspecting()
+        };
+        let said = self.environment_on(NetworkKind::AtMostOnce, suspecting);
+        let clock_skew = if self.world.is_given("clock-skew") { said } else { trial }.clock_skew;
+        Environment { faults, clock_skew, ..said }
     }
 
     /// The same client with the user's data type and session.
     fn adapted(&self, client: &Client) -> Client {
         let step = |step: &Step| {
-            let Step::Ask(Ask::Write(_, value), at) = *step else { return *step };
+            let Step::Ask(ask, at) = *step else { return *step };
             let at = match at {
                 _ if self.world.anywhere || !self.environment.down.is_empty() => At::Any,
                 // A free choice among many replicas takes too long.
                 At::Any if self.question.replicas > FEW => {
-                    At::Replica(if value == "1" { 0 } else { self.last })
+                    At::Replica(if matches!(ask, Ask::Write(_, "1")) { 0 } else { self.last })
                 }
                 At::Any | At::Replica(_) => at,
             };
-            Step::Ask(self.update(u8::from(value != "1")), at)
+            let ask = match ask {
+                _ if self.world.data == Data::Register => ask,
+                Ask::Read(_) => Ask::Read(REGISTER),
+                _ => self.update(u8::from(ask == Ask::Write("z", "2"))),
+            };
+            Step::Ask(ask, at)
         };
         let script = Vec::leak(client.script.iter().map(step).collect());
         Client { session: self.question.session, script }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::io::Write;
 use std::time::Duration;
 
+use holdfast_cluster::invariants::INTERSECTION;
 use holdfast_cluster::{Address, Verdict};
 use holdfast_contract::settings::GivenUp;
 use holdfast_products::Promise;
@@ -31,6 +32,9 @@ const WIDTH: usize = 80;
 
 /// The most steps of a story on one screen.
 const MOST_STEPS: usize = 14;
+
+/// How many of them come from the end of a calm period.
+const LAST_STEPS: usize = 4;
 
 /// The number of settings that are named as not understood.
 const MOST_UNKNOWN: usize = 12;
@@ -127,9 +131,12 @@ fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Resu
     }
     put(out, Tone::Good, &format!("{said}."))?;
     let is_of_writes = [DURABILITY, Promise::Kept.property(report.family.name)].contains(&name);
-    let remark = remarks::lasting_machines(report.configuration);
-    let remark = remark.filter(|_| is_of_writes && report.words.product.is_none());
-    remark.into_iter().try_for_each(|it| put(out, Tone::Open, it))
+    let machines = remarks::lasting_machines(report.configuration);
+    let machines = machines.filter(|_| is_of_writes && !report.options.whole_row);
+    let copies = remarks::single_deliveries(report.configuration);
+    let copies = copies.filter(|_| is_of_writes || name == INTERSECTION.0);
+    let mut all = machines.into_iter().chain(copies).filter(|_| report.words.product.is_none());
+    all.try_for_each(|it| put(out, Tone::Open, it))
 }
 
 /// Prints what the search cannot show: a known bug of the release, or that no scenario checks what
@@ -369,11 +376,18 @@ fn story(report: &Report<'_>, answer: &Answer<'_>, out: &mut dyn Write) -> Resul
     let Some(trace) = &answer.judged.trace else { return Ok(()) };
     writeln!(out)?;
     let steps = report.words.story(trace);
-    let left_out = steps.len().saturating_sub(MOST_STEPS);
-    if left_out > 0 {
-        writeln!(out, "     ({left_out} earlier steps are left out: --traces shows them)")?;
-    }
-    for (index, step) in steps.iter().enumerate().skip(left_out) {
+    let surplus = steps.len().saturating_sub(MOST_STEPS);
+    // The faults explain more than the recovery between them and the failing request.
+    let calm = steps.iter().position(|it| it == "Faults end").map(|it| it + 1);
+    let first = calm.unwrap_or_default().min(MOST_STEPS.saturating_sub(LAST_STEPS));
+    let left_out = first..first + surplus;
+    for (index, step) in steps.iter().enumerate() {
+        if left_out.contains(&index) {
+            if index == first {
+                writeln!(out, "     ({surplus} steps are left out: --traces shows them)")?;
+            }
+            continue;
+        }
         let lines = wrap(&format!("{step}."), width() - 5);
         for (line, words) in lines.iter().enumerate() {
             let number = if line == 0 { format!("{:>3}.", index + 1) } else { "    ".to_owned() };
@@ -385,6 +399,11 @@ fn story(report: &Report<'_>, answer: &Answer<'_>, out: &mut dyn Write) -> Resul
         writeln!(out, "     {}", styled(Tone::Bad, &line))?;
     }
     let world = report.decision.violated_in(answer.judged.statement.name);
+    let has_row = report.words.product.is_none() && !report.family.designs.is_empty();
+    let needs = world.filter(|_| has_row).and_then(|it| remarks::beyond_the_table(it, trace));
+    for line in wrap(&needs.unwrap_or_default(), width() - 5).iter().filter(|it| !it.is_empty()) {
+        writeln!(out, "     {line}")?;
+    }
     let sizes = world.map(|world| sizes_in(report.family, report.configuration, world.name));
     let sizes = sizes.unwrap_or_default();
     // The same requests and faults are also tried with the sizes that were asked about.

@@ -276,7 +276,8 @@ impl Report<'_> {
             let (name, sentence) = (guarantee.name(), guarantee.sentence());
             Some(Statement { name, sentence, kind: Kind::Guarantee })
         };
-        own.copied().or_else(guarantee)
+        let mut claims = self.family.entries().flat_map(|it| &it.claims).map(|(it, _)| *it);
+        own.copied().or_else(guarantee).or_else(|| claims.find(|it| it.name == name))
     }
 
     /// A change that makes the violated `property` hold, if advice is wanted and one is found.

@@ -83,7 +83,7 @@ impl Report<'_> {
         });
         all.min_by_key(|Nearest { workload, judged, trace }| {
             let place = self.place(&judged.statement).unwrap_or(usize::MAX);
-            (self.subject(&judged.statement), workload.modifies, place, trace.steps())
+            (self.subject(&judged.statement), workload.modifies, place, trace.length())
         })
     }
 

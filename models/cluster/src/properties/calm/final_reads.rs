@@ -8,9 +8,7 @@
 use std::collections::BTreeSet;
 
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{
-    Key, Operation, Outcome, ReplicaId, RequestId, Terms, Timed, Token,
-};
+use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, Terms, Timed, Token};
 use holdfast_reference::{Reference, is_special, ttls};
 
 use super::{Calm, recovery};
@@ -60,10 +58,12 @@ pub(super) fn check<P: Protocol>(
         }
     }
     let reads = &history.sessions()[0][barrier.index + 1..];
-    wrong_answer::check(reference.recovered_before(reads[0].invoked, recovered), &history).map_err(
+    wrong_answer::check(reference.recovered_before(reads[0].invoked, recovered), &history).or_else(
         |why| {
             let until = if waits.len() > 1 { " until all TTLs have ended" } else { "" };
-            format!("the cluster then recovers, and every key is read at {server}{until}: {why}")
+            calm.fails(format!(
+                "the cluster recovers, and every key is read at {server}{until}: {why}"
+            ))
         },
     )
 }
@@ -93,8 +93,9 @@ fn check_without_each_replica<P: Protocol>(
             // Linearizability does not depend on which replica has answered.
             history.complete_at(id, outcome, now, ReplicaId(0), Token::default());
         }
-        wrong_answer::check(reference, &history)
-            .map_err(|why| format!("{absent} is then cut off, and every key is read: {why}"))?;
+        wrong_answer::check(reference, &history).or_else(|why| {
+            calm.fails(format!("{absent} is cut off, and every key is read: {why}"))
+        })?;
         checked.push(answers);
     }
     Ok(())
@@ -108,10 +109,7 @@ fn barrier() -> Operation {
 impl<P: Protocol> Calm<'_, P> {
     /// The answer of the first replica at which `operation` succeeds.
     fn first_answer(&mut self, operation: &Operation) -> Option<Outcome> {
-        self.side.iter().find_map(|replica| {
-            self.client.0 += 1;
-            self.run.ask((self.client, RequestId(1)), operation.clone(), replica).filter(is_success)
-        })
+        self.side.iter().find_map(|replica| self.ask(operation.clone(), replica).filter(is_success))
     }
 
     /// A replica that has acknowledged a write after all replicas had caught up.

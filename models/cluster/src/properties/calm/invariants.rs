@@ -29,12 +29,12 @@ fn no_acknowledged_write_is_lost<P: Protocol>(probe: &Probe<'_, P>) -> Result<()
             match probe.read(&settled, key) {
                 Reads::Complete { .. } => {}
                 // A replica cannot catch up while too few others run.
-                Reads::Miss(_)
+                Reads::Miss(..)
                     if settled.is_stalled(key) && probe.hidden(&settled, key).is_none() => {}
-                Reads::Miss(update) => return settled.fails(format!("Lost: {update}")),
-                Reads::Unanswered => {
+                Reads::Miss(update, read) => return read.fails(format!("Lost: {update}")),
+                Reads::Unanswered(read) => {
                     if let Some(update) = probe.hidden(&settled, key) {
-                        return settled.fails(format!(
+                        return read.as_deref().unwrap_or(&settled).fails(format!(
                             "Lost: \"{update}\" was acknowledged, but no replica answers, and no \
                              surviving disk holds it"
                         ));
@@ -60,20 +60,32 @@ fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
         // An update that no set shows is lost, whatever the quorums are. For example, a skewed
         // clock may have ordered it before an older write. A set that shows a later, unanswered
         // write instead says nothing either way.
-        let is_shown = reads.contains(&Reads::Complete { is_certain: true });
+        let is_shown = reads.iter().any(|it| matches!(it, Reads::Complete { is_certain: true }));
         let is_kept = || sides.last().is_some_and(|all| probe.hidden(all, key).is_none());
         for (side, reads) in sides.iter().zip(reads) {
-            let missing = match reads {
-                Reads::Miss(update) if is_shown => {
-                    (probe.data.has_read_quorums || side.accepts_a_write(key)).then_some(update)
+            match reads {
+                Reads::Miss(update, read) if is_shown && probe.data.has_read_quorums => {
+                    return read.fails(format!("Disjoint quorums: {update}"));
                 }
-                Reads::Unanswered => probe
-                    .hidden(side, key)
-                    .filter(|_| is_kept() && side.accepts_a_write(key))
-                    .map(|update| side.writes_without(update)),
-                Reads::Miss(_) | Reads::Complete { .. } => None,
-            };
-            missing.map_or(Ok(()), |update| side.fails(format!("Disjoint quorums: {update}")))?;
+                Reads::Miss(update, read) if is_shown && side.write(key).is_ok() => {
+                    // The trace shows both requests, unless the read has got in the write's way.
+                    return match read.write(key) {
+                        Ok(both) => both.fails(format!(
+                            "Disjoint quorums: {update}, and a write then succeeds"
+                        )),
+                        Err(_) => read.fails(format!("Disjoint quorums: {update}")),
+                    };
+                }
+                Reads::Unanswered(_) => {
+                    if let Some(update) = probe.hidden(side, key).filter(|_| is_kept())
+                        && let Ok(write) = side.write(key)
+                    {
+                        let without = side.writes_without(update);
+                        return write.fails(format!("Disjoint quorums: {without}"));
+                    }
+                }
+                Reads::Miss(..) | Reads::Complete { .. } => {}
+            }
         }
     }
     Ok(())

@@ -5,19 +5,19 @@ use std::collections::BTreeSet;
 use holdfast_contract::consistency::Record;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{
-    Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId,
+    Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet,
 };
 use holdfast_reference::{missing_unseen, missing_update, shows_only_acknowledged};
 
 use super::Recovering;
-use super::{ATTEMPTS, Calm, begin_round, named, reach_with};
+use super::{ATTEMPTS, Calm, named, reach_with};
 use crate::inspection::notes;
 use crate::model::fixed_order::is_success;
 use crate::properties::view::{Check, Data, Goal, Rules};
 use crate::{Property, View, properties};
 
 /// Enough keys for each of three replicas to be the home of one.
-pub(super) const KEYS: [&str; 6] = ["x", "y", "z", "n", "a", "c"];
+pub(crate) const KEYS: [&str; 6] = ["x", "y", "z", "n", "a", "c"];
 
 /// A protocol's data, for what reads cannot show. Each version of a key has the form of a read's
 /// answer, so a tombstone is `Found(None)`.
@@ -85,16 +85,16 @@ pub(crate) struct Probe<'a, P: Protocol> {
 }
 
 /// What the replicas of one side answer to a read.
-#[derive(PartialEq)]
-pub(crate) enum Reads {
+pub(crate) enum Reads<'a, P: Protocol> {
     /// Every answer shows all acknowledged updates, or updates that may replace them.
     Complete {
         /// Whether that is also true if no unanswered update has taken effect.
         is_certain: bool,
     },
-    /// An answer lacks an update, as this text describes.
-    Miss(String),
-    Unanswered,
+    /// An answer lacks an update, as this text describes. The run ends with that answer.
+    Miss(String, Box<Calm<'a, P>>),
+    /// No read succeeds. The run ends with the last one that was tried, if any was.
+    Unanswered(Option<Box<Calm<'a, P>>>),
 }
 
 impl<'a, P: Protocol> Probe<'a, P> {
@@ -128,8 +128,8 @@ impl<'a, P: Protocol> Probe<'a, P> {
 
     /// Reads `key` at each replica that holds a copy, or that can ask a quorum for it. A read may
     /// repair, so each read starts from the same state.
-    pub(crate) fn read(&self, calm: &Calm<'a, P>, key: &Key) -> Reads {
-        let mut reads = Reads::Unanswered;
+    pub(crate) fn read(&self, calm: &Calm<'a, P>, key: &Key) -> Reads<'a, P> {
+        let mut reads = Reads::Unanswered(None);
         for replica in calm.side.iter() {
             let copy_at = |replica| (self.data.copy)(&calm.view(), replica, key);
             let asked = match copy_at(replica) {
@@ -138,8 +138,13 @@ impl<'a, P: Protocol> Probe<'a, P> {
                 None => continue,
             };
             let copies = Vec::from_iter(asked.iter().filter_map(copy_at));
-            let answer = calm.answer(Operation::Read { key: key.clone() }, replica);
-            let Some(answer) = answer.filter(is_success) else { continue };
+            let read = calm.after(Operation::Read { key: key.clone() }, replica);
+            let Some(answer) = read.run.answer().filter(is_success) else {
+                if let Reads::Unanswered(last) = &mut reads {
+                    *last = Some(Box::new(read));
+                }
+                continue;
+            };
             // A read cannot show a deletion that is kept as the sibling of a value.
             let may_be_sibling =
                 |it: &&Vec<_>| it.len() > 1 || self.data.keeps_siblings && copies.len() > 1;
@@ -153,14 +158,15 @@ impl<'a, P: Protocol> Probe<'a, P> {
                 let absent = self.survivors().difference(calm.side);
                 let when = match absent.is_empty() {
                     true => "once faults end".to_owned(),
-                    false => format!("while {replica} serves without {}", named(absent)),
+                    false => format!("without {}", named(absent)),
                 };
-                return Reads::Miss(format!(
+                let miss = format!(
                     "\"{}\" was acknowledged, but {when}, a read at {replica} finds {answer}",
                     update.operation
-                ));
+                );
+                return Reads::Miss(miss, Box::new(read));
             }
-            let is_certain = reads != Reads::Complete { is_certain: false }
+            let is_certain = !matches!(reads, Reads::Complete { is_certain: false })
                 && shows_only_acknowledged(self.view.history(), key, &versions);
             reads = Reads::Complete { is_certain };
         }
@@ -197,10 +203,11 @@ impl<'a, P: Protocol> Probe<'a, P> {
 
     pub(super) fn require_writable(&self, count: usize) -> Result<(), String> {
         self.settle(self.survivors()).try_for_each(|calm| {
-            let mut refused = self.keys.iter().filter(|key| !calm.accepts_a_write(key));
-            let Some(key) = refused.nth(self.keys.len() - count) else { return Ok(()) };
+            let mut refused =
+                self.keys.iter().filter_map(|key| Some((key, calm.write(key).err()?)));
+            let Some((key, write)) = refused.nth(self.keys.len() - count) else { return Ok(()) };
             let left = named(calm.side);
-            calm.fails(format!(
+            write.as_deref().unwrap_or(&calm).fails(format!(
                 "Unavailable: with only {left}, no write of the key {key} completes"
             ))
         })
@@ -208,13 +215,9 @@ impl<'a, P: Protocol> Probe<'a, P> {
 }
 
 impl<P: Protocol> Calm<'_, P> {
-    pub(crate) fn fails(&self, why: String) -> Result<(), String> {
-        self.concluded(Err(why))
-    }
-
     /// Whether too few replicas run to serve, and they accept no write of `key`.
     pub(crate) fn is_stalled(&self, key: &Key) -> bool {
-        !(self.rules.suffice)(&self.view(), self.side) && !self.accepts_a_write(key)
+        !(self.rules.suffice)(&self.view(), self.side) && self.write(key).is_err()
     }
 
     pub(crate) fn writes_without(&self, update: &Operation) -> String {
@@ -225,16 +228,24 @@ impl<P: Protocol> Calm<'_, P> {
         )
     }
 
-    pub(crate) fn accepts_a_write(&self, key: &Key) -> bool {
-        let write = || Operation::Write { key: key.clone(), value: "probe".into() };
-        let mut answers = self.side.iter().filter_map(|replica| self.answer(write(), replica));
+    /// The run in which some replica accepts a write of `key`, or else the first that was tried.
+    pub(crate) fn write(&self, key: &Key) -> Result<Self, Option<Box<Self>>> {
         // A replica that objects to the key's data type would accept an update of that type.
-        answers.any(|it| is_success(&it) || it == Outcome::Refused(Refusal::AnotherKind))
+        let is_accepted = |it| is_success(&it) || it == Outcome::Refused(Refusal::AnotherKind);
+        let mut first = None;
+        for replica in self.side.iter() {
+            let write = Operation::Write { key: key.clone(), value: "probe".into() };
+            let after = self.after(write, replica);
+            if after.run.answer().is_some_and(is_accepted) {
+                return Ok(after);
+            }
+            first = first.or_else(|| Some(Box::new(after)));
+        }
+        Err(first)
     }
 
     fn settled(mut self) -> Self {
         for _ in 0..self.rounds() {
-            begin_round();
             if !self.round() && (self.rules.has_recovered)(&self.view()) {
                 break;
             }
@@ -252,20 +263,19 @@ impl<P: Protocol> Calm<'_, P> {
         self.turns > turns || places.any(|(before, after)| before.process != after.process)
     }
 
-    /// The answer that a new client would get at `replica`.
-    fn answer(&self, operation: Operation, replica: ReplicaId) -> Option<Outcome> {
+    /// A copy of the run, in which a new client has asked `replica` and waited for its answer.
+    fn after(&self, operation: Operation, replica: ReplicaId) -> Self {
         let mut calm = self.clone();
         // Only a read with a causal context shows all siblings.
         calm.run.terms.context = Some(Context::default());
-        calm.client.0 += 1;
-        calm.run.ask((calm.client, RequestId(1)), operation, replica);
+        calm.ask(operation, replica);
         for _ in 0..ATTEMPTS {
             if calm.run.answer().is_none() {
                 calm.round();
             }
         }
         calm.pass_on_panic();
-        calm.run.answer()
+        calm
     }
 
     /// A handler's panic must not pass for silence.

@@ -44,6 +44,10 @@ pub(super) fn draw_below(
         if story.begins_cycle(step) {
             page.rule(super::FOR_EVER);
         }
+        if story.calm_period() == Some(step) {
+            page.rule(&moment.text().replace('\n', ": "));
+            continue;
+        }
         page.moment(story, step, moment, is_bad && story.cycle == 0 && step == last);
     }
     if let Some(finding) = finding {

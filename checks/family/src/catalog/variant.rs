@@ -1,0 +1,233 @@
+//! The scenarios of a row of the table of designs that has no written claims. Such a *variant* is
+//! a built-in design with changed settings, or a design of a user's protocol.
+//!
+//! A name holds all that is needed to build a scenario again, so that it can stand in an address:
+//!
+//! | Name | Stands for |
+//! |---|---|
+//! | `design-majority+ack=async` | a row |
+//! | `design-majority-write+ack=async` | its scenario for the trial *write* |
+//! | `design-majority-regular-17+ack=async` | the random run with seed 17 that checks `regular` |
+
+use std::path::Path;
+
+use holdfast_cluster::designs::{A_LOSS_UNTIL_CALM, FRESH, TRIALS, Trial};
+use holdfast_cluster::{
+    Client, Environment, Property, Scenario, Tier, Verdict, interned, invariants::CONVERGENCE,
+};
+use holdfast_cluster_file::Source;
+use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::settings::Design;
+
+use super::{Configuration, Entry, Family};
+use crate::ask::Question;
+use crate::error::Failure;
+use crate::family::{Protocols, Setting};
+use crate::generated::design_run;
+use crate::suggest::unknown;
+
+/// The section of a variant's scenarios. They claim that every property holds, which is only a
+/// placeholder.
+pub const VARIANTS: &str = "Rows without claims";
+
+/// The number of random runs behind a cell that holds, and their length. The built-in rows get
+/// about as many.
+const RUNS: u64 = 40;
+const STEPS: usize = 200;
+
+/// A design with the settings that were changed in it, of which there may be none.
+#[derive(Clone, Debug)]
+pub struct Variant<'a> {
+    pub family: &'a Family,
+    pub origin: &'a Design<Vec<Setting>>,
+    pub changes: Vec<Setting>,
+    pub configuration: Configuration,
+}
+
+/// What distinguishes one scenario of a row from the others.
+pub(crate) struct Occasion<'a> {
+    pub(crate) name: &'static str,
+    pub(crate) question: &'static str,
+    /// The name of the design whose written scenarios supply the properties.
+    pub(crate) origin: &'a str,
+    pub(crate) kind: OccasionKind<'a>,
+}
+
+pub(crate) enum OccasionKind<'a> {
+    Trial(&'static Trial),
+    /// The random run of a seed that checks a property, with these bounds instead of the drawn ones.
+    Run(u64, &'a str, Option<(Environment, &'static [Client])>),
+}
+
+impl<'a> Variant<'a> {
+    /// Parses a name that begins with that of a design. Returns the variant, and the part of the
+    /// name that selects one of its scenarios, which is empty for the row itself.
+    #[must_use]
+    pub fn named<'n>(
+        families: &'a [Family],
+        name: &'n str,
+    ) -> Option<Result<(Self, &'n str), Failure>> {
+        let mut parts = name.strip_prefix("design-")?.split('+');
+        let head = parts.next()?;
+        let designs = families.iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
+        let (family, origin, rest) = designs
+            .filter_map(|(family, design)| match head.strip_prefix(design.name)? {
+                "" => Some((family, design, "")),
+                rest => Some((family, design, rest.strip_prefix('-')?)),
+            })
+            .min_by_key(|(.., rest)| rest.len())?;
+        Some(Self::new(family, origin, parts).map(|it| (it, rest)))
+    }
+
+    /// The design `origin` with `changes` such as `ack=async`.
+    ///
+    /// # Errors
+    /// If there is no such setting or value, or if the settings do not fit together.
+    pub fn new<'n>(
+        family: &'a Family,
+        origin: &'a Design<Vec<Setting>>,
+        changes: impl Iterator<Item = &'n str>,
+    ) -> Result<Self, Failure> {
+        let known = family.choices()?;
+        let change = |text: &str| {
+            let (name, value) = text.split_once('=').unwrap_or((text, ""));
+            let names = known.iter().map(|it| it.name);
+            let flag = names.clone().find(|it| *it == name);
+            let flag = flag.ok_or_else(|| Failure::Usage(unknown("setting", name, names)))?;
+            Ok(Setting { flag, value: value.to_owned() })
+        };
+        let changes = changes.map(change).collect::<Result<Vec<_>, Failure>>()?;
+        let kept =
+            origin.settings.iter().filter(|it| changes.iter().all(|new| new.flag != it.flag));
+        let configuration =
+            family.configured(kept.chain(&changes).map(|it| (it.flag, &it.value)))?;
+        Ok(Self { family, origin, changes, configuration })
+    }
+
+    /// The name of the row, or with a `part` that of one of its scenarios.
+    #[must_use]
+    pub fn name(&self, part: &str) -> &'static str {
+        let changes = self.changes.iter().map(|it| format!("+{}={}", it.flag, it.value));
+        let (dash, changes) = (if part.is_empty() { "" } else { "-" }, String::from_iter(changes));
+        interned(&format!("design-{}{dash}{part}{changes}", self.origin.name))
+    }
+
+    /// The changes in words, such as "ack async and election majority".
+    #[must_use]
+    pub fn changed(&self) -> String {
+        let changes = self.changes.iter().map(|it| format!("{} {}", it.flag, it.value));
+        Vec::from_iter(changes).join(" and ")
+    }
+
+    /// The settings that decide its guarantees, in sentences.
+    #[must_use]
+    pub fn about(&self) -> String {
+        match self.changes.is_empty() {
+            true => self.origin.about.to_owned(),
+            false => {
+                format!("This is the design {}, but with {}.", self.origin.name, self.changed())
+            }
+        }
+    }
+
+    /// The scenario of `trial`.
+    #[must_use]
+    pub fn trial(&self, trial: &'static Trial) -> Entry {
+        self.entry(trial.name, trial.question, OccasionKind::Trial(trial))
+    }
+
+    /// Takes the random runs that check `property`. Returns the first that fails, with only the
+    /// requests and faults that it needs.
+    #[must_use]
+    pub fn failing_run(&self, property: &str) -> Option<Entry> {
+        (0..RUNS).find_map(|seed| self.failure(property, seed))
+    }
+
+    fn failure(&self, property: &str, seed: u64) -> Option<Entry> {
+        let question = "Is the guarantee kept in a random run";
+        let part = format!("{property}-{seed}");
+        let run = |bounds| self.entry(&part, question, OccasionKind::Run(seed, property, bounds));
+        let found = run(None).cluster.any()?.counterexample(seed, STEPS)?;
+        Some(run(Some((found.environment, found.clients))))
+    }
+
+    /// The scenario that `part` of a name selects, if there is one.
+    pub(super) fn scenario(&self, part: &str) -> Option<Entry> {
+        if let Some(trial) = TRIALS.iter().find(|it| it.name == part) {
+            return Some(self.trial(trial));
+        }
+        let (property, seed) = part.rsplit_once('-')?;
+        TRIALS.iter().find(|it| it.properties.contains(&property))?;
+        self.failure(property, seed.parse().ok()?)
+    }
+
+    fn entry(&self, part: &str, question: &str, kind: OccasionKind<'_>) -> Entry {
+        let with = if self.changes.is_empty() { "" } else { " with " };
+        let (origin, changed) = (self.origin.name, self.changed());
+        let question = interned(&format!("{question} in the design {origin}{with}{changed}?"));
+        self.configuration.entry(&Occasion { name: self.name(part), question, origin, kind })
+    }
+
+    /// A cluster file that runs the variant on one machine.
+    ///
+    /// # Errors
+    /// If nodes refuse its settings.
+    pub fn cluster_file(&self) -> Result<String, Failure> {
+        let text = self.configuration.cluster_file(&self.changes);
+        let read = self.family.in_cluster_file(&Source::new(Path::new("cluster.toml"), &text), &[]);
+        read.map(|_| text.clone()).map_err(|error| Failure::Usage(error.to_string()))
+    }
+}
+
+/// Builds the scenario of `occasion` for the configuration of `question`.
+pub(crate) fn entry<P: Protocols>(question: &Question<P>, occasion: &Occasion<'_>) -> Entry {
+    let protocol = question.protocol.clone();
+    let (environment, clients, properties) = match occasion.kind {
+        OccasionKind::Trial(trial) => {
+            let (environment, checked) = of_trial(occasion.origin, trial);
+            let read = trial.properties.contains(&FRESH).then_some(Property::A_READ_IS_ANSWERED);
+            let witnesses = [Property::EVERY_UPDATE_IS_ACKNOWLEDGED].into_iter().chain(read);
+            let environment = protocol.patient(environment, trial.clients);
+            (environment, trial.clients, witnesses.chain(checked).collect())
+        }
+        OccasionKind::Run(seed, property, bounds) => {
+            let (environment, clients) = bounds.unwrap_or_else(|| design_run(&protocol, seed));
+            (environment, clients, Vec::from_iter(shared().find(|it| it.name == property)))
+        }
+    };
+    let environment = Environment { spared: question.spared, ..environment };
+    let claim =
+        |it: Property<P>| (it, if it.is_witness() { Verdict::Reached } else { Verdict::Holds });
+    // The leak is bounded by the rows that a user opens.
+    let verdicts = Vec::leak(properties.into_iter().map(claim).collect());
+    let Occasion { name, question, .. } = *occasion;
+    let (rows, tier) = (&[][..], Tier::Quick);
+    let scenario =
+        Scenario { name, rows, question, tier, protocol, environment, clients, verdicts };
+    Entry::new(VARIANTS, &scenario, P::table().as_ref())
+}
+
+/// The faults and properties of `trial`, as the written row of `origin` has them. Without such a
+/// row, convergence is checked in the calm period, because that search always ends.
+pub(crate) fn of_trial<P: Protocols>(
+    origin: &str,
+    trial: &Trial,
+) -> (Environment, Vec<Property<P>>) {
+    let name = format!("design-{origin}-{}", trial.name);
+    let written = P::sections().iter().flat_map(|it| it.scenarios).find(|it| it.name == name);
+    let environment = match written {
+        Some(scenario) => scenario.environment,
+        None if trial.properties == [CONVERGENCE.0] => A_LOSS_UNTIL_CALM,
+        None => trial.environment,
+    };
+    let claimed = written.into_iter().flat_map(|it| it.verdicts).map(|(property, _)| *property);
+    let known = Vec::from_iter(claimed.chain(shared()));
+    let named = |name: &&str| known.iter().find(|it| it.name == *name).copied();
+    (environment, trial.properties.iter().filter_map(named).collect())
+}
+
+/// The properties of the table's columns that need no written row.
+fn shared<P: Protocols>() -> impl Iterator<Item = Property<P>> {
+    let own = P::SHARED_INVARIANTS.iter().chain(P::DESIGNS.properties).copied();
+    own.chain([Property::guarantee(Guarantee::Regular)])
+}

@@ -1,0 +1,133 @@
+//! Finds the cells of a row that has no claims: a design with changed settings, or a design of a
+//! user's protocol.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use holdfast_cluster::Verdict;
+use holdfast_cluster::designs::{PARTLY_WRITABLE, TRIALS, WRITABLE};
+
+use super::{Answer, COLUMNS, Cell, Column, Designs, Row, Tried};
+use crate::catalog::variant::Variant;
+use crate::catalog::{Entry, Family};
+use crate::error::Failure;
+use crate::outcome::Outcome;
+use crate::resources::Limits;
+use crate::scenarios::explore;
+use crate::verdict::{Finding, Kind, Status};
+
+/// The time limit for one trial, unless `--time` sets another.
+const PATIENCE: Duration = Duration::from_secs(20);
+
+impl Designs {
+    /// The rows of a user's `families`.
+    pub(crate) fn searched<'a>(
+        families: impl IntoIterator<Item = &'a Family>,
+        limits: &Limits,
+    ) -> Result<Self, Failure> {
+        let designs = families.into_iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
+        let row = |(family, design)| {
+            let variant = Variant::new(family, design, std::iter::empty())?;
+            let (cells, searched): (_, Vec<_>) =
+                COLUMNS.iter().map(|column| search(&variant, column, limits)).unzip();
+            let row = Row::new((family.name, design), cells, &variant.trial(&TRIALS[0]));
+            Ok(Row { searched: searched.concat(), ..row })
+        };
+        designs.map(row).collect::<Result<_, _>>().map(Self)
+    }
+
+    /// The worst status of its searches. A guarantee that a design lacks is no failure.
+    pub(crate) fn status(&self) -> Option<Status> {
+        let outcomes = self.0.iter().flat_map(|row| &row.searched);
+        let panics = outcomes.map(|it| it.judgement.status()).filter(|it| *it == Status::Panicked);
+        let cells = self.cells().map(|(_, cell)| match cell.answer {
+            Answer::Undecided => Status::Truncated,
+            Answer::Proved | Answer::Holds | Answer::Fails(_) => Status::Fine,
+        });
+        panics.chain(cells).max()
+    }
+}
+
+/// Explores the trials of one cell until one fails, and takes random runs if none does. Returns the
+/// cell and the searches behind it.
+pub(crate) fn search(
+    variant: &Variant<'_>,
+    column: &Column,
+    limits: &Limits,
+) -> (Cell, Vec<Outcome<'static>>) {
+    let property = column.property;
+    let mut all = Vec::new();
+    let fails = |all: &[(Outcome<'_>, _)]| {
+        all.iter().any(|(it, _)| finding(it, property).is_some_and(Finding::is_violation))
+    };
+    for trial in column.trials() {
+        if !fails(&all) {
+            all.push((explored(variant.trial(trial), limits), trial.cause));
+        }
+    }
+    // A random run has any number of crashes, but loses no machine.
+    let run = (!fails(&all) && property != WRITABLE).then(|| variant.failing_run(property));
+    let failing_run = run.flatten().map(|entry| (explored(entry, limits), "random run"));
+    let has_failing_run = failing_run.is_some();
+    all.extend(failing_run);
+    let mut tried = Vec::from_iter(all.iter().map(|(outcome, cause)| Tried {
+        entry: outcome.entry,
+        cause,
+        verdict: verdict(outcome, property),
+        is_partly_writable: verdict(outcome, PARTLY_WRITABLE) == Some(Verdict::Holds),
+    }));
+    // A run may also fail by a panic, or be too long to search again.
+    if let Some(run) = tried.last_mut().filter(|_| has_failing_run) {
+        run.verdict.take_if(|it| *it == Verdict::Holds);
+    }
+    (Cell::of(column, &tried, &|_| false), all.into_iter().map(|(outcome, _)| outcome).collect())
+}
+
+/// The result of a search of `entry`. Several cells share a trial, so it is remembered.
+fn explored(entry: Entry, limits: &Limits) -> Outcome<'static> {
+    static KNOWN: Mutex<BTreeMap<&str, Outcome<'static>>> = Mutex::new(BTreeMap::new());
+    let limits = Limits { time: limits.time.or(Some(PATIENCE)), ..*limits };
+    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    let outcome = known.entry(entry.name).or_insert_with(|| {
+        // The leak is bounded by the rows that a user opens.
+        explore(vec![Box::leak(Box::new(entry))], &limits, false).swap_remove(0)
+    });
+    outcome.clone()
+}
+
+fn finding(outcome: &Outcome<'_>, property: &str) -> Option<Finding> {
+    Some(outcome.judgement.judged[outcome.entry.selected(property)?].finding)
+}
+
+/// The verdict on `property`. It holds only if the search has reached all witnesses, and has rightly
+/// dropped the messages that the protocol calls obsolete.
+fn verdict(outcome: &Outcome<'_>, property: &str) -> Option<Verdict> {
+    let Finding::Decided(verdict) = finding(outcome, property)? else { return None };
+    let judged = outcome.judgement.judged.iter();
+    let mut basis =
+        judged.filter(|it| matches!(it.statement.kind, Kind::Witness | Kind::Foundation));
+    (verdict != Verdict::Holds || basis.all(|it| it.is_fine())).then_some(verdict)
+}
+
+/// The cell that `name` and `property` select, if `name` is a row such as `design-majority` or
+/// `design-majority+ack=async`. Without a `property`, it is the row's first cell.
+pub(crate) fn cell(
+    families: &[Family],
+    (name, property): (&str, Option<&str>),
+    limits: &Limits,
+) -> Result<Option<Cell>, Failure> {
+    let Some((variant, "")) = Variant::named(families, name).transpose()? else { return Ok(None) };
+    let Some(column) = COLUMNS.iter().position(|it| property.is_none_or(|own| own == it.property))
+    else {
+        let columns = COLUMNS.map(|it| it.property).join(", ");
+        return Err(Failure::Usage(format!(
+            "{name} is a row of the table of designs, whose columns are {columns}"
+        )));
+    };
+    let mut rows = Designs::claimed().0.iter().filter(|_| variant.changes.is_empty());
+    Ok(Some(match rows.find(|it| it.design.name == variant.origin.name) {
+        Some(row) => row.cells[column].clone(),
+        None => search(&variant, &COLUMNS[column], limits).0,
+    }))
+}
