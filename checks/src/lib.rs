@@ -27,6 +27,7 @@ pub mod command;
 pub mod decide;
 mod designs;
 pub mod describe;
+mod directions;
 mod explorer;
 mod files;
 mod filter;

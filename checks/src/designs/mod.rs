@@ -50,7 +50,7 @@ pub(crate) const COLUMNS: [Column; 5] = [
 ];
 
 /// The heading of the last column, which has no property.
-pub(crate) const LATENCY: [&str; 2] = ["ms for a write", "near / far"];
+pub(crate) const LATENCY: [&str; 2] = ["write ms", "near/far"];
 
 impl Column {
     fn trials(&self) -> impl Iterator<Item = &'static Trial> {

@@ -37,14 +37,14 @@ pub(crate) fn headings() -> impl Iterator<Item = [&'static str; 2]> {
     COLUMNS.into_iter().map(|it| it.title).chain([LATENCY])
 }
 
-/// A latency as "10 / 90". One that depends on the key is a range.
+/// A latency as "10/90". One that depends on the key is a range.
 pub(crate) fn milliseconds(latency: &Latency) -> String {
     let each = latency.each_ref().map(|it| match it {
         Some(it) if it.start() == it.end() => it.start().to_string(),
         Some(it) => format!("{}–{}", it.start(), it.end()),
         None => "?".to_owned(),
     });
-    each.join(" / ")
+    each.join("/")
 }
 
 /// Writes the table. Columns that do not fit into `width` follow in further tables.
@@ -59,7 +59,7 @@ pub(crate) fn write(designs: &Designs, width: usize, out: &mut dyn Write) -> io:
                 Answer::Proved | Answer::Holds => styled(Tone::Good, &it.words),
                 Answer::Fails(_) | Answer::Undecided => styled(Tone::Open, &it.words),
             });
-            (format!("  {}", row.design.title), cells.chain([milliseconds(&row.latency)]).collect())
+            (format!(" {}", row.design.title), cells.chain([milliseconds(&row.latency)]).collect())
         }));
     }
     let part = |start: usize, end: usize| {

@@ -12,11 +12,16 @@ use crate::report::{Table, machine};
 use crate::resp::Command;
 use crate::systems::{Configuration, Running, System};
 
-/// The rows of the table of designs that have three replicas, and three stronger variants.
+/// The rows of the table of designs that have three replicas.
+pub(crate) fn rows() -> impl Iterator<Item = Configuration> {
+    designs::all().into_iter().filter(|it| it.settings.replicas == 3).map(|it| {
+        let (protocol, policies) = (it.settings.protocol.leak(), it.settings.policies.leak());
+        Configuration { title: it.title, protocol, policies }
+    })
+}
+
+/// Those rows, and three stronger variants.
 fn configurations() -> Vec<Configuration> {
-    let of_three = designs::all().into_iter().filter(|it| it.settings.replicas == 3);
-    let rows =
-        of_three.map(|it| (it.title, &*it.settings.protocol.leak(), &*it.settings.policies.leak()));
     let variants = [
         (
             "leaderless, with consensus for each operation",
@@ -30,9 +35,9 @@ fn configurations() -> Vec<Configuration> {
             "certificate = \"reads-and-writes\"\nsnapshot = \"barrier\"",
         ),
     ];
-    rows.chain(variants)
-        .map(|(title, protocol, policies)| Configuration { title, protocol, policies })
-        .collect()
+    let variants =
+        variants.map(|(title, protocol, policies)| Configuration { title, protocol, policies });
+    rows().chain(variants).collect()
 }
 
 const CLIENTS: usize = 63;

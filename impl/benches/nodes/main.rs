@@ -1,5 +1,5 @@
 //! Benchmarks of nodes on one machine: `cargo bench -p holdfast-node --bench nodes -- compare`, or
-//! `architectures`, `alone`, `locks`, `memory`, `restart`, `sizes`, `staleness`.
+//! `architectures`, `alone`, `locks`, `memory`, `restart`, `sites`, `sizes`, `staleness`.
 //!
 //! `--write` puts the table into the manual, and the counts of stale reads into
 //! `checks/recorded/staleness.json`.
@@ -15,6 +15,7 @@ mod memory;
 mod report;
 mod resp;
 mod restart;
+mod sites;
 mod sizes;
 mod speaker;
 mod staleness;
@@ -53,6 +54,8 @@ enum Measure {
     Memory(memory::Memory),
     /// Measures the time from a crash of all replicas to the next acknowledged write.
     Restart(restart::Restart),
+    /// Measures the latency of a write for each design, with delays between three sites.
+    Sites,
     /// Compares the time of each command at its largest size with that at a tenth of it.
     Sizes,
     /// Counts stale reads with quorums that do not overlap. Simulated: the same on every machine.
@@ -75,6 +78,7 @@ fn main() -> ExitCode {
         Measure::Locks(locks) => told("locks", locks.run(&folder)),
         Measure::Memory(memory) => told("memory", memory.run(&folder)),
         Measure::Restart(restart) => told("restart", restart.run(&folder)),
+        Measure::Sites => told("sites", sites::run(&folder)),
         Measure::Sizes => told("sizes", sizes::run(&folder)),
         Measure::Staleness(staleness) => staleness.run().and_then(|counts| {
             print!("{counts}");

@@ -86,6 +86,11 @@ impl System {
 
     /// Starts the system in an empty folder, and waits for its first write.
     pub(crate) fn start(self, folder: &Path) -> Result<Running, String> {
+        self.start_on(folder, &Loopback)
+    }
+
+    /// The same, with a `network` between nodes.
+    pub(crate) fn start_on(self, folder: &Path, network: &dyn Network) -> Result<Running, String> {
         let failed = |error: std::io::Error| format!("{}: {error}", self.title());
         std::fs::create_dir_all(folder).map_err(failed)?;
         let mut running = Running {
@@ -95,7 +100,7 @@ impl System {
             processes: vec![],
         };
         match self {
-            Self::Holdfast(configuration) => running.start_nodes(configuration),
+            Self::Holdfast(configuration) => running.start_nodes(configuration, network),
             Self::Etcd => running.start_etcd(),
             Self::Redis => running.start_redis(),
         }
@@ -105,6 +110,20 @@ impl System {
             running.await_write(address)?;
         }
         Ok(running)
+    }
+}
+
+/// The way from one node to another.
+pub(crate) trait Network {
+    /// The address at which the first of two `nodes` reaches the second. `ends` are their own.
+    fn route(&self, nodes: [usize; 2], ends: [SocketAddr; 2]) -> std::io::Result<SocketAddr>;
+}
+
+struct Loopback;
+
+impl Network for Loopback {
+    fn route(&self, _: [usize; 2], [_, other]: [SocketAddr; 2]) -> std::io::Result<SocketAddr> {
+        Ok(other)
     }
 }
 
@@ -145,25 +164,34 @@ impl Running {
         self.spawn_nodes().map_err(|error| format!("{}: {error}", self.system.title()))
     }
 
-    fn start_nodes(&mut self, configuration: Configuration) -> std::io::Result<()> {
-        let Configuration { title: _, protocol, policies } = configuration;
+    fn start_nodes(&mut self, of: Configuration, network: &dyn Network) -> std::io::Result<()> {
+        let Configuration { title: _, protocol, policies } = of;
         Keys::generate(&self.folder.join("cluster.key"))?;
-        let mut text =
-            format!("name = \"measured\"\nprotocol = \"{protocol}\"\nkey = \"cluster.key\"\n");
-        let mut free = FreePorts::default();
-        for id in 0..3 {
-            let (peers, client, resp) = (free.udp()?, free.udp()?, free.tcp()?);
-            let _ = write!(
-                text,
-                "\n[[replicas]]\nid = {id}\npeers = \"{peers}\"\nclient = \"{client}\"\n\
-                 resp = \"{resp}\"\n"
-            );
-            self.addresses.push(resp);
+        let (mut free, mut ends) = (FreePorts::default(), Vec::new());
+        for _ in 0..3 {
+            ends.push([free.udp()?, free.udp()?]);
+            self.addresses.push(free.tcp()?);
         }
-        // As long as packets on loopback, which the other systems use through TCP.
-        let _ = write!(text, "\n[limits]\ndatagram = 16_384\n");
-        let _ = write!(text, "\n[policies]\n{policies}\n");
-        std::fs::write(self.folder.join("cluster.toml"), text)?;
+        for own in 0..3 {
+            let mut text =
+                format!("name = \"measured\"\nprotocol = \"{protocol}\"\nkey = \"cluster.key\"\n");
+            for (id, resp) in self.addresses.iter().enumerate() {
+                let route = |port: usize| match id == own {
+                    true => Ok(ends[id][port]),
+                    false => network.route([own, id], [ends[own][port], ends[id][port]]),
+                };
+                let (peers, client) = (route(0)?, route(1)?);
+                let _ = write!(
+                    text,
+                    "\n[[replicas]]\nid = {id}\npeers = \"{peers}\"\nclient = \"{client}\"\n\
+                     resp = \"{resp}\"\n"
+                );
+            }
+            // As long as packets on loopback, which the other systems use through TCP.
+            let _ = write!(text, "\n[limits]\ndatagram = 16_384\n");
+            let _ = write!(text, "\n[policies]\n{policies}\n");
+            std::fs::write(self.folder.join(format!("cluster-{own}.toml")), text)?;
+        }
         drop(free);
         self.spawn_nodes()
     }
@@ -174,7 +202,7 @@ impl Running {
             let mut command = Command::new(env!("CARGO_BIN_EXE_node"));
             command
                 .arg("--cluster")
-                .arg(self.folder.join("cluster.toml"))
+                .arg(self.folder.join(format!("cluster-{id}.toml")))
                 .args((!data.exists()).then_some("--new"))
                 .args(["--replica", &id.to_string(), "--stop-with-input", "--data"])
                 .arg(data)

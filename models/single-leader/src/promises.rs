@@ -360,9 +360,10 @@ impl SingleLeader {
     /// Whether the cluster serves again once faults end, if enough replicas run.
     #[must_use]
     pub fn promises_progress(&self, under: &Conditions) -> bool {
-        // The calm period heals a partial partition that the settings do not tolerate.
+        // The calm period heals a partial partition that the settings do not tolerate, unless
+        // enough replicas reach each other. These may still renew the lease of a deaf leader.
         let mut faults = under.for_limits(self.members);
-        faults.cut_links = false;
+        faults.cut_links &= matches!(self.read, ReadRule::Lease { .. });
         self.runs_as_on_nodes(under) && self.guarantees(PROGRESS, &faults)
     }
 

@@ -1,8 +1,6 @@
 //! `check reenact`: reproduces the shortest counterexample on real processes, which are either
 //! Holdfast nodes or the servers of a database.
 
-mod directions;
-mod redis;
 pub mod servers;
 
 use std::fs;
@@ -18,6 +16,7 @@ use super::Limits;
 use super::ask::product::pasted_settings;
 use super::explain::introduce;
 use crate::catalog::{families, family, find, has_nodes, is_own, program};
+use crate::directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks, with_ids_of_nodes};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;
@@ -25,7 +24,6 @@ use crate::report::known_for;
 use crate::report::{Tone, styled};
 use crate::scenarios::nearest;
 use crate::verdict::{Judged, Status};
-use directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks};
 
 /// The arguments of `check reenact`.
 #[derive(Args, Debug)]
@@ -83,7 +81,11 @@ impl Reenact {
         let family = family(&families, entry.family)?;
         let property = property.map_or(Ok(known_for(entry)), |it| entry.property(it))?;
         interrupt::listen();
-        let judgement = nearest(entry, property, &self.limits);
+        let reordered = with_ids_of_nodes(entry);
+        let found = reordered.as_ref().map(|it| (it, nearest(it, property, &self.limits)));
+        let found = found.filter(|(_, it)| it.judged[property].finding.is_violation());
+        let (entry, judgement) =
+            found.unwrap_or_else(|| (entry, nearest(entry, property, &self.limits)));
         let judged @ Judged { statement, finding, trace, .. } = &judgement.judged[property];
         introduce(entry, judged, out)?;
         if let (Some(cause), None) = (judgement.truncated(), trace) {

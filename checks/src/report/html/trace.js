@@ -97,6 +97,8 @@ function showPath() {
   } else {
     tell("", "A path of your own. No safety property is violated at its end.");
   }
+  byId("reenact").hidden = !world.reenact || found !== world.findings[0];
+  byId("reenact").lastChild.textContent = world.reenact;
   const cycle = found?.cycle ?? 0;
   const start = film.steps.length - cycle;
   const rows = [stepRow(0, { headline: "The first state", changes: [] })];

@@ -12,6 +12,7 @@ use super::{tone, whole};
 use crate::catalog::{Case, Entry, is_own};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::context;
+use crate::directions::reenacting;
 use crate::explore::Trace;
 use crate::report::{marked, rule, steps_to};
 use crate::verdict::{Judged, Kind};
@@ -19,6 +20,9 @@ use crate::verdict::{Judged, Kind};
 const BODY: &str = include_str!("trace.html");
 const CSS: &str = include_str!("trace.css");
 const JS: &str = include_str!("trace.js");
+
+/// The line of a situation with the command that reproduces the first finding.
+const ON_NODES: &str = "On real nodes";
 
 /// A cluster as a page shows it, with what searches have found in it.
 #[derive(Clone)]
@@ -68,6 +72,9 @@ impl Exhibit {
             ("Clients", clients(entry.clients).join(". ")),
             ("Protocol", format!("{}: {}", entry.family, entry.section)),
         ]);
+        let violated = findings.first().filter(|it| it.finding.is_violation());
+        let command = violated.and_then(|it| reenacting(entry, property, it.trace.as_ref()?));
+        situation.extend(command.map(|it| (ON_NODES, it)));
         Self { case: entry.case(), question: entry.question.to_owned(), situation, findings }
     }
 
@@ -96,6 +103,7 @@ impl Exhibit {
             "question": self.question,
             "summary": self.summary(),
             "situation": self.situation,
+            "reenact": self.situation.iter().find(|it| it.0 == ON_NODES).map(|it| &it.1),
             "properties": properties.collect::<Value>(),
             "findings": self.findings.iter().map(|judged| self.finding(judged)).collect::<Value>(),
             "shown": 0,

@@ -10,8 +10,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use holdfast_models::settings::Deployed;
+use holdfast_models::settings::limits::DURABILITY;
+use holdfast_models::single_leader::SingleLeader;
 use holdfast_text::quoted;
 use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM};
+use toml::Table;
 
 use super::designs::Chosen;
 use super::logs::Logs;
@@ -32,6 +36,8 @@ pub(super) struct Plan<'a> {
     pub(super) replicas: u8,
     /// The lines of the cluster file for the protocol and its policies.
     pub(super) protocol: String,
+    /// The parts of these lines that the cluster file of an earlier demo has to agree with.
+    pub(super) demanded: &'a [&'a str],
     /// The subcommand of this program that runs a replica.
     pub(super) way: Way,
     /// Reads the cluster file.
@@ -66,14 +72,29 @@ pub(super) fn demo(
 ) -> Result<(), Failure> {
     let (replicas, lines) = (chosen.replicas, chosen.lines());
     let load = |file: &Path| Cluster::load(file).map(Replicas::from);
+    let demanded = match (chosen.is_design, chosen.protocol == SingleLeader::PROTOCOL) {
+        (true, _) => &["protocol", "policies"][..],
+        (false, false) => &["protocol"],
+        // No flag is needed to continue a demo.
+        (false, true) => &[],
+    };
+    let loss = chosen.loss.map(|scenario| {
+        format!(
+            "\n\nThis design can lose an acknowledged write. To watch nodes lose one:\n\n\
+             holdfast reenact {scenario} {DURABILITY}"
+        )
+    });
+    let advice =
+        |members: &[Member], dir: &Path| failover(members, dir) + loss.as_deref().unwrap_or("");
     let plan = Plan {
         replicas,
         protocol: lines,
+        demanded,
         way,
         load: &load,
         title: &|replica| format!("replica {replica}"),
         play: None,
-        advice: &failover,
+        advice: &advice,
     };
     run(&plan, port, dir)
 }
@@ -123,6 +144,7 @@ fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
         std::fs::write(&file, text).map_err(failed)?;
     }
     let replicas = (plan.load)(&file).map_err(Failure::of)?;
+    refuse_another_demo(plan, &file)?;
     let members = &replicas.members;
     for address in members.iter().filter_map(|member| member.resp) {
         listen(address)?;
@@ -155,6 +177,19 @@ fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
         std::thread::sleep(Duration::from_millis(100));
     }
     children.stop()
+}
+
+/// Fails if `file` is from a demo with other settings, whose data these would not fit.
+fn refuse_another_demo(plan: &Plan<'_>, file: &Path) -> Result<(), Failure> {
+    let text = std::fs::read_to_string(file).map_err(Failure::of)?;
+    let [wanted, found] = [&plan.protocol, &text].map(|it| it.parse::<Table>().unwrap_or_default());
+    match plan.demanded.iter().find(|key| wanted.get(**key) != found.get(**key)) {
+        Some(key) => Err(Failure(format!(
+            "{} is from an earlier demo, and differs in its {key}; name another folder with --dir",
+            file.display()
+        ))),
+        None => Ok(()),
+    }
 }
 
 /// The replicas' processes. They stop when their standard input is closed, so also if this process

@@ -6,6 +6,7 @@ use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::protocol::Protocol;
+use holdfast_models::settings::limits::DURABILITY;
 use holdfast_models::settings::{Deployed, Design};
 use holdfast_models::single_leader::SingleLeader;
 
@@ -16,6 +17,10 @@ pub struct Chosen {
     pub protocol: String,
     /// The lines of the cluster file under `[policies]`.
     pub policies: String,
+    /// Whether this is a row of the table of designs.
+    pub is_design: bool,
+    /// A scenario in which the design loses a write, and which nodes can reproduce.
+    pub loss: Option<&'static str>,
 }
 
 impl Chosen {
@@ -23,7 +28,8 @@ impl Chosen {
     pub(super) fn usual(protocol: &str, replicas: u8) -> Self {
         let policies =
             if protocol == Leaderless::PROTOCOL { "anti-entropy = \"ranges\"\n" } else { "" };
-        Self { replicas, protocol: protocol.to_owned(), policies: policies.to_owned() }
+        let (protocol, policies) = (protocol.to_owned(), policies.to_owned());
+        Self { replicas, protocol, policies, is_design: false, loss: None }
     }
 
     pub(super) fn lines(&self) -> String {
@@ -52,11 +58,16 @@ fn of<P: Deployed + Protocol>() -> Vec<Design<Chosen>> {
             P::table().differences(settings).into_iter().filter(|it| !P::ABSENT.contains(&it.0));
         let policies =
             String::from_iter(policies.map(|(name, value)| format!("{name} = \"{value}\"\n")));
+        // Nodes on one machine have one clock, so they can reproduce only these two trials.
+        let trials = ["write", "lost-machine"].map(|trial| format!("design-{name}-{trial}"));
+        let losses = P::limits().into_iter().filter(|it| it.property == DURABILITY);
+        let loss = losses.map(|it| it.scenario).find(|it| trials.iter().any(|own| own == it));
+        let (replicas, protocol) = (settings.replicas(), P::PROTOCOL.to_owned());
         Design::new(
             name,
             title,
             about,
-            Chosen { replicas: settings.replicas(), protocol: P::PROTOCOL.to_owned(), policies },
+            Chosen { replicas, protocol, policies, is_design: true, loss },
         )
     };
     P::DESIGNS.iter().map(chosen).collect()

@@ -228,6 +228,7 @@ fn start<P: OwnNode>(
     let plan = Plan {
         replicas: protocol.replicas(),
         protocol: lines,
+        demanded: &[],
         way: WAY,
         load: &|file| load::<P>(file).map(|read| read.cluster.into()),
         title: &|replica| protocol.title(replica),

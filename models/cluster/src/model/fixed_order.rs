@@ -83,7 +83,9 @@ impl<P: Protocol> FixedOrderRun<P> {
 
     /// Notes the event that has led to the present state.
     pub(crate) fn record(&mut self, event: impl FnOnce() -> Event<P>) {
-        if let Some(recording) = &mut self.recording {
+        let has_ended = |it: &Recording<P>| it.last().is_some_and(|it| it.1.panicked.is_some());
+        let is_idle = self.state.panicked.is_some();
+        if let Some(recording) = self.recording.as_mut().filter(|it| !(is_idle && has_ended(it))) {
             recording.push(Rc::new((event(), self.state.clone())));
         }
     }
@@ -229,6 +231,7 @@ impl<P: Protocol> FixedOrderRun<P> {
             }
         }
         self.state.panicked = Some(LIVELOCK.into());
+        self.record(|| Event::Livelock);
     }
 
     /// Loses the messages that replicas exchange without end, so that the run can go on.

@@ -20,6 +20,8 @@ pub(crate) enum Event<P: Protocol> {
     /// A new client sends this request.
     Ask(Shared<Envelope<P::Message>>),
     Act(Action<P>),
+    /// The run gives up on replicas that never stop answering each other.
+    Livelock,
 }
 
 /// The events of one run, each with the state after it. A run is cloned for every request that a

@@ -111,11 +111,16 @@ impl<P: Narrate> Narrator<'_, P> {
         let (mut matters, mut precedes_a_step) = (vec![false; self.events.len()], false);
         for at in (0..self.events.len()).rev() {
             let event = &self.events[at].0;
-            matters[at] |= match event {
+            let is_shown = match event {
                 Event::Begin | Event::Isolate(_) | Event::Cut(_) | Event::Ask(_) => true,
+                Event::Livelock => {
+                    matters[at - 1] = true;
+                    true
+                }
                 Event::Wait(ticks) => *ticks > 1 && precedes_a_step,
                 Event::Act(action) => self.is_visible(action, at),
             };
+            matters[at] |= is_shown;
             if matters[at] {
                 self.sender(at).into_iter().for_each(|sender| matters[sender] = true);
                 precedes_a_step = !matches!(event, Event::Wait(_));
@@ -156,6 +161,7 @@ impl<P: Narrate> Narrator<'_, P> {
                 };
             }
             Event::Isolate(absent) => format!("The network cuts off {}", named(*absent)),
+            Event::Livelock => "These messages go back and forth without end".to_owned(),
             Event::Cut(unreached) => cut(cluster, unreached),
             Event::Wait(_) => {
                 let ticks = self.events[since..=at].iter().map(|it| match it.0 {
@@ -190,7 +196,7 @@ impl<P: Narrate> Narrator<'_, P> {
         let is_fired = |it: &Event<P>| matches!(it, Event::Act(Action::Fire { .. }));
         let headline = match self.events[last + 1..].iter().any(|it| is_fired(&it.0)) {
             true => "Timers go on firing, but the replicas stay as they are",
-            false => "No replica sends anything further",
+            false => "The calm period ends",
         };
         (!is_answer).then(|| aside(headline.to_owned()))
     }

@@ -69,7 +69,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Majority";
         SingleLeader { batch: 1, ..without(Safeguard::OwnEpochCommits, MAJORITY) },
         suspicions(3).suspected_by(&[0, 1]).at_most_once().with_retries(1), ONE_WRITE;
         reached ANOTHER_REPLICA_LEADS;
-        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 20, NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
+        violated NO_ACKNOWLEDGED_UPDATE_IS_LOST 20, NO_ACKNOWLEDGED_WRITE_IS_LOST 19;
 
     "old-entries-wait-for-a-new-one" [A38]
         "Is the log safe if a leader commits entries of earlier epochs only together with an entry of its own epoch?"

@@ -22,6 +22,9 @@ pub(super) struct Counterexample {
     /// Replicas that are down during the trace.
     #[serde(default)]
     pub(super) down: Vec<usize>,
+    /// Replicas whose machines the trace loses for good.
+    #[serde(default)]
+    pub(super) lost: Vec<usize>,
     pub(super) steps: Vec<Step>,
     /// Reads that every replica gets after the trace.
     #[serde(default)]
@@ -65,7 +68,10 @@ impl Counterexample {
         let text = std::fs::read_to_string(path).map_err(|error| wrong(error.to_string()))?;
         let read: Self = toml::from_str(&text).map_err(|error| wrong(error.to_string()))?;
         let named = read.steps.iter().flat_map(|step| step.act.replicas());
-        match named.chain(read.down.iter().copied()).find(|id| *id >= usize::from(read.replicas)) {
+        match named
+            .chain(read.down.iter().chain(&read.lost).copied())
+            .find(|id| *id >= usize::from(read.replicas))
+        {
             Some(stranger) => Err(wrong(format!("there is no replica {stranger}"))),
             None => Ok(read),
         }

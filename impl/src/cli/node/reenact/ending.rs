@@ -20,7 +20,8 @@ const EARLY: [&str; 3] = ["(error) TIMEOUT", "(error) NOLEADER", "(error) BEHIND
 
 impl Director {
     /// Ends the trace: every replica is read, the faults end, and every replica is read again.
-    pub(super) fn end(&mut self, commands: &[Vec<String>]) -> Result<(), Failure> {
+    /// The `lost` replicas stay down.
+    pub(super) fn end(&mut self, commands: &[Vec<String>], lost: &[usize]) -> Result<(), Failure> {
         self.now += 1;
         for (client, answer) in std::mem::take(&mut self.heard) {
             println!("     Client {client} also got this answer: {answer}");
@@ -52,7 +53,7 @@ impl Director {
         self.relay.heal();
         self.nodes.release_timers().map_err(Failure::of)?;
         for id in 0..self.nodes.count() {
-            if self.nodes.process(id).is_none() {
+            if self.nodes.process(id).is_none() && !lost.contains(&id) {
                 self.start_node(id)?;
             }
         }

@@ -61,6 +61,6 @@ pub(super) fn reenact(
     for step in &told.steps {
         director.take(step)?;
     }
-    director.end(&told.finally)?;
+    director.end(&told.finally, &told.lost)?;
     write(&director.history().text())
 }

@@ -23,12 +23,13 @@ pub(crate) enum Role {
 impl Turn<'_> {
     /// The role of this region for `key`. A key's epoch grows with each move. If the request
     /// `asked` was forwarded with a later epoch than this region knows, the key is moving here, but
-    /// the `Move` entry has not arrived yet.
+    /// the `Move` entry has not arrived yet. With the same epoch, takeovers have led to two moves,
+    /// and it is not settled which of them wins.
     pub(crate) fn role(&self, key: &Key, asked: &Asked) -> Role {
         let record = self.replica.durable.record(self.policy, key);
         if record.home == self.me {
             Role::Home
-        } else if asked.epoch > record.epoch {
+        } else if asked.epoch >= record.epoch {
             Role::NotYetHome
         } else {
             Role::Elsewhere(record.home, record.epoch)

@@ -23,9 +23,9 @@ impl Turn<'_> {
     /// 2. Refuse with `Behind` if `token > time + 2³²`. An update advances the clock past the
     ///    token, so a huge token could make the clock overflow.
     /// 3. If this region is the key's home, *decide* the request.
-    /// 4. If this region is not the key's home, but the request was forwarded with a later epoch of
-    ///    the key than this region knows, refuse with `Unavailable`. The key is moving here, but
-    ///    the move has not arrived yet.
+    /// 4. If this region is not the key's home, but the request was forwarded with at least the
+    ///    key's epoch at this region, refuse with `Unavailable`. The sender knows of a move that
+    ///    has not arrived here yet.
     /// 5. Otherwise, send the request to the key's home in a `Forward` message. Set the message's
     ///    field `epoch` to the key's epoch, and its field `by` to the region that the client
     ///    contacted.

@@ -55,7 +55,7 @@ impl Postconditions<'_> {
         let is_home = record.home == self.step.me;
         if !is_update && (is_home || self.policy.read != ReadRule::Home) {
             self.reads(asked, &record)
-        } else if !is_home && epoch > record.epoch {
+        } else if !is_home && epoch >= record.epoch {
             self.only_answers(
                 asked,
                 Some((Outcome::Refused(Refusal::Unavailable), 0)),

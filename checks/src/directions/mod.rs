@@ -1,27 +1,30 @@
 //! Writes the input for `node reenact`: the scenario's configuration in the format of a cluster
 //! file, and the steps of the trace.
 
+mod redis;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_cluster::{Act, Address, Ask, Client, Crash, Session, Story};
+use holdfast_cluster::{Act, Address, Ask, At, Client, Cluster, Crash, Session, Step, Story};
 use holdfast_contract::vocabulary::{ClientId, Key, Operation};
+use holdfast_space::any::AnyCluster;
 use toml::{Table, Value, toml};
 
-use super::redis::{answer, command};
 use crate::ask::asks;
-use crate::catalog::{Entry, Family, is_own};
-use crate::command::ask::judge;
+use crate::catalog::{Entry, Family, families, family, is_own, program};
+use crate::explore::Trace;
 use crate::family::Setting;
+use redis::{answer, command};
 
 /// The default deadline of a leaderless coordinator, in milliseconds. Its timer has no effect on
 /// younger requests.
 const DEADLINE: i64 = 1_000;
 
 /// The note about `versions=single-writer`, which nodes refuse: see [`is_numbered_by_clocks`].
-pub(super) const NUMBERED_BY_CLOCKS: &str = "Nodes have no versions=single-writer. They use wall-clock, which orders one client's writes alike.";
+pub(crate) const NUMBERED_BY_CLOCKS: &str = "Nodes have no versions=single-writer. They use wall-clock, which orders one client's writes alike.";
 
 /// The input of `node reenact`, or the reasons why nodes cannot reproduce the trace.
-pub(super) fn directions(
+pub(crate) fn directions(
     family: &Family,
     entry: &Entry,
     story: &Story,
@@ -32,7 +35,8 @@ pub(super) fn directions(
     if entry.family == "sharded" {
         reasons.push("nodes do not run this protocol".to_owned());
     }
-    if judge::configuration(family, entry).is_none() {
+    let named = family.configured(entry.settings.iter().map(|it| (it.flag, &it.value)));
+    if !named.is_ok_and(|it| entry.put_as.starts_with(&format!("{it:?} "))) {
         reasons
             .push("the scenario has a setting without a name, which only models have".to_owned());
     }
@@ -65,7 +69,11 @@ pub(super) fn directions(
         |participant: &&(Address, String)| matches!(participant.0, Address::Replica(_));
     let replicas = story.participants.iter().filter(is_replica).count();
     let down: Vec<_> = entry.environment.down.iter().map(|id| id.0).collect();
-    Ok(toml! {
+    let lost = Vec::from_iter(acts.iter().filter_map(|act| match act {
+        Act::Crash { replica, crash: Crash::Permanent, .. } => Some(replica.0),
+        _ => None,
+    }));
+    let mut table = toml! {
         protocol = (protocol(entry.family))
         replicas = replicas
         down = down
@@ -73,7 +81,38 @@ pub(super) fn directions(
         policies = (policies(entry))
         timers = (timers(acts))
         steps = steps
-    })
+    };
+    // Earlier releases of `node` know no such list.
+    table.extend((!lost.is_empty()).then(|| ("lost".to_owned(), lost.into())));
+    Ok(table)
+}
+
+/// The command that reproduces `trace`, a violation of `property`, if nodes can take its steps.
+pub(crate) fn reenacting(entry: &Entry, property: &str, trace: &Trace) -> Option<String> {
+    let (families, acts) = (families(), entry.cluster.acts(&trace.path)?);
+    directions(family(&families, entry.family).ok()?, entry, &trace.story, &acts).ok()?;
+    Some(format!("{} reenact {} {property}", program(), entry.name))
+}
+
+/// The same scenario, in which a writer that may choose its replica asks the one with its own
+/// number. A tie between versions goes to the higher client, and nodes number their clients by
+/// replica, so only then does a tie end as in the model. `None` if that changes nothing.
+pub(crate) fn with_ids_of_nodes(entry: &Entry) -> Option<Entry> {
+    let AnyCluster(cluster) = entry.cluster.any().filter(|_| entry.family == "leaderless")?;
+    let last = cluster.replicas().last()?.0;
+    let clients = (0..).zip(entry.clients).map(|(id, client): (u8, _)| {
+        let script = client.script.iter().map(|step| match *step {
+            Step::Ask(write @ Ask::Write(..), At::Any) => {
+                Step::Ask(write, At::Replica(id.min(last)))
+            }
+            other => other,
+        });
+        // The leak is bounded, because a process reenacts one scenario.
+        Client { script: Vec::leak(script.collect()), ..*client }
+    });
+    let clients = &*Vec::leak(clients.collect());
+    let cluster = AnyCluster(Cluster { clients, ..cluster.clone() }).shared();
+    (clients != entry.clients).then(|| Entry { clients, cluster, ..entry.clone() })
 }
 
 /// The protocol's name in a cluster file.
@@ -143,7 +182,7 @@ fn step(
 }
 
 /// Whether a single client writes and numbers its writes itself. Then a clock orders them alike.
-pub(super) fn is_numbered_by_clocks(entry: &Entry) -> bool {
+pub(crate) fn is_numbered_by_clocks(entry: &Entry) -> bool {
     let numbers_itself =
         |setting: &Setting| (setting.flag, &*setting.value) == ("versions", "single-writer");
     let writes = |client: &&Client| asks(client).any(|ask| !matches!(ask, Ask::Read(_)));
