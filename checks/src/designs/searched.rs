@@ -20,6 +20,9 @@ use crate::verdict::{Finding, Kind, Status};
 /// The time limit for one trial, unless `--time` sets another.
 const PATIENCE: Duration = Duration::from_secs(20);
 
+/// What a cell says if all trials pass, but the settings give its guarantee up under other faults.
+pub(crate) const QUALIFIED: &str = "only in the trials";
+
 impl Designs {
     /// The rows of a user's `families`.
     pub(crate) fn searched<'a>(
@@ -81,7 +84,12 @@ pub(crate) fn search(
     if let Some(run) = tried.last_mut().filter(|_| has_failing_run) {
         run.verdict.take_if(|it| *it == Verdict::Holds);
     }
-    (Cell::of(column, &tried, &|_| false), all.into_iter().map(|(outcome, _)| outcome).collect())
+    let mut cell = Cell::of(column, &tried, &|_| false);
+    let is_given_up = variant.configuration.gives_up().iter().any(|it| it.property == property);
+    if cell.answer == Answer::Holds && is_given_up {
+        cell.words = QUALIFIED.to_owned();
+    }
+    (cell, all.into_iter().map(|(outcome, _)| outcome).collect())
 }
 
 /// The result of a search of `entry`. Several cells share a trial, so it is remembered.

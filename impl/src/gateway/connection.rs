@@ -9,7 +9,6 @@ use super::budget::{OWN, Share, Usage};
 use super::pipeline::{Pipeline, Place};
 use super::unsupported::Unsupported;
 use crate::config::{Rights, Users};
-use crate::hosted::Coordination;
 use crate::native::Failure;
 use crate::redis::codec::{Arguments, Decoder, Limits, Output, Response, memory_of};
 use crate::redis::command::{Access, Ending, Plan, Planner, Scripts, Session, failed};

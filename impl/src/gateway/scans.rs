@@ -5,7 +5,7 @@
 //! writes of other connections, because a client library with a connection pool may write on one
 //! connection and scan on another.
 
-use std::collections::VecDeque;
+use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -47,16 +47,25 @@ pub(super) struct Looks {
     /// With home regions, the writes that were acknowledged through this node, and may not have
     /// arrived. The latest write of each home is not enough, because a key may have moved.
     written: Written,
+    /// The time of each key in `written`. Only a key's latest write is kept, since nothing arrives
+    /// from a region that is down.
+    times: HashMap<Key, u64>,
 }
 
 impl Looks {
     pub(super) fn new(mailbox: Arc<Mailbox>, submitter: Submitter, cursors: Cursors) -> Self {
-        Self { mailbox, submitter, cursors, paused: VecDeque::new(), written: Written::new() }
+        let (paused, written, times) = Default::default();
+        Self { mailbox, submitter, cursors, paused, written, times }
     }
 
     /// Notes that a home region has acknowledged a write of `key` at this time.
     pub(super) fn on_written(&mut self, key: Key, Token(time): Token, facts: &RegionFacts) {
-        if let Some(home) = self.submitter.homes(&key).and_then(|homes| homes.iter().next()) {
+        if let Some(home) = self.submitter.homes(&key).and_then(|homes| homes.iter().next())
+            && self.times.get(&key).is_none_or(|known| *known < time.0)
+        {
+            if let Some(earlier) = self.times.insert(key.clone(), time.0) {
+                self.written.remove(&(earlier, key.clone()));
+            }
             self.written.insert((time.0, key), home);
         }
         // A region that has closed no time yet is missing from the list.
@@ -64,11 +73,17 @@ impl Looks {
         let is_complete =
             facts.closed.len() + facts.suspected.len() + 1 >= self.submitter.replicas();
         let arrived = closed.map(|(_, time)| *time).min().unwrap_or(u64::MAX);
-        while let Some((oldest, _)) = self.written.get_min().cloned()
+        while let Some(oldest) = self.written.first().cloned()
             && is_complete
             && oldest.0 <= arrived
         {
-            self.written.remove(&oldest);
+            self.forget(&oldest);
+        }
+    }
+
+    fn forget(&mut self, write: &(u64, Key)) {
+        if self.written.take(write).is_some() {
+            self.times.remove(&write.1);
         }
     }
 
@@ -115,6 +130,9 @@ impl Looks {
         if lags && now + PAUSE < looking.deadline {
             self.paused.push_back((now + PAUSE, looking));
             return None;
+        }
+        if store.is_some() && !lags {
+            looking.written.iter().for_each(|(write, _)| self.forget(write));
         }
         Some(match store.filter(|_| !lags) {
             Some(_) if now > looking.deadline => Plan::Answer(failed(Failure::Unanswered)),

@@ -8,6 +8,7 @@ use holdfast_cluster::Verdict;
 use super::trace::{Exhibit, Source};
 use super::{escaped, scenario, tone, whole};
 use crate::catalog::program;
+use crate::designs::searched::QUALIFIED;
 use crate::designs::{Answer, Cell, Designs, Row};
 use crate::error::Failure;
 use crate::files;
@@ -25,6 +26,7 @@ const CSS: &str = ".designs{overflow-x:auto}.designs thead{display:table-header-
     .designs tr{display:table-row}\
     .designs td{display:table-cell;padding:.4rem .6rem .4rem 0;white-space:nowrap;\
     border-bottom:1px solid var(--edge)}\
+    .designs tbody th{white-space:nowrap}.opened th[scope=row]{white-space:normal}\
     .designs tbody th[scope=row]{color:var(--ink)}pre{white-space:pre-wrap}summary{cursor:pointer}\
     .designs th a{color:inherit;text-decoration-style:dotted}.opened{background:var(--note)}\
     .designs .opened td[colspan]{white-space:normal}.opened p{margin:0 0 .4rem}\
@@ -103,8 +105,9 @@ pub(crate) fn table(
     )
 }
 
-pub(crate) const fn tone_of(cell: &Cell) -> &'static str {
+pub(crate) fn tone_of(cell: &Cell) -> &'static str {
     match cell.answer {
+        Answer::Holds if cell.words == QUALIFIED => "open",
         Answer::Proved | Answer::Holds => "good",
         Answer::Fails(_) => "bad",
         Answer::Undecided => "open",

@@ -87,7 +87,8 @@ function showPath() {
   const [violation] = film.frames.at(-1).violations;
   if (found) {
     const { name, rule } = world.properties[found.property];
-    tell(found.tone, found.told, `${name}: ${found.verdict}. ${rule}`);
+    const later = film.calm === undefined || film.calm === null ? "" : ", as the steps after “Faults end” show";
+    tell(found.tone, found.told, `${name}: ${found.verdict}${later}. ${rule}`);
   } else if (violation) {
     const { name, rule } = world.properties[violation.property];
     tell("bad", `✗ ${violation.what}.`, `${name} is violated at the end of this path. ${rule}`);
@@ -172,7 +173,7 @@ function showStep() {
   byId("when").textContent = at === 0 ? "Replicas in the first state" : `Replicas after step ${at} of ${film.steps.length}`;
   byId("replicas").replaceChildren(table(frame, film.frames[at - 1]));
   byId("legend").textContent = [
-    [".item.tentative", "Dashed: may be undone."], [".item[style*='--e']", "e2: of epoch 2."], [".changed", "Dotted line: changed by this step."],
+    [".item.tentative", "Dashed: may be undone."], [".item[style*='--e']", "e1, e2, …: the epoch of an entry."], [".changed", "Dotted line: changed by this step."],
   ].filter(([sign]) => byId("replicas").querySelector(sign)).map(([, meaning]) => meaning).join(" ");
   byId("clients").replaceChildren(...frame.clients.flatMap((heard, id) =>
     heard.length > 0 ? [element("li", {}, element("b", {}, `Client ${id}`), ` ${heard.join("; ")}`)] : []));
@@ -180,6 +181,7 @@ function showStep() {
   byId("flight").replaceChildren(...frame.flight.map(({ from, to, label, sent }) =>
     element("li", {}, `${shown.film.participants[from]} → ${shown.film.participants[to]}: ${label}`, element("small", {}, `sent in step ${sent}`))));
   byId("properties").replaceChildren(...world.properties.flatMap((property, index) => propertyRow(property, index, frame)));
+  byId("ways").hidden = !world.live || at > (film.calm ?? Infinity);
   if (world.live) showChoices();
   if (world.live) byId("plain").href = `/plain${location.search}#/steps/${pathHere().join("/")}`;
 }
@@ -268,7 +270,6 @@ byId("question").textContent = world.question;
 byId("world").textContent = world.summary;
 byId("situation").append(...world.situation.flatMap(([name, text]) => [element("dt", {}, name), element("dd", {}, text)]));
 byId("in-flight").open = !world.live;
-byId("ways").hidden = !world.live;
 byId("links").append(...world.links.map(([title, href]) => element("a", { href }, title)));
 // A path means nothing without its scenario, so an address that may be copied has to name both.
 if (world.live && !location.search) history.replaceState(null, "", `?${world.query}${location.hash}`);

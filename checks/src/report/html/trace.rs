@@ -126,7 +126,7 @@ impl Exhibit {
             self.situation.iter().find(|(it, _)| it.starts_with(name)).map(|(_, text)| text)
         };
         let usual = || line("Configuration").map(|it| format!("The configuration is: {it}."));
-        let faults = line("Faults").map(|it| format!("The faults are at most: {it}."));
+        let faults = line("Faults").map(|it| format!("Runs have these bounds: {it}."));
         let sentences = line("Design").cloned().or_else(usual).into_iter().chain(faults);
         Vec::from_iter(sentences.chain([format!("The scenario is {}.", self.case.name)])).join(" ")
     }

@@ -32,7 +32,9 @@ pub(crate) fn opened(family: &Family, origin: &Row, changes: &[&str]) -> Result<
     Ok(match variant {
         Err(why) => wide(&format!("{form}<p class=\"bad\">{}</p>", escaped(&why.to_string()))),
         Ok(_) if changes.is_empty() => wide(&form),
-        Ok(variant) => row(origin, &variant) + &wide(&(form + &cluster_file(&variant))),
+        Ok(variant) => {
+            row(origin, &variant) + &wide(&(form + &given_up(&variant) + &cluster_file(&variant)))
+        }
     })
 }
 
@@ -110,6 +112,24 @@ fn field(
         format!("<input {attributes} value=\"{shown}\">")
     };
     format!("<label title=\"{}\">{name} {input}</label> ", escaped(about))
+}
+
+/// The columns whose guarantee these settings give up, even where no trial shows it.
+fn given_up(variant: &Variant<'_>) -> String {
+    let limits = variant.configuration.gives_up();
+    let told = COLUMNS.iter().filter_map(|column| {
+        let limit = limits.iter().find(|it| it.property == column.property)?;
+        let when = if limit.when.is_empty() { "" } else { " if " };
+        Some(format!(
+            "<p>These settings give up “{}”{when}{}. \
+             <a href=\"/?scenario={}&amp;property={}\">See an example.</a></p>",
+            column.title.join(" "),
+            escaped(limit.when),
+            limit.scenario,
+            limit.property
+        ))
+    });
+    told.collect()
 }
 
 fn cluster_file(variant: &Variant<'_>) -> String {

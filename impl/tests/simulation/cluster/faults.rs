@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_node::disk::{CrashDamage, Disk, FaultyDisk, Store, Writing, mark_as_copy};
+use holdfast_node::moment::Moment;
 use holdfast_node::node::restoring::fill;
 use holdfast_node::random::Random;
 

@@ -7,10 +7,11 @@
 
 use crate::inspection::notes;
 use crate::model::recording::{Event, Recording};
+use crate::invariants::INTERSECTION;
 use crate::properties::calm::named;
 use crate::traces::rows::{heard, rows};
 use crate::traces::titles::with_titles;
-use crate::traces::trace::{FAULTS_END, label, moment, title};
+use crate::traces::trace::{FAULTS_END, label, moment, sent_by, title};
 use crate::{Action, Address, Body, Cluster, Judge, Moment, Narrate, Property, Row, State, Story};
 use holdfast_contract::vocabulary::{ClientId, ReplicaSet};
 
@@ -66,11 +67,12 @@ pub(crate) fn calm_steps<P: Narrate>(
     else {
         return Vec::new();
     };
-    Narrator { cluster, end, events }.steps(earlier)
+    Narrator { cluster, property: property.name, end, events }.steps(earlier)
 }
 
 struct Narrator<'a, P: Narrate> {
     cluster: &'a Cluster<P>,
+    property: &'static str,
     /// The state before the calm period.
     end: &'a State<P>,
     events: &'a Recording<P>,
@@ -160,6 +162,10 @@ impl<P: Narrate> Narrator<'_, P> {
                     ..aside(FAULTS_END.into())
                 };
             }
+            Event::Isolate(absent) if self.property == INTERSECTION.0 => format!(
+                "To test quorums, {} cut off: the rest must not serve without an acknowledged write",
+                named(*absent) + if absent.len() == 1 { " is" } else { " are" }
+            ),
             Event::Isolate(absent) => format!("The network cuts off {}", named(*absent)),
             Event::Livelock => "These messages go back and forth without end".to_owned(),
             Event::Cut(unreached) => cut(cluster, unreached),
@@ -189,7 +195,8 @@ impl<P: Narrate> Narrator<'_, P> {
         if is_asked && self.requests(self.events.len() - 1).last()?.1.is_none() {
             let client = self.column(Address::Client(ClientId(u64::MAX)));
             let headline = format!("{} waits, but gets no answer", title(self.cluster, client));
-            return Some(Moment { place: Some(client), ..aside(headline) });
+            let changes = Vec::from_iter(self.undelivered());
+            return Some(Moment { place: Some(client), changes, ..aside(headline) });
         }
         let is_answer =
             matches!(event, Event::Act(it) if matches!(it.place(), Some(Address::Client(_))));
@@ -199,6 +206,20 @@ impl<P: Narrate> Narrator<'_, P> {
             false => "The calm period ends",
         };
         (!is_answer).then(|| aside(headline.to_owned()))
+    }
+
+    /// The first message after the last request whose receiver is down, in words.
+    fn undelivered(&self) -> Option<String> {
+        let asked = self.events.iter().rposition(|it| matches!(it.0, Event::Ask(_)))?;
+        let lost = self.events[asked..].windows(2).find_map(|pair| {
+            let (before, Event::Act(action)) = (&pair[0].1, &pair[1].0) else { return None };
+            let Some(Address::Replica(me)) = action.place() else { return None };
+            let is_down =
+                |to| matches!(to, Address::Replica(to) if before.place(to).process.is_none());
+            sent_by(self.cluster, before, action, me).into_iter().find(|it| is_down(it.to))
+        })?;
+        let [from, to] = [lost.from, lost.to].map(|it| title(self.cluster, it).to_lowercase());
+        Some(format!("{from} has sent “{}” to {to}, which is down", label::<P>(&lost)))
     }
 
     /// The requests up to the event `at`, each with its answer.

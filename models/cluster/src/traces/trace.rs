@@ -363,7 +363,7 @@ fn messages<P: Narrate>(
 }
 
 /// All that a whole step sends from `me`, found by taking it again.
-fn sent_by<P: Narrate>(
+pub(crate) fn sent_by<P: Narrate>(
     cluster: &Cluster<P>,
     before: &State<P>,
     action: &Action<P>,

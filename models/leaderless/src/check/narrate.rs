@@ -153,7 +153,7 @@ impl Narrate for Leaderless {
         let is_later =
             kept.cells.iter().all(|own| register.cells.iter().all(|new| own.version > new.version));
         (is_later && before.durable.registers.get(key) == Some(kept))
-            .then(|| format!("keeps {key} = {}, which is later", content(kept)))
+            .then(|| format!("keeps {key} = {}, whose version is higher", content(kept)))
     }
 
     fn change(&self, before: Option<&Replica>, after: &Replica) -> Vec<String> {
@@ -168,7 +168,9 @@ impl Narrate for Leaderless {
         let (was, is) = (&before.durable, &after.durable);
         let registers = || was.registers.differences(&is.registers);
         for (key, register) in registers() {
-            told.extend(register.map(|register| format!("holds {key} = {}", content(register))));
+            let old = was.registers.get(key).filter(|it| !it.cells.is_empty());
+            let old = old.map(|it| format!(" instead of {}", content(it))).unwrap_or_default();
+            told.extend(register.map(|new| format!("holds {key} = {}{old}", content(new))));
         }
         let gone = registers().filter(|(_, now)| now.is_none());
         told.extend(gone.map(|(key, _)| format!("drops {key}")));

@@ -45,6 +45,7 @@ impl Alike {
         let deciding = |one: usize| {
             let these = Vec::from_iter([one].into_iter().chain(wholes[one].iter().copied()));
             let twins = these.iter().filter_map(|it| twin(*it)).filter(|it| has_copies(*it));
+            let twins = twins.filter(|it| judges_all(&worlds[*it], &worlds[one]));
             Vec::from_iter(these.iter().copied().chain(twins))
         };
         let served = |one: usize| twin(one).filter(|_| is_shortcut[one]).unwrap_or(one);
@@ -98,13 +99,17 @@ fn is_decided_by(worlds: &[Workload], one: usize, other: usize) -> bool {
         small.clients == large.clients
             && is_within((&small.environment, small.clients), (&large.environment, large.clients))
     };
-    let judges = |world: &Workload, name| {
-        world.statements.iter().any(|judged| judged.name == name && decides(world, judged))
-    };
     let mut judged = small.statements.iter().filter(|judged| decides(small, judged));
     is_part(small, large)
-        && judged.all(|judged| judged.kind != Kind::Liveness && judges(large, judged.name))
+        && judged.all(|judged| judged.kind != Kind::Liveness)
+        && judges_all(large, small)
         && (other < one || !is_part(large, small))
+}
+
+/// Whether `one` decides every property that `other` decides.
+fn judges_all(one: &Workload, other: &Workload) -> bool {
+    let judges = |name| one.statements.iter().any(|it| it.name == name && decides(one, it));
+    other.statements.iter().filter(|it| decides(other, it)).all(|it| judges(it.name))
 }
 
 /// Whether two worlds differ in their network alone.

@@ -53,6 +53,8 @@ pub struct Decision {
     violated: BTreeSet<&'static str>,
     /// The proved properties, which need no search.
     proved: Vec<Proved>,
+    /// The worlds that have to be explored even for a proved property.
+    beyond_theorems: BTreeSet<usize>,
     /// The theorem that is not cited, because a search contradicts it.
     contradicted: Option<&'static str>,
     /// The main guarantee. If it is violated, the other guarantees get only a short search.
@@ -90,15 +92,18 @@ impl Decision {
     /// If a limit names a replica that does not exist.
     #[doc(hidden)]
     pub fn with_row(mut self, configuration: &Configuration) -> Result<Self, Failure> {
-        let smaller = configuration.with_enough_replicas().filter(|_| self.fewer.is_some());
+        let smaller = configuration.with_enough_replicas();
+        let smaller = smaller.or_else(|| configuration.with_majorities_of_three());
+        let smaller = smaller.filter(|_| self.fewer.is_some());
         let mut row = smaller.as_ref().map_or(configuration, |it| &it.1).row(&self.wanted)?;
         let is_searched = |it: &Statement| it.kind.is_promise() && self.theorem(it.name).is_none();
         let is_new = |it: &Workload| self.worlds.iter().all(|known| known.name != it.name);
         // The theorems are cited for the faults of the flags, which need not lose a machine.
-        let is_open = |it: &Workload| {
-            it.environment.faults.permanent_crashes > 0 || it.statements.iter().any(is_searched)
-        };
-        row.retain(|it| is_new(it) && is_open(it));
+        let loses_a_machine = |it: &Workload| it.environment.faults.permanent_crashes > 0;
+        row.retain(|it| {
+            is_new(it) && (loses_a_machine(it) || it.statements.iter().any(is_searched))
+        });
+        self.beyond_theorems = (0..row.len()).filter(|it| loses_a_machine(&row[*it])).collect();
         self.alike.prepend(row.len());
         self.judgements.splice(..0, vec![None; row.len()]);
         self.worlds.splice(..0, row);
@@ -190,6 +195,7 @@ impl Decision {
             worlds,
             violated: BTreeSet::new(),
             proved: Vec::new(),
+            beyond_theorems: BTreeSet::new(),
             contradicted: None,
             first: None,
         }
@@ -274,8 +280,8 @@ impl Decision {
     /// it to the test.
     #[must_use]
     pub fn holds(&self, property: &str) -> bool {
-        if self.theorem(property).is_some() && !self.is_violated(property) {
-            return true;
+        if self.theorem(property).is_some() {
+            return !self.is_open(property);
         }
         let answers = self.answers();
         let answer = answers.iter().find(|answer| answer.judged.statement.name == property);
@@ -294,7 +300,8 @@ impl Decision {
     /// reason.
     pub fn missing(&self, property: &str) -> impl Iterator<Item = (&Workload, Cause)> {
         let is_proved = self.theorem(property).is_some();
-        let open = (0..self.worlds.len()).filter(move |index| !is_proved && !self.is_over(*index));
+        let is_needed = move |index: &usize| !is_proved || self.beyond_theorems.contains(index);
+        let open = (0..self.worlds.len()).filter(is_needed).filter(|index| !self.is_over(*index));
         open.filter_map(move |index| {
             let world = &self.worlds[index];
             let mut judged = world.statements.iter();
