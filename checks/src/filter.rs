@@ -27,6 +27,9 @@ const MEANINGS: &[(&[&str], &[&str])] = &[
         &["safe", "regular", "linearizable", "bounded-staleness"],
     ),
     (&["dirty read", "rollback"], &["no-read-is-undone"]),
+    (&["dirty write", "partial failure"], &["partial-write"]),
+    (&["insufficient quorum", "too few for a quorum"], &["with-two-down"]),
+    (&["collaborative editing", "offline editing"], &["texts"]),
     (&["deadlock"], &["two-wait-for-each-other"]),
     (&["double vote", "term"], &["one-leader-per-epoch"]),
     (

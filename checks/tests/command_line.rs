@@ -129,6 +129,9 @@ fn a_term_of_the_field_finds_the_scenarios_that_show_it() {
         ("split brain", "asynchronous-split-brain"),
         ("Lost write", FAILOVER),
         ("deadlock", "two-wait-for-each-other"),
+        ("dirty", "partial-write-is-called-failed"),
+        ("insufficient", "strict-quorum-waits-with-two-down"),
+        ("collaborative", "typed-after-what-is-erased"),
         // This must not match "overdraft".
         ("raft", "majority-elects"),
         ("clock skew lease", "lease-outlives-its-promise"),

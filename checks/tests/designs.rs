@@ -7,7 +7,8 @@ use holdfast_check::command::Limits;
 use holdfast_check::command::run::explore;
 use holdfast_check::report::{Outcome, summary};
 use holdfast_models::cluster::Verdict;
-use serde_json::Value;
+use holdfast_models::cluster::designs::TRIALS;
+use serde_json::{Value, json};
 
 use crate::support::binary::{check, command};
 
@@ -16,9 +17,7 @@ fn all_designs_face_the_same_faults_with_all_their_safeguards() {
     let families = families();
     let designs = Vec::from_iter(families.iter().flat_map(|it| &it.designs));
     assert_eq!(designs.len(), 13);
-    for trial in
-        ["write", "skew", "lost-machine", "two-writers", "convergence", "read", "skewed-read"]
-    {
+    for trial in TRIALS.iter().map(|it| it.name) {
         let of =
             |name| find(&families, &format!("design-{name}-{trial}")).expect("it is a scenario");
         // Where convergence is checked in the calm period, retransmission happens there.
@@ -53,7 +52,7 @@ fn the_table_fits_its_terminal_and_is_withheld_after_a_failure() {
     for (width, parts) in [(100, 1), (80, 2), (60, 3)] {
         let out = printed(&outcomes, width);
         assert!(
-            out.contains("asynchronous       no: failover")
+            out.contains("asynchronous       loses: failover")
                 && out.matches("sloppy quorums").count() == parts
                 && out.lines().all(|line| line.chars().count() <= width),
             "{out}"
@@ -89,6 +88,58 @@ fn a_run_proves_the_theorems_that_it_cites_and_no_others() {
     assert_eq!(with("proved").len(), 4);
     assert!(with("fails").contains(&r#""merging" "quorums intersect""#.to_owned()));
     assert!(all["stateright"].as_array().is_some_and(|it| it.len() > 40));
+}
+
+/// The cells of the rows that `filter` selects, as the JSON report has them.
+fn cells(filter: &str) -> Vec<Value> {
+    let report = check(&["run", filter, "--format", "json"]).out;
+    let report: Value = serde_json::from_str(&report).expect("it is JSON");
+    report["designs"].as_array().expect("there is a table").clone()
+}
+
+#[test]
+fn a_run_of_some_designs_says_that_it_has_passed_and_prints_their_rows() {
+    let ran = check(&["run", "design-partial-quorums"]);
+    assert!(ran.out.starts_with("The check has passed."), "{}", ran.out);
+    assert!(ran.out.contains("w + r ≤ n") && !ran.out.contains("sloppy"), "{}", ran.out);
+    assert!(!ran.err.contains("as claimed"), "a stage is told twice: {}", ran.err);
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn the_latency_of_a_write_is_the_one_that_is_worked_out_by_hand() {
+    for (design, near, far) in
+        [("asynchronous", 0, 80), ("semi-synchronous", 10, 90), ("synchronous", 80, 160)]
+    {
+        let cell = &cells(&format!("design-{design}"))[0];
+        assert_eq!(cell["latency_ms"], json!({ "near": [near, near], "far": [far, far] }));
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_failing_cell_ends_with_the_request_that_fails_and_ask_agrees() {
+    let failing =
+        Vec::from_iter(cells("design-").into_iter().filter(|it| it["verdict"] == "fails"));
+    assert_eq!(failing.len(), 25);
+    for cell in failing {
+        let [design, scenario, property] =
+            ["design", "scenario", "property"].map(|it| cell[it].as_str().expect("a name"));
+        let told = check(&["explain", scenario, property, "--mermaid"]).out;
+        let last = told.lines().rfind(|it| it.contains(">>") || it.contains("no answer"));
+        assert!(last.is_some_and(|it| it.contains(">>C") || it.contains("no answer")), "{told}");
+        assert_eq!(told.contains("Faults end"), property != "regular", "{told}");
+        let asked = check(&["ask", "--design", design, "--property", property, "--no-advice"]);
+        assert_eq!(asked.code, 1, "{design} {property}: {}{}", asked.out, asked.err);
+    }
+}
+
+#[test]
+fn a_theorem_does_not_answer_for_a_trial_that_was_not_finished() {
+    let ask = "ask --design majority --replicas 1 --property no-acknowledged-write-is-lost --time";
+    let code = |time| check(&Vec::from_iter(ask.split(' ').chain([time]))).code;
+    assert_eq!(code("1m"), 1);
+    assert_ne!(code("0s"), 0);
 }
 
 #[test]

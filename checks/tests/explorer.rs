@@ -98,14 +98,15 @@ fn an_address_shows_its_own_scenario_in_a_tab_that_showed_another() {
 fn assert_cells_open(browser: &mut Browser, address: &str) {
     browser.open(address);
     browser.shows(".designs", "sloppy quorums");
-    let cells = "[...document.querySelectorAll('.designs a')].map((it) => [it.innerText, it.href])";
+    let cells =
+        "[...document.querySelectorAll('.designs td a')].map((it) => [it.innerText, it.href])";
     let cells = browser.awaited(&format!("JSON.stringify({cells})"));
     let cells: Vec<[String; 2]> =
         serde_json::from_str(cells.as_str().expect("JSON")).expect("JSON");
     assert_eq!(cells.len(), 13 * 5);
     for [answer, address] in cells {
         browser.open(&address);
-        if answer.starts_with("no") || answer == "some keys" {
+        if answer == "no" || answer.starts_with("loses") || answer == "some keys" {
             browser.shows("#finding", "violated in ");
             browser.shows("#when", " OF ");
         } else {
@@ -131,6 +132,42 @@ fn every_cell_of_a_report_opens_its_trace_or_its_evidence() {
     let folder = folder.path().display().to_string();
     assert_eq!(check(&["run", "design-", "--html", &folder]).code, 0);
     assert_cells_open(&mut browser, &format!("file://{folder}/designs.html"));
+}
+
+#[test]
+fn a_changed_setting_gives_a_row_whose_address_gives_it_again() {
+    let Some(mut browser) = Browser::start() else { return };
+    let served = Served::start(&mut command(&["explore"]));
+    browser.open(&served.origin);
+    browser.click(".designs th a", "(text) => text.includes('ABD')");
+    for (setting, value) in [("w", 1), ("r", 3)] {
+        let field = format!("document.querySelector('[name={setting}]')");
+        browser.awaited(&format!("{field} && ({field}.value = {value})"));
+    }
+    browser.click("form button", "() => true");
+    let row = "loses: lost machine\tholds\tholds*\tholds\tno\t80/80";
+    browser.shows("#variant", row);
+    let address = browser.awaited("location.href");
+    browser.open(address.as_str().expect("an address"));
+    browser.shows("#variant", row);
+    browser.click("#variant .changed a", "() => true");
+    browser.shows("#steps", "goes down permanently");
+
+    browser.open(&format!("{}/designs?row=design-strict-quorums+w=7", served.origin));
+    browser.shows("p.bad", "a key has 3 homes");
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_changed_row_holds_only_what_its_settings_promise() {
+    let served = Served::start(&mut command(&["explore", "--time", "10m"]));
+    for (row, property, words) in [
+        ("semi-synchronous+election=majority", "no-acknowledged-write-is-lost", "holds"),
+        ("majority+read=lease=5/1", "regular", "only in the trials"),
+    ] {
+        let cell = json(&served, &format!("/cell?row=design-{row}&property={property}"));
+        assert_eq!(cell["words"], words, "{row}");
+    }
 }
 
 #[test]

@@ -254,7 +254,7 @@ fn commands_answer_by_the_shared_predicates() {
             "Diverged",
         ),
         ("list relaxed quorum", 0, "design-sloppy-quorums-write"),
-        ("ask --design merging --no-advice", 1, "no machine is lost for good"),
+        ("ask --design merging --no-advice", 1, "goes down permanently"),
         ("list MVCC", 0, "design-certification-write"),
         ("list master-master", 0, "design-locking-write"),
     ] {

@@ -123,6 +123,10 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     assert_eq!(new.code, 0, "{}", new.err);
     assert!(new.out.contains("cargo run"), "{}", new.out);
     assert_as_claimed(&package, "", 2);
+    let table = run(&package, &[]).out;
+    let row = |name| table.lines().find(|it| it.starts_with(name)).unwrap_or_default();
+    assert!(row(" synchronous").contains("holds") && !row(" synchronous").contains("loses"));
+    assert!(row(" asynchronous").contains("loses: lost machine"), "{table}");
 
     let explained = run(&package, &["explain", "does-not-wait"]);
     assert_eq!(explained.code, 0, "{}", explained.err);
@@ -250,6 +254,27 @@ fn the_edits_of_the_change_to_raft_apply_to_the_sources() {
     }
 }
 
+#[test]
+#[ignore = "compiles a copy of the workspace: minutes. .ci/weekly does"]
+fn the_first_report_of_the_change_to_raft_shows_the_wrong_vote() {
+    let copy = tempfile::tempdir().expect("a temporary folder");
+    let mut cp = Command::new("cp");
+    cp.arg("-R").args(["Cargo.toml", "Cargo.lock", "models", "impl", "checks", "spec-docs"]);
+    assert_eq!(
+        ran(cp.args([root().join("README.md"), copy.path().into()]).current_dir(root())).code,
+        0
+    );
+    let page = text(&root().join("spec-docs/guide/change-a-protocol.md"));
+    let block = |kind| page.split("```").find_map(|it| it.strip_prefix(kind)).expect(kind);
+    apply(copy.path(), block("diff\n--- "));
+    let typed = block("console\n$ ").split("$ ").next().expect("it has a command");
+    assert!(typed.contains("vote for me"), "{typed}");
+    // In a shared folder, Cargo would take the copy's packages for those of the project.
+    let mut cargo = cargo("run", copy.path(), &["--bin", "check", "--", "single-leader"]);
+    cargo.arg("--fail-fast").env("CARGO_TARGET_DIR", root().join("target/tutorial"));
+    assert_prints(typed, &ran(&mut cargo));
+}
+
 /// Applies a diff: a line with the file's name, then lines that begin with ` `, `-` or `+`.
 fn apply(package: &Path, edit: &str) {
     let (file, lines) = edit.split_once('\n').expect("it names a file");
@@ -269,7 +294,7 @@ fn apply(package: &Path, edit: &str) {
 /// Runs the command in the first line. It has to print the other lines, where `…` stands for
 /// anything.
 fn type_in(package: &Path, typed: &str) {
-    let (line, expected) = typed.split_once('\n').expect("it has a line");
+    let line = typed.lines().next().expect("it has a line");
     let told = match line.split(' ').collect::<Vec<_>>()[..] {
         ["cargo", "run", ref words @ ..] => ran(&mut command(package, words)),
         ["cargo", "test", ref words @ ..] => ran(&mut cargo("test", package, words)),
@@ -280,6 +305,11 @@ fn type_in(package: &Path, typed: &str) {
         }
         _ => panic!("{line} is no command"),
     };
+    assert_prints(typed, &told);
+}
+
+fn assert_prints(typed: &str, told: &Ran) {
+    let (line, expected) = typed.split_once('\n').expect("it has a line");
     let flowing = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     for part in expected.lines().flat_map(|line| line.split('…')) {
         assert!(

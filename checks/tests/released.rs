@@ -6,13 +6,20 @@ use std::fs;
 use std::path::Path;
 
 use clap::{Command, CommandFactory};
-use holdfast_check::catalog::{entries, families};
+use holdfast_check::catalog::{entries, families, find};
 use holdfast_check::command::CommandLine;
 
 use crate::support::binary::check;
+use crate::support::files::root;
 
 /// Released names: a heading, and below it the names, indented.
 const RELEASED: &str = include_str!("released.txt");
+
+/// The heading of the versions whose names are listed.
+const VERSIONS: &str = "versions";
+
+/// The start of the heading of a scenario's properties.
+const PROPERTIES_OF: &str = "properties of ";
 
 /// The folder for [`a_refactoring_changes_no_definition`].
 const FOLDER: &str = "HOLDFAST_DEFINITIONS";
@@ -34,7 +41,10 @@ fn accepted() -> Names {
     for entry in entries(&families) {
         add("scenarios", entry.name);
         entry.rows.iter().for_each(|row| add("facts", row));
-        entry.claims.iter().for_each(|(statement, _)| add("properties", statement.name));
+        for (statement, _) in &entry.claims {
+            add("properties", statement.name);
+            add(&format!("{PROPERTIES_OF}{}", entry.name), statement.name);
+        }
     }
     add_flags(&CommandLine::command(), "check", &mut add);
     names
@@ -73,21 +83,41 @@ fn listed(names: &Names) -> String {
     text
 }
 
+fn released() -> Names {
+    let (mut names, mut kind) = (Names::new(), "");
+    for line in RELEASED.lines() {
+        if line.starts_with(' ') {
+            let listed = line.split_whitespace().map(str::to_owned);
+            names.entry(kind.to_owned()).or_default().extend(listed);
+        } else {
+            kind = line;
+        }
+    }
+    names
+}
+
 #[test]
 fn released_names_are_accepted() {
-    let accepted = accepted();
-    let mut kind = "";
-    let mut missing = Vec::new();
-    for line in RELEASED.lines() {
-        if !line.starts_with(' ') {
-            kind = line;
-            assert!(accepted.contains_key(kind), "nothing is listed as {kind}");
-        }
-        let names = line.split_whitespace().filter(|_| line.starts_with(' '));
-        missing
-            .extend(names.filter(|name| !accepted[kind].contains(*name)).map(|name| (kind, name)));
+    let (accepted, families, mut released) = (accepted(), families(), released());
+    let versions = released.remove(VERSIONS).unwrap_or_default();
+    assert!(versions.contains(env!("CARGO_PKG_VERSION")), "see \"Making a release\"");
+    let is_accepted = |kind: &str, name: &str| match kind.strip_prefix(PROPERTIES_OF) {
+        Some(scenario) => find(&families, scenario).is_ok_and(|it| it.property(name).is_ok()),
+        None => accepted.get(kind).is_some_and(|it| it.contains(name)),
+    };
+    let all = released.iter().flat_map(|(kind, names)| names.iter().map(move |it| (kind, it)));
+    let missing = Vec::from_iter(all.filter(|(kind, name)| !is_accepted(kind, name)));
+    assert!(missing.is_empty(), "no longer accepted: {missing:?}");
+}
+
+#[test]
+#[ignore = "rewrites released.txt for a release"]
+fn the_names_of_this_version_are_released() {
+    let (mut names, version) = (released(), env!("CARGO_PKG_VERSION").to_owned());
+    for (kind, new) in accepted().into_iter().chain([(VERSIONS.to_owned(), [version].into())]) {
+        names.entry(kind).or_default().extend(new);
     }
-    assert!(missing.is_empty(), "no longer accepted: {missing:#?}");
+    fs::write(root().join("checks/tests/released.txt"), listed(&names)).expect("it is writable");
 }
 
 /// Every scenario with its definition and claims, in the order in which they are checked.

@@ -125,13 +125,10 @@ fn data_that_counts_twice_is_a_broken_guarantee() {
 }
 
 #[test]
-fn a_cluster_that_makes_no_progress_shows_one_round_and_who_waits() {
+fn a_cluster_that_makes_no_progress_shows_its_calm_period_and_who_waits() {
     let out = surprised_by("replicas-recover");
     assert!(out.starts_with("✗ A guarantee to clients is broken: "), "{out}");
-    assert_has(
-        &out,
-        &["One round that brings no progress", "- At replica", "It waits for the timers"],
-    );
+    assert_has(&out, &["Faults end", "It waits for the timers"]);
 }
 
 #[test]

@@ -14,6 +14,7 @@ pub mod explain;
 pub mod explore;
 pub mod faults;
 mod fill;
+mod groups;
 #[cfg(feature = "judge")]
 pub mod judge;
 pub mod list;
@@ -44,6 +45,8 @@ use crate::error::Failure;
 use crate::filter::search;
 pub use crate::resources::{Limits, Tiers};
 use crate::verdict::Status;
+#[doc(hidden)]
+pub use groups::grouped;
 
 const ABOUT: &str = "Model-checks replication protocols: which guarantees hold under which faults?
 
@@ -84,6 +87,15 @@ Exit codes:
   2  the command line is wrong, or a file could not be read or written
   3  not decided: a search ran out of time or memory, or was interrupted, and found nothing wrong
   4  the code panicked";
+
+/// The commands in the order in which newcomers need them.
+const GROUPS: [(&str, &[&str]); 5] = [
+    ("Main commands", &["run", "explore", "ask"]),
+    ("Read about scenarios", &["list", "explain", "atlas"]),
+    ("Check further", &["simulate", "prove", "faults"]),
+    ("Your own protocol, and real processes", &["new", "demo", "node", "reenact", "judge"]),
+    ("Other commands", &[]),
+];
 
 /// [`EXAMPLES`], without those of commands that are not compiled in.
 fn examples() -> String {
@@ -186,9 +198,9 @@ pub(crate) fn adapt_by(adapt: fn(clap::Command) -> clap::Command) {
 fn adapted() -> clap::Command {
     let command = CommandLine::command();
     match ADAPT.get() {
-        _ if is_own() => own::adapted(command, program()),
-        Some(adapt) => adapt(command),
-        None => command,
+        _ if is_own() => grouped(own::adapted(command, program()), &GROUPS),
+        Some(adapt) => adapt(grouped(command, &GROUPS)),
+        None => grouped(command, &GROUPS),
     }
 }
 

@@ -129,12 +129,12 @@ impl Designs {
         &CLAIMED
     }
 
-    /// The table, if all its scenarios are among those whose claims a search has `confirmed`.
+    /// The rows whose scenarios are all among those whose claims a search has `confirmed`.
     pub(crate) fn of(confirmed: &[&Entry], is_proved: IsProved<'_>) -> Option<Self> {
         confirmed.iter().find(|it| it.name.starts_with("design-"))?;
         let rows = Self::claimed().0.iter();
-        let rows = rows.map(|it| Row::claimed((it.group, &it.design), confirmed, is_proved));
-        rows.collect::<Option<Vec<_>>>().filter(|it| !it.is_empty()).map(Self)
+        let rows = rows.filter_map(|it| Row::claimed((it.group, &it.design), confirmed, is_proved));
+        Some(Self(rows.collect())).filter(|it| !it.0.is_empty())
     }
 
     pub(crate) fn cells(&self) -> impl Iterator<Item = (&Row, &Cell)> {

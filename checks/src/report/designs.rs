@@ -7,13 +7,25 @@ use serde_json::{Value, json};
 use super::{Tone, columns, styled};
 use crate::designs::{Answer, COLUMNS, Cell, Designs, LATENCY, Latency};
 
-pub(crate) const LEGEND: [(&str, &str); 3] = [
+pub(crate) const LEGEND: [(&str, &str); 6] = [
+    (
+        "holds",
+        "true in every reachable state, with 3 copies, up to 3 requests, and the faults named below.",
+    ),
     (
         "proved",
-        "follows from a theorem about an abstraction of the code, for any cluster size. For ABD, it covers plain reads and writes that are executed once.",
+        "follows from a theorem about an abstraction of the code, for any cluster size, and any number of lost messages, timeouts and crashes that leave the disks intact. For ABD, it covers plain reads and writes that are executed once.",
     ),
-    ("holds", "true in every reachable state, with 3 copies and up to 3 requests."),
     ("no, loses", "a limit of the design, not a bug. The first column names one cause."),
+    (
+        "quorums intersect",
+        "any replicas that can serve while they are cut off from the others know every acknowledged write.",
+    ),
+    ("fresh", "a read returns the last acknowledged write, or a concurrent one."),
+    (
+        "ABD",
+        "the algorithm of Attiya, Bar-Noy and Dolev. A write first asks r of the n replicas for the latest version, and then stores the next one at w of them.",
+    ),
 ];
 
 /// The meaning of `holds*`.
@@ -28,8 +40,8 @@ pub(super) const SHORT_LEGEND: [&str; 3] = [
 ];
 
 pub(crate) const FAULTS: &str = "Messages may be late or lost. The first column tries a failover with a crash, skewed clocks, \
-    two writers with a timeout, and the loss of one machine. A fresh read returns the last acknowledged write or a concurrent one. \
-    The last column is computed for two sites with a round trip of 10 ms, and a far site that is 80 ms from both. \
+    two writers with a timeout, and the loss of one machine. The next three try failovers, and the third and fourth also skewed clocks. \
+    No column tries a power failure or a restored disk. The last column is computed for two sites with a round trip of 10 ms, and a far site that is 80 ms from both. \
     It is for a client at the first site, which has the leader, and for one at the far site. A range depends on the key.";
 
 /// The two lines of each column's heading.

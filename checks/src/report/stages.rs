@@ -129,8 +129,8 @@ pub(super) fn stateright(findings: &Findings<'_>) -> String {
     said + "."
 }
 
-/// The lines of all stages, except that the handwritten scenarios get a common verdict. A shortened
-/// report leaves out those that passed.
+/// The lines of all stages, except that the handwritten scenarios get a common verdict. Those that
+/// passed are left out of a shortened report, and if they are on the screen already.
 pub(super) fn write(
     findings: &Findings<'_>,
     (width, length): (usize, Length),
@@ -138,24 +138,26 @@ pub(super) fn write(
 ) -> io::Result<()> {
     lines(findings)
         .filter(|it| !it.stage.explores_scenarios())
-        .filter(|it| length == Length::Whole || it.status != Status::Fine)
+        .filter(|it| length == Length::Whole && !findings.is_watched || it.status != Status::Fine)
         .try_for_each(|it| paragraph(Tone::of(it.status), &it.text, width, out))
 }
 
-/// Prints the line of a `stage` that has ended to standard error, and the table of designs if a
-/// person is waiting for it.
+/// Whether a person waits for the run, and so gets a line after each stage.
+pub(crate) fn is_awaited(plan: &Plan<'_>) -> bool {
+    io::stderr().is_terminal() && plan.options.announces && plan.scenarios.len() > FEW
+}
+
+/// Shows a waiting person the line of a `stage` that has ended, and the table of designs.
 pub(crate) fn ended(plan: &Plan<'_>, stage: Stage, findings: &Findings<'_>) {
-    let line = lines(findings).find(|it| it.stage == stage);
-    let Some(line) = line.filter(|_| plan.options.announces && plan.scenarios.len() > FEW) else {
+    let Some(line) = lines(findings).find(|it| it.stage == stage && is_awaited(plan)) else {
         return;
     };
     let out = &mut anstream::stderr();
     // Errors are ignored, because the report follows even if standard error is closed.
     _ = paragraph(Tone::of(line.status), &line.text, width(), out);
-    let is_awaited = io::stderr().is_terminal() && plan.scenarios.len() > findings.scenarios.len();
     if stage == Stage::Table
         && line.status == Status::Fine
-        && is_awaited
+        && plan.scenarios.len() > findings.scenarios.len()
         && let Some(table) =
             Designs::of(&Vec::from_iter(findings.scenarios.iter().map(|it| it.entry)), &|_| false)
     {

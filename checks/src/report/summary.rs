@@ -95,18 +95,25 @@ fn write_at(
     if findings.changed_behaviour().is_empty() {
         findings.vectors.iter().try_for_each(|diff| diff.write(width, out))?;
     }
+    let passed = if findings.status() == Status::Fine { "The check has passed. " } else { "" };
     if let Some(table) = findings.designs() {
-        let passed = if findings.status() == Status::Fine { "The check has passed. " } else { "" };
         let said = format!("{passed}This is what each design guarantees:");
         paragraph(Tone::of(findings.status()), &said, width, out)?;
         designs::write(&table, width, out)?;
         designs::SHORT_LEGEND.iter().try_for_each(|it| paragraph(Tone::Quiet, it, width, out))?;
+    } else if !passed.is_empty() {
+        paragraph(Tone::Good, passed.trim_end(), width, out)?;
     }
     stages::write(findings, (width, length), out)?;
     if !scenarios.is_empty() {
         verdict(findings, took, width, out)?;
     }
     unfinished(findings, width, out)?;
+    let has = |family| findings.random.iter().any(|it| it.family == family);
+    if has("single-leader") && !has("multi-leader-certification") && !findings.has_harm() {
+        let said = "Certification runs on this protocol's log, and was not checked. After a change, check it too.";
+        paragraph(Tone::Open, said, width, out)?;
+    }
     if let Some(partition) = partition {
         let said = format!(
             "This is partition {partition}. It says nothing about the scenarios and theorems in the other partitions."

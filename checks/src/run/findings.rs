@@ -60,6 +60,8 @@ pub(crate) struct Findings<'a> {
     pub(crate) is_interrupted: bool,
     /// A sentence for each scenario with many more states than before.
     pub(crate) explosions: Vec<String>,
+    /// Whether a person has watched the stages end, in the terminal that gets the report.
+    pub(crate) is_watched: bool,
     /// The part of the run that was explored, unless all of it was.
     pub(crate) partition: Option<Partition>,
 }
@@ -131,8 +133,8 @@ impl<'a> Findings<'a> {
         differences(self.outcomes())
     }
 
-    /// The table of designs, if the run has all its cells. After any failure, the theorems may say
-    /// nothing about the code.
+    /// The rows of the table of designs whose cells the run has. After any failure, the theorems
+    /// may say nothing about the code.
     pub(crate) fn designs(&self) -> Option<Designs> {
         let designs =
             Designs::of(&Vec::from_iter(self.scenarios.iter().map(|it| it.entry)), &|theorem| {

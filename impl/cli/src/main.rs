@@ -131,29 +131,5 @@ fn whole(check: Command) -> Command {
         .subcommand_required(true)
         .arg_required_else_help(true)
         .subcommands(others.into_iter().chain(demo));
-    let template = format!(
-        "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{}Options:\n{{options}}{{after-help}}",
-        grouped(&all)
-    );
-    all.help_template(template)
-}
-
-/// The subcommands of `all` under the headings of their groups. Clap has one heading for all.
-fn grouped(all: &Command) -> String {
-    let is_grouped = |name: &&str| GROUPS.iter().any(|(_, names)| names.contains(name));
-    let shown = all.get_subcommands().filter(|command| !command.is_hide_set());
-    let others: Vec<_> = shown.map(Command::get_name).filter(|name| !is_grouped(name)).collect();
-    let mut text = String::new();
-    for (index, (title, names)) in GROUPS.iter().enumerate() {
-        let others = others.iter().filter(|_| index + 1 == GROUPS.len());
-        let commands = names.iter().chain(others).filter_map(|name| all.find_subcommand(name));
-        let commands =
-            commands.zip(0..).map(|(command, place)| command.clone().display_order(place));
-        let mut group = Command::new(PROGRAM)
-            .subcommands(commands)
-            .disable_help_subcommand(true)
-            .help_template("{subcommands}");
-        text += &format!("{title}:\n{}\n", group.render_help());
-    }
-    text
+    command::grouped(all, &GROUPS)
 }

@@ -140,6 +140,24 @@ fn a_second_demo_leaves_the_folder_of_a_running_one_alone() {
 }
 
 #[test]
+fn a_demo_refuses_the_folder_of_another_design() {
+    let folder = std::env::temp_dir().join(format!("holdfast-other-{}", std::process::id()));
+    let demo = |design| {
+        let mut command = node();
+        command.args(["demo", "--design", design, "--port", "0", "--dir"]).arg(&folder);
+        command
+    };
+    let (first, _, mut output) = Demo::start(&mut demo("asynchronous"));
+    drop(first);
+    // The output ends when all replicas have ended.
+    std::io::copy(&mut output, &mut std::io::sink()).expect("it can be read");
+    let second = demo("synchronous").output().expect("the binary was built");
+    let said = String::from_utf8_lossy(&second.stderr);
+    assert!(!second.status.success() && said.contains("differs in its policies"), "{said}");
+    std::fs::remove_dir_all(&folder).expect("it is ours");
+}
+
+#[test]
 fn a_demo_reports_a_port_in_use() {
     let folder = std::env::temp_dir().join(format!("holdfast-taken-{}", std::process::id()));
     let taken = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("there are free ports");

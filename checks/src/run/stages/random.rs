@@ -58,7 +58,7 @@ impl RandomResult {
     }
 }
 
-/// The number of further runs that the edited protocols share.
+/// The number of further runs that the edited protocols share. `.ci/run` gives them to each.
 const FOR_EDITS: u64 = 960;
 
 /// The number of runs in a batch. A user's protocol gets no further batch after a failure.
@@ -206,4 +206,17 @@ pub(crate) fn repeat(
     property: Option<&str>,
 ) -> Option<Outcome<'static>> {
     counterexample(source, seed, Options { properties: property.as_slice(), ..Options::USUAL })
+}
+
+#[cfg(all(test, feature = "single-leader"))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn continuous_integration_takes_all_seeds_of_an_edit() {
+        let script = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../.ci/run"));
+        let usual = RandomRuns::of(&crate::catalog::families()[0]).map(|it| it.usual_count());
+        let command = format!("simulate generated --seed {} --walks {FOR_EDITS}", usual.unwrap());
+        assert!(script.unwrap().contains(&command), "{command}");
+    }
 }

@@ -6,8 +6,8 @@
 //! sends the message for another such step.
 
 use crate::inspection::notes;
-use crate::model::recording::{Event, Recording};
 use crate::invariants::INTERSECTION;
+use crate::model::recording::{Event, Recording};
 use crate::properties::calm::named;
 use crate::traces::rows::{heard, rows};
 use crate::traces::titles::with_titles;
