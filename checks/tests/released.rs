@@ -102,7 +102,10 @@ fn released_names_are_accepted() {
     let versions = released.remove(VERSIONS).unwrap_or_default();
     assert!(versions.contains(env!("CARGO_PKG_VERSION")), "see \"Making a release\"");
     let is_accepted = |kind: &str, name: &str| match kind.strip_prefix(PROPERTIES_OF) {
-        Some(scenario) => find(&families, scenario).is_ok_and(|it| it.property(name).is_ok()),
+        Some(scenario) => {
+            find(&families, scenario).is_ok_and(|it| it.property(name).is_ok())
+                || check(&["explain", scenario, name]).code == 0
+        }
         None => accepted.get(kind).is_some_and(|it| it.contains(name)),
     };
     let all = released.iter().flat_map(|(kind, names)| names.iter().map(move |it| (kind, it)));

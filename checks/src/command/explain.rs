@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use holdfast_cluster::Verdict;
+use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_family::invariants::{exemption, served};
 use holdfast_family::runs::RandomRuns;
 
@@ -150,10 +151,23 @@ pub(super) fn meant<'a>(
     (scenario, property): (&str, Option<&'a str>),
     limits: &Limits,
 ) -> Result<(String, Option<&'a str>), Failure> {
+    let (scenario, property) = moved(scenario, property);
     Ok(cell(families, (scenario, property), limits)?.map_or_else(
         || (scenario.to_owned(), property),
         |cell| (cell.scenario.to_owned(), Some(cell.property)),
     ))
+}
+
+/// Where the table of designs now checks a property that it checked elsewhere in a release.
+fn moved<'s, 'p>(scenario: &'s str, property: Option<&'p str>) -> (&'s str, Option<&'p str>) {
+    let is_of_quorums = scenario.starts_with("design-") && scenario.ends_with("-convergence");
+    match (scenario, property) {
+        ("design-merging-write", Some("two-versions-are-kept")) => {
+            ("design-merging-skew", property)
+        }
+        (_, Some("homes-converge")) if is_of_quorums => (scenario, Some(CONVERGENCE.0)),
+        (_, _) => (scenario, property),
+    }
 }
 
 /// Says why `property` does not apply, if it is an invariant from which the protocol of `entry` is

@@ -20,6 +20,10 @@ use crate::store::{Store, Writes, execute};
 /// many detours.
 const MOST_DETOURS: usize = 300_000;
 
+/// Many orders can lead to one prefix, and each is compared with the others. So the search also
+/// gives up after this many comparisons.
+const MOST_COMPARISONS: usize = 200_000_000;
+
 /// With more unanswered updates than this, a narrow search comes first.
 const FEW_UNANSWERED: usize = 4;
 
@@ -104,17 +108,21 @@ fn explain(calls: &[Call<'_>], search: &Search<'_>) -> Verdict {
     // more of them is no better.
     let mut stack = vec![(search.with_reads(empty), FixedBitSet::with_capacity(calls.len()))];
     let mut known: FxHashMap<Prefix, Vec<FixedBitSet>> = FxHashMap::default();
-    let (mut furthest, mut stuck) = (0, Vec::new());
+    let (mut furthest, mut stuck, mut comparisons) = (0, Vec::new(), 0);
     for _ in 0..MOST_DETOURS + 2 * calls.len() {
         let Some((prefix, used)) = stack.pop() else { return search.wrong(furthest, &stuck) };
         let Some(next) = prefix.explained.zeroes().next() else { return Verdict::Allowed };
         for (longer, unanswered) in search.successors(&prefix, &used).into_iter().rev() {
             let (mut used, others) = (used.clone(), known.entry(longer.clone()).or_default());
             used.extend(unanswered);
+            comparisons += others.len();
             if !others.iter().any(|other| other.is_subset(&used)) {
                 others.push(used.clone());
                 stack.push((longer, used));
             }
+        }
+        if comparisons > MOST_COMPARISONS {
+            break;
         }
         if next > furthest {
             (furthest, stuck) = (next, Vec::new());
