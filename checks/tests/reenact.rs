@@ -32,6 +32,16 @@ fn a_request_that_waits_for_the_end_of_the_faults_is_seen_by_a_redis_client() {
 
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
+fn a_write_that_the_table_calls_lost_is_missing_after_the_network_has_healed() {
+    for (design, lost) in [("home-regions", "1"), ("merging", "1"), ("partial-quorums", "2")] {
+        let ran = reenact(&format!("design-{design}"));
+        let (_, last) = ran.out.split_once("is read again").expect("the network heals");
+        assert!(last.contains("GET z") && !last.contains(&format!("\"{lost}\"")), "{}", ran.out);
+    }
+}
+
+#[test]
+#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_command_that_nodes_do_not_offer_is_no_run_without_a_violation() {
     let ran = reenact("two-take-one-name");
     assert_eq!(ran.code, 2, "{}{}", ran.out, ran.err);

@@ -94,17 +94,22 @@ pub(crate) fn reenacting(entry: &Entry, property: &str, trace: &Trace) -> Option
     Some(format!("{} reenact {} {property}", program(), entry.name))
 }
 
-/// The same scenario, in which a writer that may choose its replica asks the one with its own
-/// number. A tie between versions goes to the higher client, and nodes number their clients by
-/// replica, so only then does a tie end as in the model. `None` if that changes nothing.
-pub(crate) fn with_ids_of_nodes(entry: &Entry) -> Option<Entry> {
-    let AnyCluster(cluster) = entry.cluster.any().filter(|_| entry.family == "leaderless")?;
+/// The same scenario, in which the writers ask replicas at which nodes behave like the model. `None`
+/// if that changes nothing.
+pub(crate) fn as_on_nodes(entry: &Entry) -> Option<Entry> {
+    let AnyCluster(cluster) = entry.cluster.any()?;
     let last = cluster.replicas().last()?.0;
+    let loses_a_machine = entry.environment.faults.permanent_crashes > 0;
+    let place = |client: u8, at| match (entry.family, at) {
+        // A tie between versions goes to the higher client, and nodes number theirs by replica.
+        ("leaderless", At::Any) => At::Replica(client.min(last)),
+        // A home's answer to a forwarded write arrives together with that write.
+        ("multi-leader-home-region", _) if loses_a_machine => At::Any,
+        (_, _) => at,
+    };
     let clients = (0..).zip(entry.clients).map(|(id, client): (u8, _)| {
         let script = client.script.iter().map(|step| match *step {
-            Step::Ask(write @ Ask::Write(..), At::Any) => {
-                Step::Ask(write, At::Replica(id.min(last)))
-            }
+            Step::Ask(write @ Ask::Write(..), at) => Step::Ask(write, place(id, at)),
             other => other,
         });
         // The leak is bounded, because a process reenacts one scenario.

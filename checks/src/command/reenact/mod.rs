@@ -16,7 +16,7 @@ use super::Limits;
 use super::ask::product::pasted_settings;
 use super::explain::introduce;
 use crate::catalog::{families, family, find, has_nodes, is_own, program};
-use crate::directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks, with_ids_of_nodes};
+use crate::directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks, as_on_nodes};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;
@@ -81,7 +81,7 @@ impl Reenact {
         let family = family(&families, entry.family)?;
         let property = property.map_or(Ok(known_for(entry)), |it| entry.property(it))?;
         interrupt::listen();
-        let reordered = with_ids_of_nodes(entry);
+        let reordered = as_on_nodes(entry);
         let found = reordered.as_ref().map(|it| (it, nearest(it, property, &self.limits)));
         let found = found.filter(|(_, it)| it.judged[property].finding.is_violation());
         let (entry, judgement) =
