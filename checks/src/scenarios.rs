@@ -7,17 +7,10 @@ use crate::explore::{Sought, Storage, Supervisor};
 use crate::outcome::{Outcome, status};
 use crate::resources::Limits;
 use crate::run::deliveries::Deliveries;
-use crate::run::exploring::{Exploring, jobs, outcomes};
+use crate::run::exploring::Exploring;
+pub use crate::run::exploring::explore;
 use crate::run::stages::{random, too_large};
-use crate::schedule;
 use crate::verdict::{Judgement, Status};
-
-/// Explores scenarios within `limits`. With `fail_fast`, it stops at the first difference from a
-/// claim.
-pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
-    let resources = limits.resources(entries.iter().map(|entry| entry.tier), fail_fast);
-    outcomes(&entries, schedule::run(&jobs(&entries, limits, is_own()), resources))
-}
 
 /// Takes the random runs of a user's `family`, and explores its `entries` as `run` does. Returns
 /// the outcomes and their worst status.

@@ -145,11 +145,12 @@ fn a_changed_setting_gives_a_row_whose_address_gives_it_again() {
         browser.awaited(&format!("{field} && ({field}.value = {value})"));
     }
     browser.click("form button", "() => true");
-    let row = "loses: lost machine\tholds\tholds*\tholds\tno\t80/80";
-    browser.shows("#variant", row);
+    let row = |browser: &mut Browser| browser.shows("#variant", "\tno\t80/80").replace('†', "");
+    let first = row(&mut browser);
+    assert!(first.contains("loses: lost machine\tholds\tholds*\tholds"), "{first}");
     let address = browser.awaited("location.href");
     browser.open(address.as_str().expect("an address"));
-    browser.shows("#variant", row);
+    assert_eq!(row(&mut browser), first);
     browser.click("#variant .changed a", "() => true");
     browser.shows("#steps", "goes down permanently");
 
@@ -162,8 +163,9 @@ fn a_changed_setting_gives_a_row_whose_address_gives_it_again() {
 fn a_changed_row_holds_only_what_its_settings_promise() {
     let served = Served::start(&mut command(&["explore", "--time", "10m"]));
     for (row, property, words) in [
-        ("semi-synchronous+election=majority", "no-acknowledged-write-is-lost", "holds"),
-        ("majority+read=lease=5/1", "regular", "only in the trials"),
+        ("semi-synchronous+election=majority", "no-acknowledged-write-is-lost", "holds†"),
+        ("majority+read=lease=5/1", "replicas-converge", "holds"),
+        ("majority+read=lease=5/1", "regular", "holds†"),
     ] {
         let cell = json(&served, &format!("/cell?row=design-{row}&property={property}"));
         assert_eq!(cell["words"], words, "{row}");

@@ -5,7 +5,6 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use holdfast_cluster::Verdict;
-use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_family::invariants::{exemption, served};
 use holdfast_family::runs::RandomRuns;
 
@@ -15,7 +14,6 @@ use crate::catalog::{Entry, Family, families, find, program};
 use crate::change::{Locator, Sources};
 use crate::describe::{clients, configuration, faults, network};
 use crate::designs::context;
-use crate::designs::searched::cell;
 use crate::error::Failure;
 use crate::explore::{End, Exploration, interrupt};
 use crate::files;
@@ -27,6 +25,7 @@ use crate::report::{
     Fitted, Outcome, Tone, draw, itf, marked, page, replicas, rule, steps, steps_to, styled,
     to_show, width,
 };
+use crate::run::rows::cell;
 use crate::run::stages::random;
 use crate::scenarios::nearest;
 use crate::units::thousands;
@@ -144,6 +143,34 @@ impl Explain {
     }
 }
 
+/// Scenarios and properties that a release has checked together, each with today's counterpart.
+const MOVED: [[(&str, &str); 2]; 6] = [
+    [
+        ("design-merging-write", "two-versions-are-kept"),
+        ("design-merging-skew", "two-versions-are-kept"),
+    ],
+    [
+        ("design-partial-quorums-convergence", "homes-converge"),
+        ("design-partial-quorums", "replicas-converge"),
+    ],
+    [
+        ("design-sloppy-quorums-convergence", "homes-converge"),
+        ("design-sloppy-quorums", "replicas-converge"),
+    ],
+    [
+        ("design-strict-quorums-convergence", "homes-converge"),
+        ("design-strict-quorums", "replicas-converge"),
+    ],
+    [
+        ("design-sloppy-quorums-skewed-read", "a-read-finds-a-value"),
+        ("design-sloppy-quorums-skewed-read", "a-read-finds-siblings"),
+    ],
+    [
+        ("silence-is-noticed-each-time", "every-update-is-refused"),
+        ("silence-is-noticed-each-time", "an-update-is-indeterminate"),
+    ],
+];
+
 /// The scenario and the property that a user means, who may have named a cell of the table of
 /// designs.
 pub(super) fn meant<'a>(
@@ -151,23 +178,12 @@ pub(super) fn meant<'a>(
     (scenario, property): (&str, Option<&'a str>),
     limits: &Limits,
 ) -> Result<(String, Option<&'a str>), Failure> {
-    let (scenario, property) = moved(scenario, property);
+    let moved = MOVED.iter().find(|[old, _]| (old.0, Some(old.1)) == (scenario, property));
+    let (scenario, property) = moved.map_or((scenario, property), |[_, new]| (new.0, Some(new.1)));
     Ok(cell(families, (scenario, property), limits)?.map_or_else(
         || (scenario.to_owned(), property),
         |cell| (cell.scenario.to_owned(), Some(cell.property)),
     ))
-}
-
-/// Where the table of designs now checks a property that it checked elsewhere in a release.
-fn moved<'s, 'p>(scenario: &'s str, property: Option<&'p str>) -> (&'s str, Option<&'p str>) {
-    let is_of_quorums = scenario.starts_with("design-") && scenario.ends_with("-convergence");
-    match (scenario, property) {
-        ("design-merging-write", Some("two-versions-are-kept")) => {
-            ("design-merging-skew", property)
-        }
-        (_, Some("homes-converge")) if is_of_quorums => (scenario, Some(CONVERGENCE.0)),
-        (_, _) => (scenario, property),
-    }
 }
 
 /// Says why `property` does not apply, if it is an invariant from which the protocol of `entry` is

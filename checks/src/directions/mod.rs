@@ -94,8 +94,8 @@ pub(crate) fn reenacting(entry: &Entry, property: &str, trace: &Trace) -> Option
     Some(format!("{} reenact {} {property}", program(), entry.name))
 }
 
-/// The same scenario, in which the writers ask replicas at which nodes behave like the model. `None`
-/// if that changes nothing.
+/// The same scenario, in which the writers ask replicas at which nodes behave like the model.
+/// `None` if that changes nothing.
 pub(crate) fn as_on_nodes(entry: &Entry) -> Option<Entry> {
     let AnyCluster(cluster) = entry.cluster.any()?;
     let last = cluster.replicas().last()?.0;

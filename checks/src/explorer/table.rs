@@ -5,11 +5,12 @@ use serde_json::{Value, json};
 
 use super::open_scenario::in_turn;
 use crate::catalog::{Family, is_own};
-use crate::designs::{Answer, Cell, Designs, Row, searched};
+use crate::designs::{Answer, Cell, Designs, Row};
 use crate::error::Failure;
 use crate::report::html::designs::{table, tone_of};
 use crate::report::html::variant::opened;
 use crate::resources::Limits;
+use crate::run::rows;
 
 /// The page, with the form of `row` if there is one. `None` if no family has designs.
 pub(super) fn page(
@@ -44,7 +45,7 @@ pub(super) fn cell(
     (row, property): (&str, Option<&str>),
     limits: &Limits,
 ) -> Result<Value, Failure> {
-    let cell = in_turn(|| searched::cell(families, (row, property), limits))?;
+    let cell = in_turn(|| rows::cell(families, (row, property), limits))?;
     let cell = cell.ok_or_else(|| Failure::Usage(format!("the table has no row {row}")))?;
     Ok(json!({ "words": cell.words, "tone": tone_of(&cell), "address": address(&cell) }))
 }

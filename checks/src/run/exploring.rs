@@ -5,7 +5,7 @@ use std::time::Duration;
 use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{Tier, Verdict};
 
-use crate::catalog::Entry;
+use crate::catalog::{Entry, is_own};
 use crate::explore::{Reductions, Storage, interrupt};
 use crate::outcome::Outcome;
 use crate::outcome::differences::has_violation;
@@ -200,4 +200,11 @@ mod tests {
         );
         assert!(stopped.exploration.states < whole.exploration.states);
     }
+}
+
+/// Explores scenarios within `limits`. With `fail_fast`, it stops at the first difference from a
+/// claim.
+pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
+    let resources = limits.resources(entries.iter().map(|entry| entry.tier), fail_fast);
+    outcomes(&entries, schedule::run(&jobs(&entries, limits, is_own()), resources))
 }

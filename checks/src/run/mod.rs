@@ -15,6 +15,7 @@ pub(crate) mod exploring;
 pub(crate) mod findings;
 pub(crate) mod gaps;
 pub(crate) mod plan;
+pub(crate) mod rows;
 pub(crate) mod stages;
 
 use holdfast_family::progress::labelled;

@@ -183,7 +183,8 @@ impl Browser {
             happened.starts_with("✗ ") && self.shows("#replicas", " 0").lines().count() > 1,
             "{finding}"
         );
-        self.press("ArrowLeft");
+        // The steps of a calm period may follow those of the search.
+        self.click("#steps button", &format!("(text) => parseInt(text) == {}", steps - 1));
         self.shows(&row, &format!("✓ {property}"));
 
         let has_another = "[...document.querySelectorAll('#choices button')].some((it) => !it.innerText.startsWith('→'))";

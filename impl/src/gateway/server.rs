@@ -160,8 +160,8 @@ impl<S: Read + Write> Server<S> {
         })
     }
 
-    /// Does pending work, with one slice of time for each queue of connections. Returns `Break` once
-    /// the gateway has stopped.
+    /// Does pending work, with one slice of time for each queue of connections. Returns `Break`
+    /// once the gateway has stopped.
     pub fn round(&mut self, now: Instant) -> ControlFlow<()> {
         self.work.look_at_status();
         self.has_dismissed_all &= self.work.is_cut_off();

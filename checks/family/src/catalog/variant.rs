@@ -11,24 +11,18 @@
 
 use std::path::Path;
 
-use holdfast_cluster::designs::{A_LOSS_UNTIL_CALM, FRESH, TRIALS, Trial};
-use holdfast_cluster::{
-    Client, Environment, Property, Scenario, Tier, Verdict, interned, invariants::CONVERGENCE,
-};
+use holdfast_cluster::designs::{TRIALS, Trial};
+use holdfast_cluster::interned;
 use holdfast_cluster_file::Source;
-use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::Design;
 
 use super::{Configuration, Entry, Family};
-use crate::ask::Question;
+use crate::configuration::occasion::{Occasion, OccasionKind};
 use crate::error::Failure;
-use crate::family::{Protocols, Setting};
-use crate::generated::design_run;
+use crate::family::Setting;
 use crate::suggest::unknown;
 
-/// The section of a variant's scenarios. They claim that every property holds, which is only a
-/// placeholder.
-pub const VARIANTS: &str = "Rows without claims";
+pub use crate::configuration::occasion::VARIANTS;
 
 /// The number of random runs behind a cell that holds, and their length. The built-in rows get
 /// about as many.
@@ -42,21 +36,6 @@ pub struct Variant<'a> {
     pub origin: &'a Design<Vec<Setting>>,
     pub changes: Vec<Setting>,
     pub configuration: Configuration,
-}
-
-/// What distinguishes one scenario of a row from the others.
-pub(crate) struct Occasion<'a> {
-    pub(crate) name: &'static str,
-    pub(crate) question: &'static str,
-    /// The name of the design whose written scenarios supply the properties.
-    pub(crate) origin: &'a str,
-    pub(crate) kind: OccasionKind<'a>,
-}
-
-pub(crate) enum OccasionKind<'a> {
-    Trial(&'static Trial),
-    /// The random run of a seed that checks a property, with these bounds instead of the drawn ones.
-    Run(u64, &'a str, Option<(Environment, &'static [Client])>),
 }
 
 impl<'a> Variant<'a> {
@@ -177,57 +156,4 @@ impl<'a> Variant<'a> {
         let read = self.family.in_cluster_file(&Source::new(Path::new("cluster.toml"), &text), &[]);
         read.map(|_| text.clone()).map_err(|error| Failure::Usage(error.to_string()))
     }
-}
-
-/// Builds the scenario of `occasion` for the configuration of `question`.
-pub(crate) fn entry<P: Protocols>(question: &Question<P>, occasion: &Occasion<'_>) -> Entry {
-    let protocol = question.protocol.clone();
-    let (environment, clients, properties) = match occasion.kind {
-        OccasionKind::Trial(trial) => {
-            let (environment, checked) = of_trial(occasion.origin, trial);
-            let read = trial.properties.contains(&FRESH).then_some(Property::A_READ_IS_ANSWERED);
-            let witnesses = [Property::EVERY_UPDATE_IS_ACKNOWLEDGED].into_iter().chain(read);
-            let environment = protocol.patient(environment, trial.clients);
-            (environment, trial.clients, witnesses.chain(checked).collect())
-        }
-        OccasionKind::Run(seed, property, bounds) => {
-            let (environment, clients) = bounds.unwrap_or_else(|| design_run(&protocol, seed));
-            (environment, clients, Vec::from_iter(shared().find(|it| it.name == property)))
-        }
-    };
-    let environment = Environment { spared: question.spared, ..environment };
-    let claim =
-        |it: Property<P>| (it, if it.is_witness() { Verdict::Reached } else { Verdict::Holds });
-    // The leak is bounded by the rows that a user opens.
-    let verdicts = Vec::leak(properties.into_iter().map(claim).collect());
-    let Occasion { name, question, .. } = *occasion;
-    let (rows, tier) = (&[][..], Tier::Quick);
-    let scenario =
-        Scenario { name, rows, question, tier, protocol, environment, clients, verdicts };
-    Entry::new(VARIANTS, &scenario, P::table().as_ref())
-}
-
-/// The faults and properties of `trial`, as the written row of `origin` has them. Without such a
-/// row, convergence is checked in the calm period, because that search always ends.
-pub(crate) fn of_trial<P: Protocols>(
-    origin: &str,
-    trial: &Trial,
-) -> (Environment, Vec<Property<P>>) {
-    let name = format!("design-{origin}-{}", trial.name);
-    let written = P::sections().iter().flat_map(|it| it.scenarios).find(|it| it.name == name);
-    let environment = match written {
-        Some(scenario) => scenario.environment,
-        None if trial.properties == [CONVERGENCE.0] => A_LOSS_UNTIL_CALM,
-        None => trial.environment,
-    };
-    let claimed = written.into_iter().flat_map(|it| it.verdicts).map(|(property, _)| *property);
-    let known = Vec::from_iter(claimed.chain(shared()));
-    let named = |name: &&str| known.iter().find(|it| it.name == *name).copied();
-    (environment, trial.properties.iter().filter_map(named).collect())
-}
-
-/// The properties of the table's columns that need no written row.
-fn shared<P: Protocols>() -> impl Iterator<Item = Property<P>> {
-    let own = P::SHARED_INVARIANTS.iter().chain(P::DESIGNS.properties).copied();
-    own.chain([Property::guarantee(Guarantee::Regular)])
 }

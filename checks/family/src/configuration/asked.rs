@@ -10,9 +10,9 @@ use holdfast_cluster::{Client, Environment, Symmetry, interned};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings;
 
+use super::occasion::{Occasion, entry};
 use super::{Choice, Configuration};
 use crate::ask::{Question, Subjects, Workload, World, of_the_table, subjects, workloads};
-use crate::catalog::variant::{Occasion, entry};
 use crate::cluster_file;
 use crate::entry::Entry;
 use crate::error::Failure;

@@ -2,6 +2,7 @@
 //! compare, change and model-check such a configuration without knowing its protocol.
 
 mod asked;
+pub(crate) mod occasion;
 
 use std::fmt;
 use std::sync::Arc;
@@ -13,7 +14,6 @@ use holdfast_contract::settings::GivenUp;
 
 pub use crate::ask::Worlds;
 use crate::ask::{Subjects, Workload};
-use crate::catalog::variant::Occasion;
 use crate::entry::Entry;
 use crate::error::Failure;
 use crate::explore::Explorable;
@@ -24,6 +24,7 @@ use crate::proved::Proved;
 use crate::situations::Way;
 use crate::source::Source;
 use asked::{Asked, Of};
+use occasion::Occasion;
 
 /// The settings of a protocol with their values, and the faults that its environment may have.
 ///

@@ -42,7 +42,7 @@ pub(crate) fn spelt_out(mut words: Vec<OsString>) -> Result<Vec<OsString>, Failu
     Ok(words)
 }
 
-/// The one design whose name begins with `word`, such as `semi-sync`, unless a family has that name.
+/// The one design whose name begins with `word`, such as `semi-sync`, unless it names a family.
 fn abbreviated(word: &str) -> Option<&'static str> {
     let families = families();
     let designs = families.iter().flat_map(|it| &it.designs).map(|it| it.name);

@@ -16,7 +16,7 @@ use super::Limits;
 use super::ask::product::pasted_settings;
 use super::explain::introduce;
 use crate::catalog::{families, family, find, has_nodes, is_own, program};
-use crate::directions::{NUMBERED_BY_CLOCKS, directions, is_numbered_by_clocks, as_on_nodes};
+use crate::directions::{NUMBERED_BY_CLOCKS, as_on_nodes, directions, is_numbered_by_clocks};
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::files;

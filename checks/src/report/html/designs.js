@@ -11,7 +11,7 @@ form?.addEventListener("submit", (event) => {
 (document.getElementById("variant") ?? form)?.scrollIntoView({ block: "center" });
 
 (async () => {
-  const kind = (words) => words.replace("proved", "holds");
+  const kind = (words) => words.replace("proved", "holds").replace("†", "");
   for (const cell of document.querySelectorAll("[data-from]")) {
     cell.textContent = "searching …";
     try {

@@ -8,7 +8,6 @@ use holdfast_cluster::Verdict;
 use super::trace::{Exhibit, Source};
 use super::{escaped, scenario, tone, whole};
 use crate::catalog::program;
-use crate::designs::searched::QUALIFIED;
 use crate::designs::{Answer, Cell, Designs, Row};
 use crate::error::Failure;
 use crate::files;
@@ -105,9 +104,8 @@ pub(crate) fn table(
     )
 }
 
-pub(crate) fn tone_of(cell: &Cell) -> &'static str {
+pub(crate) const fn tone_of(cell: &Cell) -> &'static str {
     match cell.answer {
-        Answer::Holds if cell.words == QUALIFIED => "open",
         Answer::Proved | Answer::Holds => "good",
         Answer::Fails(_) => "bad",
         Answer::Undecided => "open",

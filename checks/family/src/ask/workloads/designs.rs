@@ -1,14 +1,18 @@
 //! Gives the trials of the table of designs to the user's configuration. A flag replaces a trial's
 //! limit on its kind of fault.
 
-use holdfast_cluster::designs::{FRESH, Trial};
+use holdfast_cluster::designs::{A_LOSS_UNTIL_CALM, FRESH, Trial};
+use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_cluster::{Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Step};
+use holdfast_contract::consistency::Guarantee;
 
 use super::{FEW, Plan, REGISTER};
 use crate::ask::{Data, Promises, Question, Workload, World};
-use crate::catalog::variant::of_trial;
 use crate::error::Failure;
 use crate::family::Protocols;
+
+/// The number of copies in the rows of the table.
+const COPIES: u8 = 3;
 
 /// The workloads of `trials`, for the properties that were asked for by name.
 pub(crate) fn of_the_table<'a, P: Protocols>(
@@ -28,6 +32,31 @@ pub(crate) fn of_the_table<'a, P: Protocols>(
         plan.of_trial(trial, environment, properties)
     });
     Ok(workloads.filter(Workload::judges_something).collect())
+}
+
+/// The faults and properties of `trial`, as the written row of `origin` has them. Without such a
+/// row, convergence is checked in the calm period, because that search always ends.
+pub(crate) fn of_trial<P: Protocols>(
+    origin: &str,
+    trial: &Trial,
+) -> (Environment, Vec<Property<P>>) {
+    let name = format!("design-{origin}-{}", trial.name);
+    let written = P::sections().iter().flat_map(|it| it.scenarios).find(|it| it.name == name);
+    let environment = match written {
+        Some(scenario) => scenario.environment,
+        None if trial.properties == [CONVERGENCE.0] => A_LOSS_UNTIL_CALM,
+        None => trial.environment,
+    };
+    let claimed = written.into_iter().flat_map(|it| it.verdicts).map(|(property, _)| *property);
+    let known = Vec::from_iter(claimed.chain(of_columns()));
+    let named = |name: &&str| known.iter().find(|it| it.name == *name).copied();
+    (environment, trial.properties.iter().filter_map(named).collect())
+}
+
+/// The properties of the table's columns that need no written row.
+pub(crate) fn of_columns<P: Protocols>() -> impl Iterator<Item = Property<P>> {
+    let own = P::SHARED_INVARIANTS.iter().chain(P::DESIGNS.properties).copied();
+    own.chain([Property::guarantee(Guarantee::Regular)])
 }
 
 impl<P: Protocols> Plan<'_, P> {
@@ -51,7 +80,9 @@ impl<P: Protocols> Plan<'_, P> {
         let (said, is_small) = (self.environment.faults, self.question.replicas <= FEW);
         let own = |flag, said, usual| if self.world.is_given(flag) { said } else { usual };
         let has_crash = is_small && !said.allows_crashes();
-        let suspicions = if is_small { trial.faults.suspicions } else { 0 };
+        // Two timeouts among four replicas take minutes.
+        let most = if self.question.replicas > COPIES { u8::from(is_small) } else { u8::MAX };
+        let suspicions = trial.faults.suspicions.min(most);
         let faults = FaultBudget {
             crashes: own("crashes", said.crashes, if has_crash { trial.faults.crashes } else { 0 }),
             permanent_crashes: own(

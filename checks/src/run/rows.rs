@@ -8,20 +8,17 @@ use std::time::Duration;
 use holdfast_cluster::Verdict;
 use holdfast_cluster::designs::{PARTLY_WRITABLE, TRIALS, WRITABLE};
 
-use super::{Answer, COLUMNS, Cell, Column, Designs, Row, Tried};
+use super::exploring::explore;
 use crate::catalog::variant::Variant;
 use crate::catalog::{Entry, Family};
+use crate::designs::{Answer, COLUMNS, Cell, Column, Designs, Row, Tried};
 use crate::error::Failure;
 use crate::outcome::Outcome;
 use crate::resources::Limits;
-use crate::scenarios::explore;
 use crate::verdict::{Finding, Kind, Status};
 
 /// The time limit for one trial, unless `--time` sets another.
 const PATIENCE: Duration = Duration::from_secs(20);
-
-/// What a cell says if all trials pass, but the settings give its guarantee up under other faults.
-pub(crate) const QUALIFIED: &str = "only in the trials";
 
 impl Designs {
     /// The rows of a user's `families`.
@@ -87,7 +84,7 @@ pub(crate) fn search(
     let mut cell = Cell::of(column, &tried, &|_| false);
     let is_given_up = variant.configuration.gives_up().iter().any(|it| it.property == property);
     if cell.answer == Answer::Holds && is_given_up {
-        cell.words = QUALIFIED.to_owned();
+        cell.words.push('†');
     }
     (cell, all.into_iter().map(|(outcome, _)| outcome).collect())
 }
@@ -108,8 +105,8 @@ fn finding(outcome: &Outcome<'_>, property: &str) -> Option<Finding> {
     Some(outcome.judgement.judged[outcome.entry.selected(property)?].finding)
 }
 
-/// The verdict on `property`. It holds only if the search has reached all witnesses, and has rightly
-/// dropped the messages that the protocol calls obsolete.
+/// The verdict on `property`. It holds only if the search has reached all witnesses, and has
+/// rightly dropped the messages that the protocol calls obsolete.
 fn verdict(outcome: &Outcome<'_>, property: &str) -> Option<Verdict> {
     let Finding::Decided(verdict) = finding(outcome, property)? else { return None };
     let judged = outcome.judgement.judged.iter();

@@ -2,9 +2,7 @@
 //!
 //! Each protocol lists its designs. A cell combines the scenarios `design-ROW-TRIAL`, where a
 //! *trial* is a choice of clients and faults that is the same in every row. The answers of the
-//! built-in rows are claimed in their scenarios, and those of other rows are [`searched`].
-
-pub(crate) mod searched;
+//! built-in rows are claimed in their scenarios, and a run searches for those of other rows.
 
 use std::ops::RangeInclusive;
 use std::sync::LazyLock;
@@ -53,7 +51,7 @@ pub(crate) const COLUMNS: [Column; 5] = [
 pub(crate) const LATENCY: [&str; 2] = ["write ms", "near/far"];
 
 impl Column {
-    fn trials(&self) -> impl Iterator<Item = &'static Trial> {
+    pub(crate) fn trials(&self) -> impl Iterator<Item = &'static Trial> {
         TRIALS.iter().filter(|it| it.properties.contains(&self.property))
     }
 }
@@ -84,13 +82,13 @@ pub(crate) struct Cell {
 }
 
 /// One scenario of a cell.
-struct Tried<'a> {
-    entry: &'a Entry,
+pub(crate) struct Tried<'a> {
+    pub(crate) entry: &'a Entry,
     /// What the cell blames if the scenario loses a write.
-    cause: &'static str,
+    pub(crate) cause: &'static str,
     /// The verdict on the cell's property, if it is decided.
-    verdict: Option<Verdict>,
-    is_partly_writable: bool,
+    pub(crate) verdict: Option<Verdict>,
+    pub(crate) is_partly_writable: bool,
 }
 
 #[derive(Clone)]
@@ -171,7 +169,7 @@ impl Row {
     }
 
     /// The row with these `cells`, whose prices are those of the cluster of `entry`.
-    fn new(
+    pub(crate) fn new(
         (group, design): (&'static str, &Design<Vec<Setting>>),
         cells: Vec<Cell>,
         entry: &Entry,
@@ -182,7 +180,7 @@ impl Row {
 }
 
 impl Cell {
-    fn of(column: &Column, all: &[Tried<'_>], is_proved: IsProved<'_>) -> Self {
+    pub(crate) fn of(column: &Column, all: &[Tried<'_>], is_proved: IsProved<'_>) -> Self {
         let property = column.property;
         let fails = all.iter().find(|it| matches!(it.verdict, Some(Verdict::Violated { .. })));
         let deciding = fails.or(all.iter().find(|it| it.verdict.is_none())).unwrap_or(&all[0]);
