@@ -164,7 +164,7 @@ fn a_changed_row_holds_only_what_its_settings_promise() {
     let served = Served::start(&mut command(&["explore", "--time", "10m"]));
     for (row, property, words) in [
         ("semi-synchronous+election=majority", "no-acknowledged-write-is-lost", "holds†"),
-        ("majority+read=lease=5/1", "replicas-converge", "holds"),
+        ("strict-quorums+w=3", "quorums-intersect", "holds"),
         ("majority+read=lease=5/1", "regular", "holds†"),
     ] {
         let cell = json(&served, &format!("/cell?row=design-{row}&property={property}"));

@@ -270,8 +270,11 @@ fn the_first_report_of_the_change_to_raft_shows_the_wrong_vote() {
     let typed = block("console\n$ ").split("$ ").next().expect("it has a command");
     assert!(typed.contains("vote for me"), "{typed}");
     // In a shared folder, Cargo would take the copy's packages for those of the project.
-    let mut cargo = cargo("run", copy.path(), &["--bin", "check", "--", "single-leader"]);
-    cargo.arg("--fail-fast").env("CARGO_TARGET_DIR", root().join("target/tutorial"));
+    let mut cargo = cargo("run", copy.path(), &[]);
+    let words = typed.lines().next().and_then(|it| it.strip_prefix("cargo run "));
+    cargo
+        .args(words.expect("it runs the check").split(' '))
+        .env("CARGO_TARGET_DIR", root().join("target/tutorial"));
     assert_prints(typed, &ran(&mut cargo));
 }
 

@@ -37,8 +37,8 @@ pub use stake::modifies;
 pub(crate) use subject::subjects;
 pub use subject::{Subject, Subjects};
 pub use within::is_within;
+pub(crate) use workloads::of_the_table;
 pub use workloads::workloads;
-pub(crate) use workloads::{of_columns, of_the_table, of_trial};
 pub use world::{Data, NETWORKS, Triggers, World};
 
 /// A configuration of a protocol, with the properties to check in it.

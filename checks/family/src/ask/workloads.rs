@@ -20,7 +20,7 @@ use holdfast_cluster::{
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
-pub(crate) use designs::{of_columns, of_the_table, of_trial};
+pub(crate) use designs::of_the_table;
 
 use super::world::Pairs;
 use super::{Data, Promises, Question, Workload, World};

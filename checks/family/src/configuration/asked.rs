@@ -10,9 +10,9 @@ use holdfast_cluster::{Client, Environment, Symmetry, interned};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings;
 
-use super::occasion::{Occasion, entry};
+use super::occasion::{Occasion, entry, trials};
 use super::{Choice, Configuration};
-use crate::ask::{Question, Subjects, Workload, World, of_the_table, subjects, workloads};
+use crate::ask::{Question, Subjects, Workload, World, subjects, workloads};
 use crate::cluster_file;
 use crate::entry::Entry;
 use crate::error::Failure;
@@ -167,7 +167,7 @@ impl<P: Protocols> Asked for Of<P> {
             0 => only.is_some() && !it.properties.contains(&FRESH),
             _ => only.is_some_and(|only| only.contains(&WRITABLE)),
         };
-        let mut found = of_the_table(&self.world, &question, TRIALS.iter().filter(is_tried))?;
+        let mut found = trials(&self.world, &question, TRIALS.iter().filter(is_tried))?;
         found.extend(workloads(&self.world, question.clone())?);
         // Some policies only have an effect after more faults. A controller is one more
         // participant, with a timer for each replica: two suspicions then take millions of states
@@ -181,7 +181,7 @@ impl<P: Protocols> Asked for Of<P> {
 
     fn row(&self, properties: &[&'static str]) -> Result<Vec<Workload>, Failure> {
         let question = Question { wanted: Some(properties.to_vec()), ..self.question.clone() };
-        of_the_table(&self.world, &question, TRIALS.iter())
+        trials(&self.world, &question, TRIALS.iter())
     }
 
     fn situations(&self, except: Option<&str>) -> Result<Vec<Workload>, Failure> {

@@ -1,10 +1,13 @@
-//! Builds one scenario of a row of the table of designs that has no written claims.
+//! Gives the trials of the table of designs to a configuration that has no written claims.
 
-use holdfast_cluster::designs::{FRESH, Trial};
+use holdfast_cluster::designs::{A_LOSS_UNTIL_CALM, FRESH, Trial};
+use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_cluster::{Client, Environment, Property, Scenario, Tier, Verdict};
+use holdfast_contract::consistency::Guarantee;
 
-use crate::ask::{Question, of_columns, of_trial};
+use crate::ask::{Question, Workload, World, of_the_table};
 use crate::entry::Entry;
+use crate::error::Failure;
 use crate::family::Protocols;
 use crate::generated::design_run;
 
@@ -53,4 +56,39 @@ pub(crate) fn entry<P: Protocols>(question: &Question<P>, occasion: &Occasion<'_
     let scenario =
         Scenario { name, rows, question, tier, protocol, environment, clients, verdicts };
     Entry::new(VARIANTS, &scenario, P::table().as_ref())
+}
+
+/// The workloads of `trials` for a question, as they are in the protocol's first row.
+pub(super) fn trials<'a, P: Protocols>(
+    world: &World,
+    question: &Question<P>,
+    trials: impl Iterator<Item = &'a Trial>,
+) -> Result<Vec<Workload>, Failure> {
+    let grown = world.grown(question.protocol.triggers(), |name| world.is_given(name));
+    of_the_table(grown.as_ref().unwrap_or(world), question, trials, |trial| {
+        let first = P::deployment().and_then(|it| Some(it.designs.first()?.name));
+        of_trial(first.unwrap_or_default(), trial)
+    })
+}
+
+/// The faults and properties of `trial`, as the written row of `origin` has them. Without such a
+/// row, convergence is checked in the calm period, because that search always ends.
+fn of_trial<P: Protocols>(origin: &str, trial: &Trial) -> (Environment, Vec<Property<P>>) {
+    let name = format!("design-{origin}-{}", trial.name);
+    let written = P::sections().iter().flat_map(|it| it.scenarios).find(|it| it.name == name);
+    let environment = match written {
+        Some(scenario) => scenario.environment,
+        None if trial.properties == [CONVERGENCE.0] => A_LOSS_UNTIL_CALM,
+        None => trial.environment,
+    };
+    let claimed = written.into_iter().flat_map(|it| it.verdicts).map(|(property, _)| *property);
+    let known = Vec::from_iter(claimed.chain(of_columns()));
+    let named = |name: &&str| known.iter().find(|it| it.name == *name).copied();
+    (environment, trial.properties.iter().filter_map(named).collect())
+}
+
+/// The properties of the table's columns that need no written row.
+fn of_columns<P: Protocols>() -> impl Iterator<Item = Property<P>> {
+    let own = P::SHARED_INVARIANTS.iter().chain(P::DESIGNS.properties).copied();
+    own.chain([Property::guarantee(Guarantee::Regular)])
 }

@@ -216,7 +216,10 @@ mod tests {
     fn continuous_integration_takes_all_seeds_of_an_edit() {
         let script = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../.ci/run"));
         let usual = RandomRuns::of(&crate::catalog::families()[0]).map(|it| it.usual_count());
-        let command = format!("simulate generated --seed {} --walks {FOR_EDITS}", usual.unwrap());
-        assert!(script.unwrap().contains(&command), "{command}");
+        let command = format!(
+            "simulate generated --seed {} --walks {FOR_EDITS}",
+            usual.expect("it has runs")
+        );
+        assert!(script.expect("it is text").contains(&command), "{command}");
     }
 }

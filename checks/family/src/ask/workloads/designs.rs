@@ -1,65 +1,38 @@
 //! Gives the trials of the table of designs to the user's configuration. A flag replaces a trial's
 //! limit on its kind of fault.
 
-use holdfast_cluster::designs::{A_LOSS_UNTIL_CALM, FRESH, Trial};
-use holdfast_cluster::invariants::CONVERGENCE;
-use holdfast_cluster::{Ask, At, Client, Environment, FaultBudget, NetworkKind, Property, Step};
-use holdfast_contract::consistency::Guarantee;
+use holdfast_cluster::designs::{FRESH, Trial};
+use holdfast_cluster::{
+    Ask, At, Client, Environment, FaultBudget, Narrate, NetworkKind, Property, Step,
+};
 
 use super::{FEW, Plan, REGISTER};
 use crate::ask::{Data, Promises, Question, Workload, World};
 use crate::error::Failure;
-use crate::family::Protocols;
 
 /// The number of copies in the rows of the table.
 const COPIES: u8 = 3;
 
-/// The workloads of `trials`, for the properties that were asked for by name.
-pub(crate) fn of_the_table<'a, P: Protocols>(
+/// The workloads of `trials`, for the properties that were asked for by name. `usual` gives
+/// the faults and properties that a trial has in the table.
+pub(crate) fn of_the_table<'a, P: Narrate>(
     world: &World,
     question: &Question<P>,
     trials: impl Iterator<Item = &'a Trial>,
+    usual: fn(&Trial) -> (Environment, Vec<Property<P>>),
 ) -> Result<Vec<Workload>, Failure> {
-    let deployed = P::deployment().and_then(|it| Some(it.designs.first()?.name));
-    let grown = world.grown(question.protocol.triggers(), |name| world.is_given(name));
-    let world = grown.as_ref().unwrap_or(world);
     let environment = world.environment(question.replicas, question.spared)?;
     let plan = Plan { world, question: question.clone(), environment, last: question.replicas - 1 };
     let has_writers =
         |it: &&Trial| !world.is_given("writers") || it.clients.len() <= usize::from(world.writers);
     let workloads = trials.filter(has_writers).map(|trial| {
-        let (environment, properties) = of_trial::<P>(deployed.unwrap_or_default(), trial);
+        let (environment, properties) = usual(trial);
         plan.of_trial(trial, environment, properties)
     });
     Ok(workloads.filter(Workload::judges_something).collect())
 }
 
-/// The faults and properties of `trial`, as the written row of `origin` has them. Without such a
-/// row, convergence is checked in the calm period, because that search always ends.
-pub(crate) fn of_trial<P: Protocols>(
-    origin: &str,
-    trial: &Trial,
-) -> (Environment, Vec<Property<P>>) {
-    let name = format!("design-{origin}-{}", trial.name);
-    let written = P::sections().iter().flat_map(|it| it.scenarios).find(|it| it.name == name);
-    let environment = match written {
-        Some(scenario) => scenario.environment,
-        None if trial.properties == [CONVERGENCE.0] => A_LOSS_UNTIL_CALM,
-        None => trial.environment,
-    };
-    let claimed = written.into_iter().flat_map(|it| it.verdicts).map(|(property, _)| *property);
-    let known = Vec::from_iter(claimed.chain(of_columns()));
-    let named = |name: &&str| known.iter().find(|it| it.name == *name).copied();
-    (environment, trial.properties.iter().filter_map(named).collect())
-}
-
-/// The properties of the table's columns that need no written row.
-pub(crate) fn of_columns<P: Protocols>() -> impl Iterator<Item = Property<P>> {
-    let own = P::SHARED_INVARIANTS.iter().chain(P::DESIGNS.properties).copied();
-    own.chain([Property::guarantee(Guarantee::Regular)])
-}
-
-impl<P: Protocols> Plan<'_, P> {
+impl<P: Narrate> Plan<'_, P> {
     fn of_trial(&self, trial: &Trial, usual: Environment, written: Vec<Property<P>>) -> Workload {
         // The invariants are taken in the forms that suit any faults.
         let feasible = Vec::from_iter(self.question.shared_invariants(self.world));
