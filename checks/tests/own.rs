@@ -250,7 +250,10 @@ fn the_edits_of_the_change_to_raft_apply_to_the_sources() {
             fs::create_dir_all(to.parent().expect("it is in a folder")).expect("there is room");
             fs::copy(from, to).expect(file);
         }
-        apply(copy.path(), edit);
+        // A reader who has followed the page runs this test too.
+        if !text(&root().join(file)).contains(&side(edit, '-')) {
+            apply(copy.path(), edit);
+        }
     }
 }
 
@@ -280,18 +283,16 @@ fn the_first_report_of_the_change_to_raft_shows_the_wrong_vote() {
 
 /// Applies a diff: a line with the file's name, then lines that begin with ` `, `-` or `+`.
 fn apply(package: &Path, edit: &str) {
-    let (file, lines) = edit.split_once('\n').expect("it names a file");
-    let side = |other| {
-        lines
-            .lines()
-            .filter(|it| !it.starts_with(other))
-            .map(|it| format!("{}\n", it.get(1..).unwrap_or("")))
-            .collect::<String>()
-    };
-    let source = text(&package.join(file));
-    assert_eq!(source.matches(&side('+')).count(), 1, "{edit}");
-    fs::write(package.join(file), source.replace(&side('+'), &side('-')))
-        .expect("it can be changed");
+    let file = package.join(edit.lines().next().expect("it names a file"));
+    let (source, old) = (text(&file), side(edit, '+'));
+    assert_eq!(source.matches(&old).count(), 1, "{edit}");
+    fs::write(file, source.replace(&old, &side(edit, '-'))).expect("it can be changed");
+}
+
+/// The text of a diff, without the lines that begin with `other`.
+fn side(edit: &str, other: char) -> String {
+    let lines = edit.lines().skip(1).filter(|it| !it.starts_with(other));
+    lines.map(|it| format!("{}\n", it.get(1..).unwrap_or(""))).collect()
 }
 
 /// Runs the command in the first line. It has to print the other lines, where `…` stands for
