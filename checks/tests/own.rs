@@ -124,7 +124,7 @@ fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     assert!(new.out.contains("cargo run"), "{}", new.out);
     assert_as_claimed(&package, "", 2);
     let table = run(&package, &[]).out;
-    let row = |name| table.lines().find(|it| it.starts_with(name)).unwrap_or_default();
+    let row = |name| table.lines().find(|it| it.contains(name)).unwrap_or_default();
     assert!(row(" synchronous").contains("holds") && !row(" synchronous").contains("loses"));
     assert!(row(" asynchronous").contains("loses: lost machine"), "{table}");
 
