@@ -146,11 +146,17 @@ impl Cast {
                 .iter()
                 .filter(|(_, it)| matches!(it.change, Change::Move { to, .. } if to == self.me));
             let epoch = moves.map(|(_, it)| it.epoch).max().unwrap_or(Epoch(1));
+            // After takeovers, two regions can know different homes for one epoch.
+            let known = replica.durable.record(&self.policy, &KEY.into()).epoch;
             for (client, request) in self.clients.requests(|client| last(replica, client)) {
                 sent.push((
                     from,
                     Message::Answer { client, reply: Reply::new(request.id, Outcome::Done) },
                 ));
+                if known != epoch {
+                    let request = request.clone();
+                    sent.push((from, Message::Forward { client, request, by: from, epoch: known }));
+                }
                 sent.push((from, Message::Forward { client, request, by: from, epoch }));
             }
         }
