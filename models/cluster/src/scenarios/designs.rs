@@ -149,6 +149,7 @@ impl Trial {
 /// The rows that your own protocol gets in the table of designs. They have no claims, so `check`
 /// searches for each answer.
 #[derive(Debug)]
+#[non_exhaustive]
 pub struct Designs<P: Protocol> {
     #[doc(hidden)]
     pub rows: &'static [Design<P>],
