@@ -52,8 +52,8 @@ impl<P: Narrate> Plan<'_, P> {
     fn within_the_flags(&self, trial: Environment) -> Environment {
         let (said, is_small) = (self.environment.faults, self.question.replicas <= FEW);
         let own = |flag, said, usual| if self.world.is_given(flag) { said } else { usual };
-        let has_crash = is_small && !said.allows_crashes();
-        // Two timeouts among four replicas take minutes.
+        // Among four replicas, a crash or a second timeout takes minutes.
+        let has_crash = self.question.replicas <= COPIES && !said.allows_crashes();
         let most = if self.question.replicas > COPIES { u8::from(is_small) } else { u8::MAX };
         let suspicions = trial.faults.suspicions.min(most);
         let faults = FaultBudget {
