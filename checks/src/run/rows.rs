@@ -66,6 +66,8 @@ pub(crate) fn search(
             all.push((explored(variant.trial(trial), limits), trial.cause));
         }
     }
+    let limit = (!fails(&all)).then(|| variant.limit(property)).flatten();
+    all.extend(limit.map(|entry| (explored(entry, limits), "known limit")));
     // A random run has any number of crashes, but loses no machine.
     let run = (!fails(&all) && property != WRITABLE).then(|| variant.failing_run(property));
     let failing_run = run.flatten().map(|entry| (explored(entry, limits), "random run"));

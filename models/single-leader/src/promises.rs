@@ -361,7 +361,8 @@ impl SingleLeader {
     #[must_use]
     pub fn promises_progress(&self, under: &Conditions) -> bool {
         // The calm period heals a partial partition that the settings do not tolerate, unless
-        // enough replicas reach each other. These may still renew the lease of a deaf leader.
+        // enough replicas reach each other. These may still renew the lease of a deaf leader:
+        // `deaf-leader-renews-its-lease`.
         let mut faults = under.for_limits(self.members);
         faults.cut_links &= matches!(self.read, ReadRule::Lease { .. });
         self.runs_as_on_nodes(under) && self.guarantees(PROGRESS, &faults)

@@ -8,6 +8,7 @@
 //! | `design-majority+ack=async` | a row |
 //! | `design-majority-write+ack=async` | its scenario for the trial *write* |
 //! | `design-majority-regular-17+ack=async` | the random run with seed 17 that checks `regular` |
+//! | `design-majority-regular-limit+ack=async` | the counterexample of a limit of `regular` |
 
 use std::path::Path;
 
@@ -20,6 +21,7 @@ use super::{Configuration, Entry, Family};
 use crate::configuration::occasion::{Occasion, OccasionKind};
 use crate::error::Failure;
 use crate::family::Setting;
+use crate::promised::Promised;
 use crate::suggest::unknown;
 
 pub use crate::configuration::occasion::VARIANTS;
@@ -130,6 +132,24 @@ impl<'a> Variant<'a> {
         Some(run(Some((found.environment, found.clients))))
     }
 
+    /// The requests and faults of the counterexample to `property` that the protocol's limits name,
+    /// if such a limit applies in some trial. For example, no trial lets a lease run out.
+    #[must_use]
+    pub fn limit(&self, property: &str) -> Option<Entry> {
+        let applies = |it: &Trial| {
+            let promised = self.configuration.promised(property, it.environment, it.clients);
+            it.properties.contains(&property) && matches!(promised, Promised::Elsewhere(_))
+        };
+        let limits = self.configuration.gives_up();
+        let limit =
+            limits.iter().find(|it| it.property == property && TRIALS.iter().any(applies))?;
+        let example = self.family.entries().find(|it| it.name == limit.scenario)?;
+        let kind = OccasionKind::Run(0, property, Some((example.environment, example.clients)));
+        let question = "Is the guarantee kept where a limit of the settings applies";
+        Some(self.entry(&format!("{property}-limit"), question, kind))
+            .filter(|it| it.problem.is_none())
+    }
+
     /// The scenario that `part` of a name selects, if there is one.
     pub(super) fn scenario(&self, part: &str) -> Option<Entry> {
         if let Some(trial) = TRIALS.iter().find(|it| it.name == part) {
@@ -137,7 +157,11 @@ impl<'a> Variant<'a> {
         }
         let (property, seed) = part.rsplit_once('-')?;
         TRIALS.iter().find(|it| it.properties.contains(&property))?;
-        self.failure(property, seed.parse().ok()?)
+        if seed == "limit" {
+            self.limit(property)
+        } else {
+            self.failure(property, seed.parse().ok()?)
+        }
     }
 
     fn entry(&self, part: &str, question: &str, kind: OccasionKind<'_>) -> Entry {

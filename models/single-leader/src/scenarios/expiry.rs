@@ -67,6 +67,15 @@ const EXPIRED_AT_A_LONE_LEADER: &[Client] = &[client(&[
     read("x", 0),
 ])];
 
+/// A transaction writes a key with a TTL of 0, while another client reads the key.
+const NO_TIME_TO_LIVE: &[Client] = &[
+    client(&[
+        call(&Directive::Prepare(&[Stage::StartClocks(&[9, 9])]), 0),
+        Step::Ask(Ask::Transact(&[], &[("x", "1"), ("\0expires:x", "+0")]), At::Replica(0)),
+    ]),
+    client(&[read("x", 0)]),
+];
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadlines";
     "expired-key-cannot-be-deleted"
         "Does a read return an expired key if the leader refuses updates, because its follower lags?"
@@ -74,6 +83,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadli
         reached EVERY_CLIENT_IS_DONE;
         unreachable A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED;
+
+    "read-waits-while-a-key-comes-and-goes"
+        "Does a read that waits for the followers miss a key that is written meanwhile with a TTL of 0?"
+        SingleLeader::majority(2), CALM.at_most_once(), NO_TIME_TO_LIVE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED;
+        holds ANSWERS_ARE_ALLOWED;
 
     "expiry-is-logged"
         "Does an expired key stay gone if the clock of the next leader is behind?"

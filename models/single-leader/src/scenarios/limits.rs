@@ -66,6 +66,20 @@ const TWO_UNCOMMITTED_ENTRIES: &[Client] = &[client(&[call(
     0,
 )])];
 
+/// Replica 0 adds replica 2, but then follows replica 1, whose log lacks that change.
+const OVERWRITTEN_ADDITION: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::AddReplica(2), 0),
+            Stage::Succeed(Ask::Write("x", "1"), 1),
+            Stage::Reconnect,
+        ]),
+        0,
+    ),
+    read("x", 2),
+])];
+
 /// The claims of a scenario in which the replicas that run cannot serve.
 const NO_SERVICE: &[(Property<SingleLeader>, Verdict)] = claims! {
     violated SURVIVORS_SERVE 0;
@@ -208,6 +222,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         MAJORITY, IN_ORDER.cutting(&[(1, 0), (2, 0)]), &[];
         claims NO_SERVICE;
 
+    "deaf-leader-renews-its-lease"
+        "Can the followers elect a new leader while the old one, which receives nothing, keeps asking them for a lease?"
+        SingleLeader { read: ReadRule::Lease { duration: 1, promise: 3 }, ..MAJORITY },
+        IN_ORDER.cutting(&[(1, 0), (2, 0)]), &[];
+        violated MAKES_PROGRESS 0;
+
     "deaf-leader-steps-down-when-calm"
         "Do the followers serve once faults end, if their leader can send but not receive, and there is check-quorum?"
         SingleLeader { election: Election::PreVote, ..MAJORITY }, IN_ORDER.cutting(&[(1, 0), (2, 0)]), &[];
@@ -222,6 +242,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         IN_ORDER.with_suspicions(2).suspected_by(&[0, 1]).with_crashes(1).sparing(&[1, 2]), &[];
         reached EVERY_CLIENT_IS_DONE;
         holds MAKES_PROGRESS;
+
+    "newcomer-misses-that-it-was-never-added"
+        "Does a new replica receive later writes if a failover has overwritten the entry that added it?"
+        SingleLeader { replicas: 3, members: ReplicaSet::first(2), read: ReadRule::FollowerLocal, ..ASYNCHRONOUS },
+        IN_ORDER, OVERWRITTEN_ADDITION;
+        reached ANOTHER_REPLICA_LEADS, EVERY_CLIENT_IS_DONE;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
+        violated REGULAR 7;
 
     "restarts-erase-the-members"
         "Does the cluster serve again if its only member restarts without the entry that removed the other one?"

@@ -12,7 +12,7 @@ use holdfast_reference::updated_keys;
 
 pub use super::probe::Replicated;
 use super::probe::{KEYS, Probe, Reads, passes};
-use super::subsets;
+use super::{Calm, subsets};
 use crate::properties::view::{Check, CopyOf, Rules};
 use crate::{Property, View};
 
@@ -31,7 +31,7 @@ fn no_acknowledged_write_is_lost<P: Protocol>(probe: &Probe<'_, P>) -> Result<()
                 // A replica cannot catch up while too few others run.
                 Reads::Miss(..)
                     if settled.is_stalled(key) && probe.hidden(&settled, key).is_none() => {}
-                Reads::Miss(update, read) => return read.fails(format!("Lost: {update}")),
+                Reads::Miss(_, update, read) => return read.fails(format!("Lost: {update}")),
                 Reads::Unanswered(read) => {
                     if let Some(update) = probe.hidden(&settled, key) {
                         return read.as_deref().unwrap_or(&settled).fails(format!(
@@ -62,12 +62,18 @@ fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
         // write instead says nothing either way.
         let is_shown = reads.iter().any(|it| matches!(it, Reads::Complete { is_certain: true }));
         let is_kept = || sides.last().is_some_and(|all| probe.hidden(all, key).is_none());
+        // A local read may lag at a replica that is no part of the write quorum. If the others can
+        // write without that replica, they are tested as a set of their own.
+        let writes_with = |side: &Calm<'_, P>, replica| {
+            let mut others = sides.iter().filter(|it| it.side == side.side.without(replica));
+            side.write(key).is_ok() && others.all(|it| it.write(key).is_err())
+        };
         for (side, reads) in sides.iter().zip(reads) {
             match reads {
-                Reads::Miss(update, read) if is_shown && probe.data.has_read_quorums => {
+                Reads::Miss(_, update, read) if is_shown && probe.data.has_read_quorums => {
                     return read.fails(format!("Disjoint quorums: {update}"));
                 }
-                Reads::Miss(update, read) if is_shown && side.write(key).is_ok() => {
+                Reads::Miss(at, update, read) if is_shown && writes_with(side, at) => {
                     // The trace shows both requests, unless the read has got in the write's way.
                     return match read.write(key) {
                         Ok(both) => both.fails(format!(

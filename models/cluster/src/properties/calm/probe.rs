@@ -91,8 +91,8 @@ pub(crate) enum Reads<'a, P: Protocol> {
         /// Whether that is also true if no unanswered update has taken effect.
         is_certain: bool,
     },
-    /// An answer lacks an update, as this text describes. The run ends with that answer.
-    Miss(String, Box<Calm<'a, P>>),
+    /// This replica's answer lacks an update, as the text describes. The run ends with that answer.
+    Miss(ReplicaId, String, Box<Calm<'a, P>>),
     /// No read succeeds. The run ends with the last one that was tried, if any was.
     Unanswered(Option<Box<Calm<'a, P>>>),
 }
@@ -164,7 +164,7 @@ impl<'a, P: Protocol> Probe<'a, P> {
                     "\"{}\" was acknowledged, but {when}, a read at {replica} finds {answer}",
                     update.operation
                 );
-                return Reads::Miss(miss, Box::new(read));
+                return Reads::Miss(replica, miss, Box::new(read));
             }
             let is_certain = !matches!(reads, Reads::Complete { is_certain: false })
                 && shows_only_acknowledged(self.view.history(), key, &versions);

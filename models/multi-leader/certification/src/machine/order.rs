@@ -84,9 +84,10 @@ impl Turn<'_> {
     ///
     /// # Core rule 2.5: When the log replies to a request
     /// 1. Never pass the log's reply on to the client. If the request is in `ends`, remove it from
-    ///    there. Then, unless the reply is a refusal, send the reply's token in `EndsAt` to each
+    ///    there. Then, if the outcome is `Transacted`, send the reply's token in `EndsAt` to each
     ///    replica that was waiting for the barrier. Drop any other reply. While the barrier is in
     ///    the leader's `reads`, the reply is for a `Submit` of the same request, so drop it too.
+    /// 2. If the log gives several replies in one step, take those with `Transacted` first.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
         if let Some(Role::Leader(leader)) = self.replica.copy().map(|copy| &copy.role)

@@ -1,6 +1,10 @@
 //! Scenarios about failover, in which a new leader takes over the log.
 
 use super::*;
+use crate::single_replica::STEPS_ARE_RIGHT;
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Directive, Stage};
+use holdfast_contract::vocabulary::ReplicaSet;
 use holdfast_single_leader::{Eviction, Persistence, Visibility};
 
 /// The second of three replicas may suspect the first, and lost messages are repeated.
@@ -33,6 +37,12 @@ const fn appointed() -> Certification {
         ..SingleLeader::majority(2)
     })
 }
+
+/// The leader evicts replica 2 from the in-sync set, and then gets a write.
+const EVICTION_AND_WRITE: &[Client] = &[client(&[
+    call(&Directive::Prepare(&[Stage::TimeOut(0, "Evict(ReplicaId(2))")]), 0),
+    write("x", "1", 0),
+])];
 
 pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
     "another-makes-the-order"
@@ -89,6 +99,20 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
         behind_a_barrier(ReadRule::LeaderLocal), suspected(1, 1), RETURNING_WRITER;
         reached A_READ_FINDS_A_VALUE;
         violated LINEARIZABLE 14;
+
+    "barrier-meets-its-own-transaction"
+        "Does a new leader answer the read barrier of a retry, if it commits the first attempt in the same step?"
+        Certification { snapshot: SnapshotRule::Barrier, ..Certification::write_sets(2) },
+        suspected(1, 1).with_retries(1).arriving_once(), &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)])];
+        reached ANOTHER_LEADS, EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds STEPS_ARE_RIGHT;
+
+    "bystander-knows-of-a-later-epoch"
+        "Do quorums intersect if a replica outside the in-sync set ignores the leader, because it has heard of the next one?"
+        Certification::over(SingleLeader { replicas: 3, members: ReplicaSet::first(3), ..appointed().log }),
+        suspected(1, 0).suspected_by(&[3]), EVICTION_AND_WRITE;
+        reached ANOTHER_LEADS, EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds QUORUMS_INTERSECT;
 
     "lone-replica-cannot-certify"
         "Does one of two replicas serve if its log is asynchronous, but applies only entries that a majority has?"

@@ -70,8 +70,8 @@ impl Leading<'_> {
     /// 3. If `Add` or `CompareAndSet` has written a key that has a TTL, rewrite the key's TTL
     ///    register, so that it stays valid.
     /// 4. If the operation has set a TTL of N milliseconds from now, write the TTL register twice:
-    ///    first the text `+N`, and then the cluster time plus N. If it has set a deadline that has
-    ///    passed, delete the key as in step 1.
+    ///    first the text `+N`, and then the cluster time plus N. If it has set a TTL of 0, or a
+    ///    deadline that has passed, delete the key as in step 1 instead.
     fn execute_with_ttls(&self, operation: &Operation) -> Option<Executed> {
         let is_current = self.policy.has(Safeguard::LatestDeadlineCounts);
         let store = if is_current { &self.leader.tip } else { &self.replica.exposed };
