@@ -165,7 +165,9 @@ fn a_changed_row_holds_only_what_its_settings_promise() {
     for (row, property, words) in [
         ("semi-synchronous+election=majority", "no-acknowledged-write-is-lost", "holds†"),
         ("strict-quorums+w=3", "quorums-intersect", "holds"),
-        ("majority+read=lease=5/1", "regular", "no"),
+        ("majority+read=lease=5/1", "regular", "not guaranteed†"),
+        ("certification+snapshot=barrier+read=lease=50/10", "regular", "not guaranteed†"),
+        ("timestamped-quorums+w=2", "quorums-intersect", "holds†"),
     ] {
         let cell = json(&served, &format!("/cell?row=design-{row}&property={property}"));
         assert_eq!(cell["words"], words, "{row}");

@@ -66,8 +66,6 @@ pub(crate) fn search(
             all.push((explored(variant.trial(trial), limits), trial.cause));
         }
     }
-    let limit = (!fails(&all)).then(|| variant.limit(property)).flatten();
-    all.extend(limit.map(|entry| (explored(entry, limits), "known limit")));
     // A random run has any number of crashes, but loses no machine.
     let run = (!fails(&all) && property != WRITABLE).then(|| variant.failing_run(property));
     let failing_run = run.flatten().map(|entry| (explored(entry, limits), "random run"));
@@ -86,6 +84,9 @@ pub(crate) fn search(
     let mut cell = Cell::of(column, &tried, &|_| false);
     let is_given_up = variant.configuration.gives_up().iter().any(|it| it.property == property);
     if cell.answer == Answer::Holds && is_given_up {
+        if variant.newly_gives_up(property) {
+            (cell.answer, cell.words) = (Answer::Undecided, "not guaranteed".to_owned());
+        }
         cell.words.push('†');
     }
     (cell, all.into_iter().map(|(outcome, _)| outcome).collect())

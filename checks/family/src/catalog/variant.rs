@@ -8,7 +8,6 @@
 //! | `design-majority+ack=async` | a row |
 //! | `design-majority-write+ack=async` | its scenario for the trial *write* |
 //! | `design-majority-regular-17+ack=async` | the random run with seed 17 that checks `regular` |
-//! | `design-majority-regular-limit+ack=async` | the counterexample of a limit of `regular` |
 
 use std::path::Path;
 
@@ -132,22 +131,19 @@ impl<'a> Variant<'a> {
         Some(run(Some((found.environment, found.clients))))
     }
 
-    /// The requests and faults of the counterexample to `property` that the protocol's limits name,
-    /// if such a limit applies in some trial. For example, no trial lets a lease run out.
+    /// Whether the changes give up `property` under faults that a trial has. The trial may still
+    /// find no counterexample, for example because it is too short for a lease to run out.
     #[must_use]
-    pub fn limit(&self, property: &str) -> Option<Entry> {
-        let applies = |it: &Trial| {
-            let promised = self.configuration.promised(property, it.environment, it.clients);
-            it.properties.contains(&property) && matches!(promised, Promised::Elsewhere(_))
-        };
-        let limits = self.configuration.gives_up();
+    pub fn newly_gives_up(&self, property: &str) -> bool {
         let limit =
-            limits.iter().find(|it| it.property == property && TRIALS.iter().any(applies))?;
-        let example = self.family.entries().find(|it| it.name == limit.scenario)?;
-        let kind = OccasionKind::Run(0, property, Some((example.environment, example.clients)));
-        let question = "Is the guarantee kept where a limit of the settings applies";
-        Some(self.entry(&format!("{property}-limit"), question, kind))
-            .filter(|it| it.problem.is_none())
+            |of: &Self| of.configuration.gives_up().into_iter().find(|it| it.property == property);
+        let origin = Self::new(self.family, self.origin, std::iter::empty());
+        let mut trials = TRIALS.iter().filter(|it| it.properties.contains(&property));
+        origin.is_ok_and(|it| limit(&it) != limit(self))
+            && trials.any(|it| {
+                let promised = self.configuration.promised(property, it.environment, it.clients);
+                matches!(promised, Promised::Elsewhere(_))
+            })
     }
 
     /// The scenario that `part` of a name selects, if there is one.
@@ -157,11 +153,7 @@ impl<'a> Variant<'a> {
         }
         let (property, seed) = part.rsplit_once('-')?;
         TRIALS.iter().find(|it| it.properties.contains(&property))?;
-        if seed == "limit" {
-            self.limit(property)
-        } else {
-            self.failure(property, seed.parse().ok()?)
-        }
+        self.failure(property, seed.parse().ok()?)
     }
 
     fn entry(&self, part: &str, question: &str, kind: OccasionKind<'_>) -> Entry {

@@ -193,9 +193,9 @@ impl Leading<'_> {
     ///    has confirmed. A follower has confirmed all rounds up to the `round` in its `Progress`,
     ///    and the leader counts as having confirmed every round. Answer from `exposed`, in the
     ///    order of arrival. Remove each answered read from `reads`, and record its reply in
-    ///    `served`. But if a key of the read has expired in `exposed` and not in `tip`, refuse with
-    ///    `Behind` and record nothing, unless the client table already has that outcome for the
-    ///    read. Rule 5.10 then logs the repeated read.
+    ///    `served`. But if a key of the read has expired in `exposed`, and `tip` has overwritten
+    ///    or deleted it, refuse with `Behind` and record nothing, unless the client table already
+    ///    has that outcome for the read. Rule 5.10 then logs the repeated read.
     /// 2. If reads remain queued, and all of them wait for `round + 1`, start that round: set
     ///    `round := round + 1`, and send `Confirm` with `asked_at = 0` to the other members.
     /// 3. While reads are queued, the leader repeats its current `Confirm` (with the same `round`)
@@ -278,9 +278,8 @@ impl Leader {
         let mut replies = Vec::new();
         for read in self.reads.extract_if(.., |read| read.round <= confirmed) {
             let mut answer = answer(store, read.request, &read.operation, clocks);
-            let is_deleting = store.finds_expired(&read.operation, clocks)
-                && !self.tip.finds_expired(&read.operation, clocks);
-            if is_deleting
+            // Only the version in `tip` is known not to have expired before the read arrived.
+            if store.finds_outdated(&read.operation, clocks, &self.tip)
                 && !store.has_deferred(Author { client: read.client, request: read.request })
             {
                 answer.outcome = Outcome::Refused(Refusal::Behind);

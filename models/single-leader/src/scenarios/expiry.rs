@@ -67,12 +67,23 @@ const EXPIRED_AT_A_LONE_LEADER: &[Client] = &[client(&[
     read("x", 0),
 ])];
 
+/// Both clocks start at 9, and the history records when each request began.
+const AT_NINE: Step = call(&Directive::Prepare(&[Stage::StartClocks(&[9, 9])]), 0);
+
+const fn transaction(writes: &'static [(&'static str, &'static str)]) -> Step {
+    Step::Ask(Ask::Transact(&[], writes), At::Replica(0))
+}
+
+/// Two versions of a key expire at the times of day 10 and 11, while a third client reads the key.
+const TWO_DEADLINES: &[Client] = &[
+    client(&[AT_NINE, transaction(&[("x", "1"), ("\0expires:x", "5000000000000000010")])]),
+    client(&[transaction(&[("x", "2"), ("\0expires:x", "5000000000000000011")])]),
+    client(&[read("x", 0)]),
+];
+
 /// A transaction writes a key with a TTL of 0, while another client reads the key.
 const NO_TIME_TO_LIVE: &[Client] = &[
-    client(&[
-        call(&Directive::Prepare(&[Stage::StartClocks(&[9, 9])]), 0),
-        Step::Ask(Ask::Transact(&[], &[("x", "1"), ("\0expires:x", "+0")]), At::Replica(0)),
-    ]),
+    client(&[AT_NINE, transaction(&[("x", "1"), ("\0expires:x", "+0")])]),
     client(&[read("x", 0)]),
 ];
 
@@ -85,9 +96,15 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadli
         holds REPLICAS_ARE_WELL_FORMED;
 
     "read-waits-while-a-key-comes-and-goes"
-        "Does a read that waits for the followers miss a key that is written meanwhile with a TTL of 0?"
+        "Can a read that waits for the followers return a key that is written meanwhile with a TTL of 0?"
         SingleLeader::majority(2), CALM.at_most_once(), NO_TIME_TO_LIVE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_IS_ANSWERED;
+        holds ANSWERS_ARE_ALLOWED;
+
+    "read-waits-while-two-versions-expire"
+        "Can a waiting read return a version that expired before the read began, if the next version expires meanwhile?"
+        SingleLeader::majority(2), CALM.with_ticks(2).at_most_once(), TWO_DEADLINES;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds ANSWERS_ARE_ALLOWED;
 
     "expiry-is-logged"

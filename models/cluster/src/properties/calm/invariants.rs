@@ -50,7 +50,8 @@ fn no_acknowledged_write_is_lost<P: Protocol>(probe: &Probe<'_, P>) -> Result<()
 pub const INTERSECTION: (&str, &str) = (
     limits::INTERSECTION,
     "Every set of replicas that can serve while cut off from the others shows each acknowledged \
-     update. A set serves if it accepts a write or answers a quorum read.",
+     update. A set serves if it accepts a write or answers a quorum read. A local read may lag \
+     at a replica that the write does not need.",
 );
 
 fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {

@@ -82,12 +82,15 @@ impl Turn<'_> {
     /// A client gets the outcome of an update from the replica that it contacted, once that replica
     /// has applied the entry.
     ///
+    /// A barrier has the id of its request, so the log may answer the barrier of a retry with the
+    /// outcome of the first attempt. That attempt's entry is a valid barrier, because the entry was
+    /// appended after the request began.
+    ///
     /// # Core rule 2.5: When the log replies to a request
     /// 1. Never pass the log's reply on to the client. If the request is in `ends`, remove it from
-    ///    there. Then, if the outcome is `Transacted`, send the reply's token in `EndsAt` to each
-    ///    replica that was waiting for the barrier. Drop any other reply. While the barrier is in
-    ///    the leader's `reads`, the reply is for a `Submit` of the same request, so drop it too.
-    /// 2. If the log gives several replies in one step, take those with `Transacted` first.
+    ///    there. Then, unless the reply is a refusal with the token 0, send the token in `EndsAt` to
+    ///    each replica that was waiting for the barrier. Drop any other reply. While the barrier is
+    ///    in the leader's `reads`, the reply is for a `Submit` of the same request, so drop it too.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
         if let Some(Role::Leader(leader)) = self.replica.copy().map(|copy| &copy.role)
@@ -97,7 +100,7 @@ impl Turn<'_> {
             return;
         }
         let Some(asking) = self.replica.ends.remove(&author) else { return };
-        if let Outcome::Transacted(_) = reply.outcome {
+        if !matches!(reply.outcome, Outcome::Refused(_)) || reply.token != Token::default() {
             for replica in asking.iter() {
                 self.send(replica, Message::EndsAt(author, reply.token.0));
             }

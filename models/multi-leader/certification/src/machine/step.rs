@@ -178,15 +178,13 @@ impl<'a> Turn<'a> {
     /// Adds the log's effects to this replica's effects. Messages and timers are wrapped in `Log`,
     /// and replies go to `on_reply`.
     fn pass_on(&mut self, effects: Effects<SingleLeader>) {
-        let Effects { persist, send, mut reply, arm } = effects;
+        let Effects { persist, send, reply, arm } = effects;
         if let Some(persist) = persist {
             self.effects.save(persist);
         }
         let send = send.into_iter().map(|(to, message)| (to, Message::Log(message)));
         self.effects.send.extend(send);
         self.effects.arm.extend(arm.into_iter().map(Timer::Log));
-        // One step may answer both the barrier and the `Submit` of a request.
-        reply.sort_by_key(|(_, it)| !matches!(it.outcome, Outcome::Transacted(_)));
         for (client, reply) in reply {
             self.on_reply(client, reply);
         }
