@@ -68,7 +68,9 @@ impl Turn<'_> {
     ///    `hinted`), because any of them may have been on the sender's disk. An `Answer` from the
     ///    sender still counts, because it was correct when it was sent.
     /// 2. If the sender is a replica of the key of a request in its store phase, resend it `Store`.
-    /// 3. Answer `Disregarded` with the same nonce.
+    /// 3. Answer `Disregarded` with the same nonce. But do not answer while a hint here has seen a
+    ///    dot of the sender. The sender copies no hints, so it would issue that dot again. It
+    ///    repeats its message until the hint has been handed over.
     pub(crate) fn on_disregard(&mut self, from: ReplicaId, nonce: u64) {
         for Pending { stage, .. } in self.replica.pending.values_mut() {
             match stage {
@@ -87,7 +89,9 @@ impl Turn<'_> {
             reaping.holders = reaping.holders.without(from);
         }
         self.store_again(from);
-        self.send(from, Message::Disregarded(nonce));
+        if !self.replica.durable.hints.iter().any(|(_, hint)| hint.seen.latest(from) > 0) {
+            self.send(from, Message::Disregarded(nonce));
+        }
     }
 
     /// Gives a recovering replica the updates that are being stored. They are on no disk that it

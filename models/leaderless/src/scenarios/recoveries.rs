@@ -31,6 +31,22 @@ const FORGOTTEN_DOTS: &[Client] = &[client(&[
     write("x", "2", 2),
 ])];
 
+/// Replica 0 acknowledges two writes of `x` that replica 2 keeps as a hint, and returns to a backup.
+const HINTED_DOTS: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(0),
+            Stage::Isolate(&[1]),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Succeed(Ask::Write("x", "2"), 0),
+            Stage::Isolate(&[]),
+            Stage::Crash(0, Crash::Forgetful),
+        ]),
+        0,
+    ),
+    write("x", "3", 0),
+])];
+
 /// Replica 0 returns to a backup that lacks a write, and may then get its later disk back.
 const LATER_BACKUP: &[Client] = &[client(&[
     call(
@@ -101,6 +117,12 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
         FORGOTTEN_DOTS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "dots-in-hints-are-recovered"
+        "Does a sibling survive if only a hint has it when its coordinator is restored from a backup, and writes again?"
+        Leaderless { replicas: 3, copies: 2, read_quorum: 1, ..SLOPPY }, IN_ORDER.with_repeats(2), HINTED_DOTS;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, EVERY_REPLICA_SERVES;
 
     "ballot-of-a-lone-promise-is-recovered"
         "With r = 1, do two additions both count if the replica that promised a ballot is restored from a backup?"

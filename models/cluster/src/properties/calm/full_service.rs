@@ -7,7 +7,7 @@ use std::mem::discriminant;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Terms, Token};
 
-use super::{Answer, Calm, is_weakened, recovery};
+use super::{Answer, Calm, recovery};
 use crate::{Conditions, View};
 
 /// Passes if the cluster does not recover, because other properties check that.
@@ -17,14 +17,13 @@ pub(super) fn check<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> R
     }
     // A replica may have to give up on a lost peer before it serves.
     calm.side.iter().for_each(|_| calm.time_out());
-    // A session may rightly be refused if it has seen an update that a disk has lost.
-    let has_lost_data =
-        is_weakened(view) || Conditions::of(view.environment(), view.clients()).lost() > 0;
+    // A session may rightly be refused if it has seen an update that only a lost machine had.
+    let has_lost_machine = Conditions::of(view.environment(), view.clients()).lost() > 0;
     for (session, client) in view.history().sessions().iter().zip(view.client_states()) {
         let Some(key) = session.iter().rev().find_map(|it| it.operation.register()) else {
             continue;
         };
-        if !has_lost_data {
+        if !has_lost_machine {
             calm.run.token = client.token;
             calm.run.terms =
                 Terms { context: client.contexts.get(key).cloned(), ..Terms::default() };

@@ -130,6 +130,9 @@ const RESTORED_IN_TURN: &[Client] = &[client(&[call(
     0,
 )])];
 
+/// A session's token gets further ahead than the writes of a calm period advance the clocks.
+const LONG_SESSION: &[Client] = &[client_with_token(&[write("y", "1", 0); 8])];
+
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
     "regions-meet-a-restore-and-a-crash"
         "Do three regions recover if any of them is restored from a backup, and any of them crashes?"
@@ -224,4 +227,10 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
         ONLY_THE_GENERATION;
         reached TWO_REPLICAS_ARE_IN_DOUBT;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "session-outlives-a-lost-write"
+        "Can a session read again after a recovery has given up the write that its token names?"
+        HomeRegion::fixed(2), RESTORED.sparing(&[1]), LONG_SESSION;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds EVERY_REPLICA_SERVES;
 };

@@ -69,6 +69,10 @@ impl Postconditions<'_> {
             }
             Some(_) | None => {}
         }
+        let proposed = Generation::Proposed.of(&is.durable.answered);
+        if was.durable.doubt != is.durable.doubt && is.durable.doubt == Some(proposed) {
+            known.time += proposed.min(1 << 30);
+        }
         if is.durable.doubt.is_none() || self.policy.read != ReadRule::Snapshot {
             known.closed.remove(&step.me);
         }
