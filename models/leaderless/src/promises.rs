@@ -315,6 +315,10 @@ impl Recovering for Leaderless {
 
     fn has_recovered(view: &Moment<'_>) -> bool {
         none_is_recovering(view)
+            && expect_that(
+                view.running().all(|(_, it)| it.pending.is_empty()),
+                "every coordinator finishes its requests",
+            )
             && expect_that(have_converged(view), "the replicas of each key hold the same versions")
     }
 }

@@ -121,7 +121,7 @@ fn given_up(variant: &Variant<'_>) -> String {
         let limit = limits.iter().find(|it| it.property == column.property)?;
         let when = if limit.when.is_empty() { "" } else { " if " };
         Some(format!(
-            "<p>† Beyond the trials, these settings give up “{}”{when}{}. \
+            "<p>† These settings give up “{}”{when}{}. \
              <a href=\"/?scenario={}&amp;property={}\">See an example.</a></p>",
             column.title.join(" "),
             escaped(limit.when),

@@ -140,11 +140,17 @@ impl Specified for Certification {
             Certificate::ReadsAndWrites => Consistency::Serializable(snapshots),
         };
         let reference = Reference::new(consistency).with_one_log().with_atomic_updates();
-        let is_ordered =
-            self.log.orders_updates(under) && !self.reads_dirty() && under.can_measure_ttls();
+        let reference = if !self.log.orders_updates(under) {
+            // A replica submits a transaction again, so it may reach two leaders without a retry.
+            Reference::new(Consistency::LossyWithRetries)
+        } else if self.reads_dirty() || !under.can_measure_ttls() {
+            self.log.lossy(under)
+        } else {
+            reference
+        };
         (self.safeguards == Safeguards::ALL
             && self.log.safeguards == single_leader::Safeguards::ALL)
-            .then(|| if is_ordered { reference } else { self.log.lossy(under) })
+            .then_some(reference)
     }
 }
 

@@ -203,8 +203,8 @@ properties! { for SingleLeader;
                     let follower = replica_of(view, *id)
                         .filter(|follower| follower.durable.epoch == replica.durable.epoch);
                     follower.is_none_or(|follower| {
-                        let compacted = follower.durable.log.base().position;
-                        let comparable = compacted <= replica.durable.log.last_position();
+                        // After lost commits, the follower's snapshot may be longer than this log.
+                        let comparable = progress.matched <= replica.durable.log.last_position();
                         progress.matched == LogPosition::ZERO
                             || comparable && agree_up_to(replica, follower, progress.matched)
                     })

@@ -356,12 +356,21 @@ const STALLS: &[Limit<SingleLeader>] = &[
     Limit::new(
         "witnesses",
         "an election needs a witness, which knows of an entry that a restored disk has lost",
-        |it, faults| {
-            let members = faults.fewest_members;
-            let needs_one = members.saturating_sub(it.witnesses.len()) < majority(members);
-            !it.witnesses.is_empty() && needs_one && faults.restored_disks > 0
-        },
+        |it, faults| it.needs_a_witness(faults) && faults.restored_disks > 0,
         &[(PROGRESS, "witness-outlives-a-restored-copy")],
+    ),
+    Limit::new(
+        "witnesses",
+        "an election needs a witness, which knows of an entry that a restart has erased",
+        |it, faults| {
+            let erases = it.restarts_forget(faults) && it.persistence != Persistence::LogOnly
+                || it.truncation == Truncation::HighWatermark && faults.restarts;
+            it.needs_a_witness(faults) && erases
+        },
+        &[
+            (PROGRESS, "witness-outlives-an-erased-entry"),
+            (PROGRESS, "witness-outlives-a-truncated-entry"),
+        ],
     ),
     Limit::new(
         "persistence",
@@ -504,6 +513,12 @@ impl SingleLeader {
         self.election == Election::Appointed { unclean: false }
             && matches!(self.ack, AckRule::All | AckRule::InSync { .. })
             && matches!(self.eviction, Eviction::Never | Eviction::Registered)
+    }
+
+    fn needs_a_witness(&self, faults: &Faults) -> bool {
+        let members = faults.fewest_members;
+        !self.witnesses.is_empty()
+            && members.saturating_sub(self.witnesses.len()) < majority(members)
     }
 
     fn restarts_forget(&self, faults: &Faults) -> bool {

@@ -217,6 +217,18 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         )])];
         violated SURVIVORS_SERVE 3;
 
+    "witness-outlives-an-erased-entry"
+        "Does the cluster serve again if its only replica with data restarts without an entry that the witness knows of?"
+        SingleLeader { witnesses: ReplicaSet::of(&[1]), persistence: Persistence::EpochOnly, ..SingleLeader::majority(2) },
+        IN_ORDER.with_crashes(1).sparing(&[1]), ONE_WRITE;
+        violated MAKES_PROGRESS 5;
+
+    "witness-outlives-a-truncated-entry"
+        "Does the cluster serve again if its only replica with data truncates an entry that the witness knows of?"
+        SingleLeader { witnesses: ReplicaSet::of(&[1]), truncation: Truncation::HighWatermark, ..SingleLeader::majority(2) },
+        IN_ORDER.with_crashes(1).sparing(&[1]), ONE_WRITE;
+        violated MAKES_PROGRESS 5;
+
     "deaf-leader-stays-in-office"
         "Does the cluster serve if its leader can send but not receive, and there is no check-quorum?"
         MAJORITY, IN_ORDER.cutting(&[(1, 0), (2, 0)]), &[];

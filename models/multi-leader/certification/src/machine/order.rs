@@ -88,9 +88,10 @@ impl Turn<'_> {
     ///
     /// # Core rule 2.5: When the log replies to a request
     /// 1. Never pass the log's reply on to the client. If the request is in `ends`, remove it from
-    ///    there. Then, unless the reply is a refusal with the token 0, send the token in `EndsAt` to
-    ///    each replica that was waiting for the barrier. Drop any other reply. While the barrier is
-    ///    in the leader's `reads`, the reply is for a `Submit` of the same request, so drop it too.
+    ///    there. Then, if the outcome is `Transacted` or the token is not 0, send the token in
+    ///    `EndsAt` to each replica that was waiting for the barrier. Drop any other reply. While
+    ///    the barrier is in the leader's `reads`, the reply is for a `Submit` of the same request,
+    ///    so drop it too.
     pub(crate) fn on_reply(&mut self, client: ClientId, reply: Reply) {
         let author = Author { client, request: reply.request };
         if let Some(Role::Leader(leader)) = self.replica.copy().map(|copy| &copy.role)
@@ -100,7 +101,7 @@ impl Turn<'_> {
             return;
         }
         let Some(asking) = self.replica.ends.remove(&author) else { return };
-        if !matches!(reply.outcome, Outcome::Refused(_)) || reply.token != Token::default() {
+        if matches!(reply.outcome, Outcome::Transacted(_)) || reply.token != Token::default() {
             for replica in asking.iter() {
                 self.send(replica, Message::EndsAt(author, reply.token.0));
             }

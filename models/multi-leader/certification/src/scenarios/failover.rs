@@ -5,7 +5,7 @@ use crate::single_replica::STEPS_ARE_RIGHT;
 use holdfast_cluster::script::call;
 use holdfast_cluster::{Directive, Stage};
 use holdfast_contract::vocabulary::ReplicaSet;
-use holdfast_single_leader::{Eviction, Persistence, Visibility};
+use holdfast_single_leader::{AckTimeout, Eviction, Persistence, Visibility};
 
 /// The second of three replicas may suspect the first, and lost messages are repeated.
 const fn suspected(suspicions: u8, repeats: u8) -> Environment {
@@ -42,6 +42,19 @@ const fn appointed() -> Certification {
 const EVICTION_AND_WRITE: &[Client] = &[client(&[
     call(&Directive::Prepare(&[Stage::TimeOut(0, "Evict(ReplicaId(2))")]), 0),
     write("x", "1", 0),
+])];
+
+/// Replica 2 misses the writes of `x` and `y`. A read of both keys logs the expiry of `x`.
+const READ_OF_AN_EXPIRED_KEY: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::StartClocks(&[9, 9, 9]),
+            Stage::Isolate(&[2]),
+            Stage::Succeed(Ask::Transact(&[], &[("x", "1"), ("\0expires:x", "+1"), ("y", "1")]), 0),
+        ]),
+        0,
+    ),
+    Step::Ask(Ask::Transact(&["x", "y"], &[]), At::Any),
 ])];
 
 pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
@@ -106,6 +119,16 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
         suspected(1, 1).with_retries(1).arriving_once(), &[client(&[Step::Ask(Ask::Add("n", 1), At::Any)])];
         reached ANOTHER_LEADS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_RIGHT;
+
+    "barrier-times-out-with-its-read"
+        "Does the retry of a read see an acknowledged write, if the entry of the first attempt gets no acknowledgements in time?"
+        Certification {
+            log: SingleLeader { ack_timeout: AckTimeout::Indeterminate, ..SingleLeader::majority(3) },
+            ..behind_a_barrier(ReadRule::ReadIndex)
+        },
+        suspected(1, 0).suspected_by(&[0]).with_retries(1).with_ticks(1), READ_OF_AN_EXPIRED_KEY;
+        reached EVERY_CLIENT_IS_DONE;
+        holds ANSWERS_ARE_ALLOWED;
 
     "bystander-knows-of-a-later-epoch"
         "Do quorums intersect if a replica outside the in-sync set ignores the leader, because it has heard of the next one?"

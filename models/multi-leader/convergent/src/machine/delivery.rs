@@ -181,6 +181,11 @@ impl Turn<'_> {
     ///    `removed` whose addition is not yet in `delivered`.
     /// 4. Drop each event in `waiting` whose dot is in `delivered`. Persist if the durable state
     ///    has changed.
+    ///
+    /// # Other settings
+    /// - `collection when-all-have-them`: a replica merges no keys (rule 4.4) if it has applied all
+    ///   updates of the received state. Such a state may be late, and contain an addition whose
+    ///   tombstone has been dropped.
     pub(crate) fn merge(&mut self, told: &Told) -> bool {
         let before = self.replica.durable.clone();
         let durable = &mut self.replica.durable;
@@ -193,7 +198,9 @@ impl Turn<'_> {
         // If merging is idempotent, keys whose data is equal in both states can be skipped.
         let settled =
             if self.policy.merge_is_idempotent() { before.cells.clone() } else { Map::default() };
-        for (key, other) in settled.differing(&told.cells) {
+        let is_late =
+            self.policy.collects_tombstones() && told.delivered.is_subset(&before.delivered);
+        for (key, other) in settled.differing(&told.cells).filter(|_| !is_late) {
             let known = before.cells.get(key);
             let mut cell = known.cloned().unwrap_or_default();
             cell.merge(self.policy, before.memory(), other, theirs);

@@ -33,7 +33,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Tombstones";
         "Does a removed element stay removed if an old state arrives after its tombstone was dropped?"
         collected(Collection::WhenAllHaveThem), CALM.with_repeats(3), IN_AND_OUT;
         reached A_TOMBSTONE_IS_DROPPED;
-        violated NO_RESURRECTION 8;
+        holds NO_RESURRECTION;
 
     "no-tombstones-and-late-messages" [B60]
         "Does a removed element stay removed if old states arrive late and sets keep a causal context?"

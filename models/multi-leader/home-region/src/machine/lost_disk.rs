@@ -29,9 +29,9 @@ const STRIDE: u64 = 100;
 /// generations even if every disk has lost the latest one.
 const RANDOM_BITS: u32 = 16;
 
-/// How far a recovery advances the Lamport clock on nodes. That is more entries than a region can
-/// hold unsent, and leaves room for any number of recoveries that a cluster will see.
-const LONGEST_LEAP: u64 = 1 << 30;
+/// A recovery sets the Lamport clock to this multiple of its generation. On nodes, that product
+/// grows by two million a second, and so stays ahead of the entries of earlier generations.
+const TIME_PER_GENERATION: u64 = 128;
 
 impl HomeRegion {
     /// Decides at startup whether the region must recover lost data. Returns the durable state to
@@ -219,16 +219,16 @@ impl Turn<'_> {
     /// # Rule 3.5: *Propose* a generation
     /// 1. Take the greater of the proposed generation and `doubt / 2¹⁶`, and add 100. Make that
     ///    number the proposed generation, and the new `doubt`.
-    /// 2. Add the same number to `time`, but at most 2³⁰. A session may hold the time of a lost
-    ///    entry as its token, and cannot read until the regions have closed that time. Persist, and
-    ///    begin round 2.
+    /// 2. Raise `time` to 128 times that number. A session may hold the time of a lost entry as its
+    ///    token, and cannot read until the regions have closed that time. Persist, and begin
+    ///    round 2.
     fn propose(&mut self) {
         let durable = &mut self.replica.durable;
         let time = durable.doubt.unwrap_or_default() >> RANDOM_BITS;
         let number = Generation::Proposed.of(&durable.answered).max(time).saturating_add(STRIDE);
         Generation::Proposed.raise(&mut durable.answered, number);
         durable.doubt = Some(number);
-        durable.time = durable.time.saturating_add(number.min(LONGEST_LEAP));
+        durable.time = durable.time.max(number.saturating_mul(TIME_PER_GENERATION));
         self.replica.recovery = Recovery { is_sharing: true, answered: ReplicaSet::EMPTY };
         self.persist();
         self.recover();

@@ -71,7 +71,7 @@ impl Postconditions<'_> {
         }
         let proposed = Generation::Proposed.of(&is.durable.answered);
         if was.durable.doubt != is.durable.doubt && is.durable.doubt == Some(proposed) {
-            known.time += proposed.min(1 << 30);
+            known.time = known.time.max(128 * proposed);
         }
         if is.durable.doubt.is_none() || self.policy.read != ReadRule::Snapshot {
             known.closed.remove(&step.me);
