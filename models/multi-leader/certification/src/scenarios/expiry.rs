@@ -61,6 +61,23 @@ const WATCH_IS_AHEAD: &[Client] = &[client(&[
     call(&Transaction::new(&["x"], &[("z", Some("2"))], &["x"]), 0),
 ])];
 
+/// A client writes y twice while it holds the lock x. Another one reads both keys.
+const LAST_WRITE_UNDER_A_LOCK: &[Client] = &[
+    client_with_token(&[
+        call(&Directive::Prepare(&[Stage::StartClocks(&[9, 9])]), 0),
+        call(
+            &Transaction::new(
+                &[],
+                &[("x", Some("1")), ("\0expires:x", Some("+1")), ("y", Some("1"))],
+                &[],
+            ),
+            0,
+        ),
+        call(&Transaction::new(&[], &[("y", Some("2"))], &["x"]), 0),
+    ]),
+    client(&[call(&Transaction::new(&["x", "y"], &[("z", Some("1"))], &[]), 0)]),
+];
+
 /// One of the clocks runs ahead.
 const ONE_IS_AHEAD: Environment = QUIET.with_ticks(1).with_skew(1);
 
@@ -169,5 +186,11 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Keys with deadl
         "Does a transaction fail if its watched key has expired, although its replica is behind the watch?"
         Certification::write_sets(2), QUIET.with_ticks(2), WATCH_IS_AHEAD;
         reached EVERY_CLIENT_IS_DONE, A_KEY_EXPIRES;
+        holds ANSWERS_ARE_ALLOWED;
+
+    "expired-lock-hides-its-last-write"
+        "Does a transaction that finds a lock expired see what was written while the lock was held?"
+        Certification::write_sets(2), QUIET.with_ticks(1), LAST_WRITE_UNDER_A_LOCK;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds ANSWERS_ARE_ALLOWED;
 };

@@ -198,9 +198,12 @@ impl Postconditions<'_> {
         let applied = self.copies[1].exposed.applied.position;
         demand(executed.snapshot == applied, "submit the position of its snapshot")?;
         let written = executed.writes.iter().map(|(key, _)| key);
-        let named = operation
-            .keys()
-            .filter(|_| self.step.protocol.certificate == Certificate::ReadsAndWrites);
+        // The reference checks that reads are compared whenever a key has expired.
+        let owners = || operation.keys().map(|key| key.timed().unwrap_or_else(|| key.clone()));
+        let may_expire = owners().any(|key| self.copies[1].exposed.deadline(&key).is_some());
+        let compares_reads = self.step.protocol.certificate == Certificate::ReadsAndWrites
+            || may_expire && owners().all(|key| executed.compared.contains(&key));
+        let named = operation.keys().filter(|_| compares_reads);
         let updated = operation.key().filter(|_| operation.is_update()).cloned();
         let updated = updated.or(Timed::of(operation).map(|it| it.key));
         let named = named.chain(&updated);
