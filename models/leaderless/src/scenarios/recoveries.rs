@@ -31,7 +31,7 @@ const FORGOTTEN_DOTS: &[Client] = &[client(&[
     write("x", "2", 2),
 ])];
 
-/// Replica 0 acknowledges two writes of `x` that replica 2 keeps as a hint, and returns to a backup.
+/// Replica 0 acknowledges two writes of `x` that replica 2 keeps as a hint, and is restored.
 const HINTED_DOTS: &[Client] = &[client(&[
     call(
         &Directive::Prepare(&[

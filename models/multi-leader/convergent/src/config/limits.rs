@@ -74,12 +74,6 @@ const OTHERS: &[Limit<Convergent>] = &[
     ),
     Limit::new(
         "",
-        "a disk is restored, and a client then writes with a context that it has read before",
-        |it, faults| it.register == RegisterRule::KeepAll && faults.lost_disks() > 0,
-        &[(DURABILITY, "context-outlives-a-recovery")],
-    ),
-    Limit::new(
-        "",
         "two replicas concurrently use one key for different types of data, and readers see only one of them",
         |_, faults| faults.mixed_types,
         &[(DURABILITY, "counter-hides-a-register")],

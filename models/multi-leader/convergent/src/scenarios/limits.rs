@@ -36,8 +36,8 @@ const RECOVERY_WITHOUT_A_PEER: &[Client] = &[client(&[call(
     0,
 )])];
 
-/// Client 0 reads `x` at a replica that has an unsent write of `y`, and writes `x` with that context
-/// after client 1 has.
+/// Client 0 reads `x` at a replica that has an unsent write of `y`, and writes `x` with that
+/// context after client 1 has.
 const CONTEXT_FROM_BEFORE: &[Client] = &[
     client_with_context(&[
         call(
