@@ -106,7 +106,7 @@ fn an_unknown_name_without_similar_ones_is_refused_with_a_hint() {
     assert_refused(&["explain", FAILOVER, "nosuch"], &["known: an-update-is-acknowledged"]);
     assert_refused(
         &["run", "leasse"],
-        &["did you mean controller-ignores-the-lease, epochs-votes-and-leases-fence or lease-"],
+        &["did you mean controller-ignores-the-lease, deaf-leader-renews-its-lease or epochs-"],
     );
 }
 

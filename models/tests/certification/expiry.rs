@@ -40,7 +40,10 @@ fn keys_that_are_only_read_are_compared_where_the_certificate_has_reads() {
     {
         let finds_x_expired = transact_unless(&["x", "y"], &[("z", "1")], &[("w", 9)]);
         let executed = submitted(certificate, 6, finds_x_expired);
-        assert_eq!(executed.compared.contains(&y), is_compared, "{executed:?}");
+        assert!(executed.compared.contains(&y), "an expiry needs all reads: {executed:?}");
+        let sets_a_ttl = transact_unless(&["x", "y"], &[("z", "1"), ("\0expires:z", "+5")], &[]);
+        let in_time = submitted(certificate, 0, sets_a_ttl);
+        assert_eq!(in_time.compared.contains(&y), is_compared, "{in_time:?}");
         assert_eq!(executed.unchanged, [(Key::from("w"), LogPosition(9))]);
         let finds_no_y = submitted(certificate, 0, limit("y", None, 9));
         assert!(finds_no_y.compared.contains(&y), "an update always compares its own key");
