@@ -499,10 +499,13 @@ impl SingleLeader {
             Election::Never | Election::Anyone | Election::BestReachable => 1,
             Election::Appointed { .. } => 1,
         };
-        let (members, is_registered) = (self.most_members(faults), self.registers_successors());
-        let is_missed = self.copies_among(members) + voters(members) <= members
+        let is_registered = self.registers_successors();
+        // Fewer members can be worse: one of two fenced replicas takes over alone.
+        let is_missed = (faults.fewest_members.max(1)..=self.most_members(faults)).any(|members| {
             // A candidate may count without a member that has stored the write.
-            || !faults.removed.is_empty() && self.copies_among(members) + voters(members - 1) <= members;
+            let counted = members - usize::from(!faults.removed.is_empty());
+            self.copies_among(members) + voters(counted) <= members
+        });
         let is_raft = self.ack == AckRule::Majority && self.elects_by_majority();
         self.fails_over(faults) && is_missed && !is_raft && !is_registered
     }
