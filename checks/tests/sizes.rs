@@ -123,7 +123,7 @@ fn every_constant_of_a_state_machine_is_classified() {
         let (name, kind) = line.split_once("const ")?.1.split_once(": ")?;
         (!name.starts_with("fn ") && kind.starts_with(['u', 'i'])).then_some(name)
     });
-    let generations = ["LAST", "RANDOM_BITS", "STRIDE", "TIME_PER_GENERATION"];
+    let generations = ["LAST", "MARKERS", "RANDOM_BITS", "STRIDE", "TIME_PER_GENERATION"];
     let known =
         [&limits[..], &values_of_settings, &estimates_of_bytes, &encodings, &generations].concat();
     assert_eq!(

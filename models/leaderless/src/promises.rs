@@ -313,6 +313,11 @@ impl Recovering for Leaderless {
         uncertainty.max(1) + back + clocks().max().unwrap_or(0) - clocks().min().unwrap_or(0)
     }
 
+    /// A quorum answers whether or not its replicas agree.
+    fn serves_unrecovered(view: &Moment<'_>) -> bool {
+        view.running().all(|(_, replica)| !Self::is_in_doubt(replica))
+    }
+
     fn has_recovered(view: &Moment<'_>) -> bool {
         none_is_recovering(view)
             && expect_that(

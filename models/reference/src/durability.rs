@@ -12,10 +12,12 @@ use holdfast_contract::vocabulary::{
 
 use crate::register::{Register, database, is_special, number};
 
-/// Whether an addition may count more than once.
+/// Whether an addition may be executed more than once.
 #[derive(Clone, Copy, PartialEq)]
 enum Repeats {
     Never,
+    /// Again if its first execution was lost. It counts once, but may follow a later write.
+    IfLost,
     Any,
 }
 
@@ -94,6 +96,8 @@ pub(crate) enum Demand {
     /// It results from updates that some replica may have executed. That includes one which
     /// another replica has refused because of the data.
     Least,
+    /// As [`Self::Least`], but a copy of a lost update may run again after its answer.
+    LeastWithLosses,
     /// It results from updates that were not refused.
     NoInvention,
     /// As [`Self::Least`], and it shows every update that was acknowledged before the read.
@@ -118,7 +122,8 @@ pub(crate) fn can_show(
         let is_due = is_fresh && it.record.precedes(read) && !it.record.changed_nothing();
         Update { is_certain: it.is_certain && is_due, ..it }
     });
-    is_result(value, &Vec::from_iter(each), Repeats::Never)
+    let repeats = if demand == Demand::LeastWithLosses { Repeats::IfLost } else { Repeats::Never };
+    is_result(value, &Vec::from_iter(each), repeats)
 }
 
 /// An acknowledged write whose value is in none of these `versions`, although no client that had
@@ -229,7 +234,7 @@ fn is_sum(
         let Effect::Add(amount) = it.effect else { return None };
         let is_required = it.is_certain && write.is_none_or(|write| write.precedes(it.record));
         let is_replaced = write.is_some_and(|write| it.record.precedes(write));
-        (!is_replaced).then_some((i128::from(amount), is_required))
+        (!is_replaced || repeats == Repeats::IfLost).then_some((i128::from(amount), is_required))
     });
     let additions: Vec<_> = additions.collect();
     if value == base && additions.iter().all(|(amount, is_required)| *amount == 0 || !is_required) {
@@ -375,6 +380,16 @@ mod tests {
             let is_lost = |it| missing_update(&history(words), &"x".into(), &[it]).is_some();
             assert_eq!([kept, lost].map(is_lost), [false, true], "{words}");
         }
+    }
+
+    #[test]
+    fn an_addition_follows_a_later_write_only_if_it_was_lost_and_then_only_once() {
+        let (history, key) = (history("+1 =10 !"), Key::from("x"));
+        let (_, read) = history.operations().last().expect("there are three");
+        let shows =
+            |value: &str, demand| can_show(&history, (read, &key, Some(&value.into())), demand);
+        assert!(shows("11", Demand::LeastWithLosses));
+        assert!(!shows("11", Demand::Least) && !shows("12", Demand::LeastWithLosses));
     }
 
     #[test]

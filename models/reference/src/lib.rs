@@ -81,7 +81,9 @@ impl Reference {
                 return convergent::check(&calls, overwrites);
             }
             Consistency::Lossy => return lossy::check(history, &calls, Demand::NoInvention),
-            Consistency::LossyWithRetries => return lossy::check(history, &calls, Demand::Least),
+            Consistency::LossyWithRetries => {
+                return lossy::check(history, &calls, Demand::LeastWithLosses);
+            }
         };
         if self.has_dirty_reads {
             let dirty = Vec::from_iter(calls.extract_if(.., |it| call::is_read(it.operation)));

@@ -22,7 +22,10 @@ pub(crate) fn check(history: &History, calls: &[Call<'_>], demand: Demand) -> Ve
                 Demand::Freshness if can_show(history, answer, Demand::Least) => {
                     format!("a later update of {key} had been acknowledged")
                 }
-                Demand::Freshness | Demand::NoInvention | Demand::Least => {
+                Demand::Freshness
+                | Demand::NoInvention
+                | Demand::Least
+                | Demand::LeastWithLosses => {
                     format!("no accepted request can have written that to {key}")
                 }
             });

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::vocabulary::{Context, Dot, Key};
 
 /// The maximum number of keys whose context is kept. A write to a key whose context was dropped
@@ -28,10 +29,11 @@ impl Shown {
     /// Notes that the connection has read `key` with `context`.
     pub fn note(&mut self, key: Key, context: Context) {
         if let Some(known) = self.contexts.get_mut(&key) {
+            let may_merge = Convergent::may_merge(known, &context);
             // Concurrent reads are answered in any order.
             known.merge(&context);
             // The latest context matters most, and memory is bounded.
-            if is_long(known) {
+            if !may_merge || is_long(known) {
                 *known = context;
             }
             return;
@@ -100,6 +102,15 @@ mod tests {
         shown.note(key.clone(), run(99));
         shown.note(key.clone(), context(100));
         assert_eq!(shown.of(&key), context(100));
+    }
+
+    #[test]
+    fn a_context_from_before_a_recovery_is_replaced_by_the_next_one() {
+        let (mut shown, key, mut recovered) = (Shown::default(), Key::from("x"), context(1));
+        recovered.merge(&context((1 << 47) + 100));
+        shown.note(key.clone(), context(2));
+        shown.note(key.clone(), recovered.clone());
+        assert_eq!(shown.of(&key), recovered);
     }
 
     #[test]

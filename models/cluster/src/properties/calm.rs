@@ -72,6 +72,13 @@ pub trait Recovering: Protocol {
 
     /// Whether the running replicas hold the same, and none waits for anything.
     fn has_recovered(view: &View<'_, Self>) -> bool;
+
+    /// Whether the running replicas have to serve although they have not recovered, for example
+    /// because nothing makes their copies equal.
+    fn serves_unrecovered(view: &View<'_, Self>) -> bool {
+        let _ = view;
+        false
+    }
 }
 
 /// The name of [`Property::MAKES_PROGRESS`].
@@ -165,6 +172,7 @@ fn reach_with<P: Recovering>(
             suffice,
             suspects_rightly,
             has_recovered: P::has_recovered,
+            serves_unrecovered: P::serves_unrecovered,
             data: data.map(|(typed, _)| typed),
         };
         return (view.own().runs.calm)(view, goal, &rules);
@@ -178,6 +186,7 @@ fn reach_with<P: Recovering>(
             view.typed(|view| P::suspects_rightly(view, replica, timer.typed(), reached))
         },
         has_recovered: |view| view.typed(P::has_recovered),
+        serves_unrecovered: |view| view.typed(P::serves_unrecovered),
         data: data.map(|(_, erased)| erased),
     };
     (erased.own().runs.calm)(&erased, goal, &rules)

@@ -231,6 +231,15 @@ impl Context {
         Self { vector: self.vector.clone(), beyond }
     }
 
+    /// The context in two parts. The second has those runs beyond the vector that begin at
+    /// `counter` or later, and the first has the rest.
+    #[must_use]
+    pub fn split_at(&self, counter: u64) -> (Self, Self) {
+        let (low, high) = self.beyond.iter().partition(|(first, _)| first.counter < counter);
+        let with = |vector, beyond| Self { vector, beyond };
+        (with(self.vector.clone(), low), with(BTreeMap::new(), high))
+    }
+
     /// Whether it contains an update without all earlier ones of that replica.
     #[must_use]
     pub fn has_gaps(&self) -> bool {

@@ -195,7 +195,7 @@ impl Leading<'_> {
     ///    order of arrival. Remove each answered read from `reads`, and record its reply in
     ///    `served`. But if a key of the read has expired in `exposed`, and `tip` has overwritten
     ///    or deleted it, refuse with `Behind` and record nothing, unless the client table already
-    ///    has that outcome for the read. Rule 5.10 then logs the repeated read.
+    ///    has that outcome for the read. The client then repeats the read.
     /// 2. If reads remain queued, and all of them wait for `round + 1`, start that round: set
     ///    `round := round + 1`, and send `Confirm` with `asked_at = 0` to the other members.
     /// 3. While reads are queued, the leader repeats its current `Confirm` (with the same `round`)

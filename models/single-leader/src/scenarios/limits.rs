@@ -86,6 +86,13 @@ const NO_SERVICE: &[(Property<SingleLeader>, Verdict)] = claims! {
 };
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settings";
+    "one-of-two-takes-over-alone"
+        "Does a write survive if two replicas fence each other, and a new leader does not wait for the old one?"
+        SingleLeader { election: Election::Fenced, eviction: crate::Eviction::Deposed, ..ALL },
+        suspicions(2).in_order(), &[client(&[write("x", "1", 1)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 6;
+
     "read-after-a-lost-write"
         "Does a read at the new leader return a write that the old leader acknowledged asynchronously?"
         ASYNCHRONOUS, suspicions(1).in_order(), &[client(&[write("x", "1", 0), read("x", 1)])];

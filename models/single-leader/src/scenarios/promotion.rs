@@ -6,7 +6,7 @@ use super::membership::{add_replica, remove};
 use super::*;
 use crate::config::designs::SYNCHRONOUS;
 use crate::single_replica::STEPS_ARE_RIGHT;
-use crate::{AckTimeout, Eviction, Persistence, Rejoin};
+use crate::{AckTimeout, Eviction, Notice, Persistence, Rejoin};
 use holdfast_cluster::script::call;
 use holdfast_cluster::{Crash, Directive, Stage};
 
@@ -57,6 +57,15 @@ const STAYS_REMOVED: &[(Property<SingleLeader>, Verdict)] = claims! {
     reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
     holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST, MAKES_PROGRESS, REPLICAS_RECOVER;
 };
+
+/// All replicas have committed a write when replica 2 is lost for good.
+const WRITTEN_BEFORE_A_LOSS: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Crash(2, Crash::Permanent),
+    ]),
+    0,
+)])];
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together again";
     "removed-synchronous-follower-times-out"
@@ -442,6 +451,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         IN_ORDER.with_suspicions(1), WRITE_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_RIGHT;
+
+    "restarted-leader-degrades-without-a-write"
+        "Do the replicas that are left converge if a leader that can degrade restarts, and no client writes again?"
+        SingleLeader { replicas: 3, members: ReplicaSet::first(3), ack: AckRule::All, ack_timeout: AckTimeout::Degrade, notice: Notice::AtOnce, ..LED },
+        IN_ORDER.with_crashes(1), WRITTEN_BEFORE_A_LOSS;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "degraded-leader-removes-itself"
         "Does a leader keep timing a change of members that still waits when it stops degrading?"

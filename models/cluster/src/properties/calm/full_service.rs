@@ -10,9 +10,11 @@ use holdfast_contract::vocabulary::{Operation, Outcome, Refusal, ReplicaId, Term
 use super::{Answer, Calm, recovery};
 use crate::{Conditions, View};
 
-/// Passes if the cluster does not recover, because other properties check that.
+/// Passes if the cluster cannot serve because it does not recover. Other properties check that.
 pub(super) fn check<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> Result<(), String> {
-    if calm.recovered_server().is_none() {
+    let has_recovered = calm.recovered_server().is_some();
+    let (rules, now) = (calm.rules, calm.view());
+    if !(has_recovered || (rules.suffice)(&now, calm.side) && (rules.serves_unrecovered)(&now)) {
         return Ok(());
     }
     // A replica may have to give up on a lost peer before it serves.
@@ -39,14 +41,14 @@ pub(super) fn check<P: Protocol>(view: &View<'_, P>, mut calm: Calm<'_, P>) -> R
         }
     }
     // These updates have to reach all replicas, too.
-    recovery(&mut calm)
+    if has_recovered { recovery(&mut calm) } else { Ok(()) }
 }
 
 impl<P: Protocol> Calm<'_, P> {
     fn serve_everywhere(&mut self, operation: &Operation) -> Result<(), String> {
         self.side.iter().try_for_each(|replica| {
             let served = self.serve_at(operation, replica).map_err(|answer| {
-                format!("the cluster has recovered, but {replica} fails to {operation} ({answer})")
+                format!("the faults have ended, but {replica} fails to {operation} ({answer})")
             });
             self.concluded(served)
         })

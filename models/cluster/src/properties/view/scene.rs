@@ -81,6 +81,7 @@ pub(crate) struct Rules<P: Protocol> {
     pub(crate) suffice: fn(&View<'_, P>, ReplicaSet) -> bool,
     pub(crate) suspects_rightly: fn(&View<'_, P>, ReplicaId, P::Timer, ReplicaSet) -> bool,
     pub(crate) has_recovered: fn(&View<'_, P>) -> bool,
+    pub(crate) serves_unrecovered: fn(&View<'_, P>) -> bool,
     /// Only [`Goal::Probe`] needs it.
     pub(crate) data: Option<Data<P>>,
 }

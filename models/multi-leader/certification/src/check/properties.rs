@@ -8,7 +8,7 @@ use crate::Certification;
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, is_counter, keys};
 use holdfast_cluster::{Property, common_properties, expect_that, properties};
 use holdfast_contract::consistency::Anomaly;
-use holdfast_contract::vocabulary::{Author, Operation};
+use holdfast_contract::vocabulary::{Author, Operation, Outcome};
 
 common_properties! { for Certification;
     NO_ACKNOWLEDGED_WRITE_IS_LOST QUORUMS_INTERSECT REPLICAS_CONVERGE REPLICAS_CONVERGE_WHEN_CALM
@@ -26,6 +26,15 @@ pub const STEPS_ARE_PROVED: Property<Certification> = Property {
 };
 
 properties! { for Certification;
+
+    /// No client reads the value of a compare-and-set that was reported as failed.
+    pub const FAILED_WRITES_STAY_UNSEEN = invariant("failed-writes-stay-unseen", |view| {
+        let records = || view.history().operations().map(|(_, record)| record);
+        records().filter(|it| it.is_refused() || it.changed_nothing()).all(|failed| {
+            let Operation::CompareAndSet { value, .. } = &failed.operation else { return true };
+            records().all(|it| it.outcome() != Some(&Outcome::Found(Some(value.clone()))))
+        })
+    });
 
     /// No two replicas decide differently about the same transaction.
     pub const DECISIONS_AGREE = invariant("decisions-agree", |view| {

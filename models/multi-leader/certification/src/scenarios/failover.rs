@@ -130,6 +130,14 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Fail-over";
         reached EVERY_CLIENT_IS_DONE;
         holds ANSWERS_ARE_ALLOWED;
 
+    "failed-write-commits-at-the-old-leader"
+        "With asynchronous replication, does a compare-and-set that fails after a fail-over stay without effect?"
+        Certification::over(SingleLeader { ack: AckRule::Asynchronous, election: Election::Anyone, ..SingleLeader::majority(2) }),
+        suspected(1, 1),
+        &[client(&[write("x", "2", 1)]), client(&[compare_and_set("x", None, "1", 1), read("x", 0)])];
+        reached ANOTHER_LEADS;
+        violated FAILED_WRITES_STAY_UNSEEN 11;
+
     "bystander-knows-of-a-later-epoch"
         "Do quorums intersect if a replica outside the in-sync set ignores the leader, because it has heard of the next one?"
         Certification::over(SingleLeader { replicas: 3, members: ReplicaSet::first(3), ..appointed().log }),

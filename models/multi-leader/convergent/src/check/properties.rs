@@ -13,6 +13,7 @@ use super::predicates::{
     writes_over,
 };
 use crate::machine::generation::Generation;
+use crate::machine::reuse::is_marker;
 use crate::{Convergent, Replica, SetRule};
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, durable_of, keys};
 use holdfast_cluster::{Property, common_properties, expect_that, properties};
@@ -68,6 +69,11 @@ properties! { for Convergent;
         view.running().all(|(_, replica)| {
             events(replica).all(|event| gives_way_shown(view, replica, event))
         })
+    });
+
+    /// No client is refused.
+    pub const NO_REQUEST_IS_REFUSED = invariant("no-request-is-refused", |view| {
+        view.history().operations().all(|(_, record)| !record.is_refused())
     });
 
     /// A reader finds a value wherever one is stored.
@@ -200,7 +206,7 @@ properties! { for Convergent;
                     && cell.text.elements().all(|element| element.name.time <= durable.time)
             });
             let generations = Generation::BOTH.map(Generation::addition);
-            let mut removed = durable.removed.iter().filter(|(dot, _)| !generations.contains(dot));
+            let mut removed = durable.removed.iter().filter(|(dot, _)| !generations.contains(dot) && !is_marker(**dot));
             let removals_fit = match view.protocol().set {
                 SetRule::Elements | SetRule::Additions => removed.next().is_none(),
                 SetRule::Tombstones => removed.all(|(_, by)| is_applied(*by)),

@@ -200,7 +200,8 @@ impl Turn<'_> {
             if self.policy.merge_is_idempotent() { before.cells.clone() } else { Map::default() };
         let is_late =
             self.policy.collects_tombstones() && told.delivered.is_subset(&before.delivered);
-        for (key, other) in settled.differing(&told.cells).filter(|_| !is_late) {
+        let differing = (!is_late).then(|| settled.differing(&told.cells));
+        for (key, other) in differing.into_iter().flatten() {
             let known = before.cells.get(key);
             let mut cell = known.cloned().unwrap_or_default();
             cell.merge(self.policy, before.memory(), other, theirs);

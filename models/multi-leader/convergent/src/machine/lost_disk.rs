@@ -145,7 +145,8 @@ impl Turn<'_> {
     /// 3. In round 1, count the sender as having answered only if the message contains a state. In
     ///    the other rounds, count it only if the message contains none. Stop unless all other
     ///    replicas have answered.
-    /// 4. After round 1, *propose* a generation. After round 2, raise the generation to `doubt`,
+    /// 4. After round 1, *propose* a generation. After round 2, raise the generation to `doubt`.
+    ///    Record this replica's next dot in `removed`, under the marker `(me, 2⁴⁷ + doubt)`. Then
     ///    add 1 to `doubt`, and begin round 3, in which `recovery.answered` also has this replica.
     ///    After round 3, set `taken` to the number of this replica's own updates in `delivered`,
     ///    and clear `doubt`. Persist in each case.
@@ -198,6 +199,7 @@ impl Turn<'_> {
         } else {
             recovery.answered = ReplicaSet::EMPTY.with(self.me);
             Generation::Current.raise(&mut durable.removed, nonce);
+            durable.record_reuse(self.me, nonce);
             durable.doubt = Some(nonce.saturating_add(1));
         }
         self.persist();

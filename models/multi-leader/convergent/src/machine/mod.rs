@@ -16,6 +16,7 @@ pub(crate) mod generation;
 pub(crate) mod gossip;
 pub(crate) mod collection;
 pub(crate) mod lost_disk;
+pub(crate) mod reuse;
 pub(crate) mod saved;
 pub(crate) mod topology;
 pub(crate) mod cell;

@@ -2,6 +2,7 @@
 //! model checker drops them from the network, so that it has fewer states to explore.
 
 use super::generation::Generation;
+use super::reuse::is_marker;
 use crate::{Convergent, Message, Propagation, Replica, Safeguard};
 
 /// Whether `message` can never again affect `receiver`. See
@@ -21,12 +22,14 @@ pub(crate) fn is_obsolete(policy: &Convergent, message: &Message, receiver: &Rep
             let are_known = answers.all(|(client, last)| {
                 receiver.durable.answered.get(client).is_some_and(|own| own.request >= last.request)
             });
-            let is_later =
-                |it: &Generation| it.of(&told.removed) > it.of(&receiver.durable.removed);
+            let removed = &receiver.durable.removed;
+            let is_later = |it: &Generation| it.of(&told.removed) > it.of(removed);
+            let mut markers = told.removed.iter().filter(|(it, _)| is_marker(**it));
             policy.merge_is_idempotent()
                 && told.delivered.is_subset(delivered)
                 && are_known
                 && !Generation::BOTH.iter().any(is_later)
+                && markers.all(|(marker, first)| removed.get(marker).is_some_and(|it| it <= first))
         }
         (Message::Recovered { nonce, .. }, _) => receiver.durable.doubt != Some(*nonce),
         (Message::State(_), Propagation::Events)

@@ -59,7 +59,7 @@ pub struct Durable {
     /// id of the update that removed it. Of several removals, the lowest id is kept. The setting
     /// `set` decides which tombstones are kept. After a recovery, two entries hold the generation
     /// and the proposed generation: their keys are replica 0's dots 2⁴⁸ and 2⁴⁸ − 1, and their
-    /// values count down from its dot 2⁴⁸.
+    /// values count down from its dot 2⁴⁸. Each recovery also adds a marker (rule 4.3).
     pub removed: Map<Dot, Dot>,
     /// The client table: each client's last update request and its outcome, so that a retry is not
     /// executed twice.

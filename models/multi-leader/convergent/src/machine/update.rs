@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 
 use super::delivery::note;
 use super::event::{Change, Event, Stamp};
+use super::reuse::unmarked;
 use super::state::Answered;
 use super::step::Turn;
 use crate::{Cell, Clock, CounterRule, Kind, Limit, RegisterRule, Safeguard};
@@ -46,6 +47,7 @@ impl Turn<'_> {
             return self.reply(client, request.id, cell.shown());
         }
         let (outcome, known) = cell.shown_whole(self.policy, &self.replica.durable.delivered);
+        let known = self.replica.durable.marked(known);
         self.reply_with_context(client, request.id, outcome, Some(known));
     }
 
@@ -152,60 +154,75 @@ impl Turn<'_> {
     /// The causal context to return to the client after `request`. `dot` is the update that the
     /// request created, if any.
     ///
-    /// If the client has now seen every update of the key, the context is everything that this
-    /// replica has applied.
+    /// # Rule 4.6: Contexts of clients after a recovery
+    /// 1. Add to each context in a reply the markers in `removed` (rule 4.3) of the replicas that
+    ///    occur in that context. Ignore the markers of a request's context in all other rules.
+    /// 2. A request's context is *outdated* if it has a marker that is not in `removed`. It is also
+    ///    outdated if it lacks a marker, but has the dot that is recorded under that marker, or a
+    ///    later dot of the same replica.
+    /// 3. Refuse an update with an outdated context with `Behind` (step 2 of rule 1.3). Return
+    ///    such a context unchanged, also in the answer to a retry.
     fn known_after(&self, request: &Request, dot: Option<Dot>) -> Option<Context> {
-        let mut known = request.terms.context.clone()?;
-        match (&request.operation, dot) {
-            (
-                Operation::Edit { key, edit: Edit::Insert { .. } | Edit::Erase { .. } },
-                Some(dot),
-            ) => {
+        let (sent, durable) = (request.terms.context.as_ref()?, &self.replica.durable);
+        let Some(dot) = dot.filter(|_| !durable.is_outdated(sent)) else {
+            return Some(sent.clone());
+        };
+        Some(durable.marked(self.seen_after(&request.operation, unmarked(sent), dot)))
+    }
+
+    /// The updates that a client has seen once its `operation` has created the update `dot`.
+    ///
+    /// If the client has now seen every update of the key, that is everything that this replica has
+    /// applied.
+    fn seen_after(&self, operation: &Operation, mut known: Context, dot: Dot) -> Context {
+        match operation {
+            Operation::Edit { key, edit: Edit::Insert { .. } | Edit::Erase { .. } } => {
                 known.insert(dot);
                 if self.cell(key).text.is_known_to(&known) {
-                    return Some(self.replica.durable.delivered.clone());
+                    return self.replica.durable.delivered.clone();
                 }
             }
-            (
-                Operation::Write { key, .. }
-                | Operation::Delete { key }
-                | Operation::Take { key }
-                | Operation::CompareAndSet { key, .. },
-                Some(dot),
-            ) if self.policy.register == RegisterRule::KeepAll => {
+            Operation::Write { key, .. }
+            | Operation::Delete { key }
+            | Operation::Take { key }
+            | Operation::CompareAndSet { key, .. }
+                if self.policy.register == RegisterRule::KeepAll =>
+            {
                 known.insert(dot);
                 let cell = self.cell(key);
                 if cell.register.unknown_to(&known).is_empty() {
-                    return Some(self.replica.durable.delivered.clone());
+                    return self.replica.durable.delivered.clone();
                 }
                 // The context needs only the ids of the current versions. Any replica that has one
                 // of these versions has already dropped the older versions that it replaced.
                 let kept = cell.register.versions().iter().map(|version| version.dot);
-                return Some(kept.filter(|dot| known.contains(*dot)).collect());
+                return kept.filter(|dot| known.contains(*dot)).collect();
             }
-            (
-                Operation::Edit { .. }
-                | Operation::Write { .. }
-                | Operation::Delete { .. }
-                | Operation::Take { .. }
-                | Operation::Read { .. }
-                | Operation::Add { .. }
-                | Operation::CompareAndSet { .. }
-                | Operation::AddReplica(_)
-                | Operation::RemoveReplica(_)
-                | Operation::Clear
-                | Operation::Transact { .. }
-                | Operation::Certify(_)
-                | Operation::Custom(_),
-                _,
-            ) => {}
+            Operation::Edit { .. }
+            | Operation::Write { .. }
+            | Operation::Delete { .. }
+            | Operation::Take { .. }
+            | Operation::Read { .. }
+            | Operation::Add { .. }
+            | Operation::CompareAndSet { .. }
+            | Operation::AddReplica(_)
+            | Operation::RemoveReplica(_)
+            | Operation::Clear
+            | Operation::Transact { .. }
+            | Operation::Certify(_)
+            | Operation::Custom(_) => {}
         }
-        Some(known)
+        known
     }
 
-    /// Decides what `operation` changes at this replica, and what the client is answered. `known`
-    /// is the client's causal context, if it sent one.
-    fn decide(&self, operation: &Operation, known: Option<&Context>) -> Decision {
+    /// Decides what `operation` changes at this replica, and what the client is answered. `sent`
+    /// is the client's causal context, if it has one.
+    fn decide(&self, operation: &Operation, sent: Option<&Context>) -> Decision {
+        if sent.is_some_and(|sent| self.replica.durable.is_outdated(sent)) {
+            return Err(Outcome::Refused(Refusal::Behind));
+        }
+        let updates = sent.map(unmarked);
+        let known = updates.as_ref();
         if self.policy.has(Safeguard::ClientsAheadRefused)
             && known.is_some_and(|known| !known.is_subset(&self.replica.durable.seen))
         {

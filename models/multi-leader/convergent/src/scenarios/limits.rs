@@ -36,33 +36,7 @@ const RECOVERY_WITHOUT_A_PEER: &[Client] = &[client(&[call(
     0,
 )])];
 
-/// Client 0 reads `x` at a replica that has an unsent write of `y`, and writes `x` with that
-/// context after client 1 has.
-const CONTEXT_FROM_BEFORE: &[Client] = &[
-    client_with_context(&[
-        call(
-            &Directive::Prepare(&[
-                Stage::Copy(0),
-                Stage::Isolate(&[0]),
-                Stage::Succeed(Ask::Write("y", "1"), 0),
-            ]),
-            0,
-        ),
-        read("x", 0),
-        Step::Tell(1),
-        Step::HearFrom(1),
-        write("x", "3", 0),
-    ]),
-    client_with_context(&[Step::HearFrom(0), write("x", "2", 0), Step::Tell(0)]),
-];
-
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Limits";
-    "context-outlives-a-recovery"
-        "Does a write survive if a client that has not seen it writes with a context from before a recovery?"
-        MERGING, ONCE.in_order().with_older_copies(1).sparing(&[1]), CONTEXT_FROM_BEFORE;
-        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_WRITE_GIVES_WAY_UNSHOWN 21;
-
     "last-arrival-loses-a-write"
         "Does the later of two writes survive if each replica keeps the write that arrives last?"
         ruled(RegisterRule::LastArrived, 2), ONCE,

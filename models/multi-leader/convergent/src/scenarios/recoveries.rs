@@ -127,6 +127,43 @@ const ONLY_THE_GENERATION: &[Client] = &[client(&[call(
     0,
 )])];
 
+/// Client 0 reads `x` at a replica that has an unsent write of `y`, and writes `x` with that
+/// context after client 1 has.
+const CONTEXT_FROM_BEFORE: &[Client] = &[
+    client_with_context(&[
+        call(
+            &Directive::Prepare(&[
+                Stage::Copy(0),
+                Stage::Isolate(&[0]),
+                Stage::Succeed(Ask::Write("y", "1"), 0),
+            ]),
+            0,
+        ),
+        read("x", 0),
+        Step::Tell(1),
+        Step::HearFrom(1),
+        write("x", "3", 0),
+    ]),
+    client_with_context(&[Step::HearFrom(0), write("x", "2", 0), Step::Tell(0)]),
+];
+
+/// Replica 0 has written `x` after a recovery. A client overwrites it twice at replica 1, which has
+/// all updates.
+const CONTEXT_WITHOUT_A_LOSS: &[Client] = &[client_with_context(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(0),
+            Stage::Succeed(Ask::Write("y", "1"), 0),
+            Stage::Crash(0, Crash::Forgetful),
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+        ]),
+        0,
+    ),
+    read("x", 1),
+    write("x", "2", 1),
+    write("x", "3", 1),
+])];
+
 pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
     "merging-replicas-meet-a-restore-and-a-crash"
         "Do three replicas recover if any of them is restored from a backup, and any of them crashes?"
@@ -190,4 +227,16 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
         ONLY_THE_GENERATION;
         reached TWO_REPLICAS_ARE_IN_DOUBT;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
+    "context-outlives-a-recovery"
+        "Does a write survive if a client that has not seen it writes with a context from before a recovery?"
+        Convergent::keeping_all(2), RESTORED.sparing(&[1]), CONTEXT_FROM_BEFORE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
+        holds NO_WRITE_GIVES_WAY_UNSHOWN;
+
+    "context-stays-valid-if-nothing-is-lost"
+        "Can a client write with a context from before a recovery that has lost none of its updates?"
+        Convergent::keeping_all(2), RESTORED.sparing(&[1]), CONTEXT_WITHOUT_A_LOSS;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
+        holds NO_REQUEST_IS_REFUSED;
 };

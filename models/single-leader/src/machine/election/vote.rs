@@ -301,6 +301,7 @@ impl Turn<'_> {
         if self.policy.election == Election::PreVote {
             self.effects.arm.push(Timer::CheckQuorum);
         }
+        self.as_leader(|turn| turn.time_acknowledgements());
         self.others().iter().for_each(|follower| self.watch_follower(follower));
         self.others().iter().for_each(|follower| self.may_hand_over(follower));
     }

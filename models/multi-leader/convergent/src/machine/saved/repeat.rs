@@ -148,7 +148,7 @@ impl SavedWrite {
         let context = || {
             let register = self.cell(recovered).register;
             let replaced = register.versions().iter().filter(|it| self.replaces(it));
-            Terms::knowing(replaced.map(|it| it.dot).collect())
+            Terms::knowing(current.marked(replaced.map(|it| it.dot).collect()))
         };
         let (operation, terms) = match (self.update(), value.clone()) {
             (Some(update), _) => {

@@ -1,9 +1,10 @@
 //! Postconditions of the steps in which a replica handles a client's request, or a request for
 //! escrow quota (permission to decrement a counter).
 
+use crate::machine::reuse::is_marker;
 use holdfast_cluster::demand;
 use holdfast_contract::vocabulary::{
-    ClientId, Edit, Key, Operation, Outcome, Refusal, ReplicaId, Request,
+    ClientId, Context, Dot, Edit, Key, Operation, Outcome, Refusal, ReplicaId, Request,
 };
 
 use super::{Postconditions, Verdict};
@@ -62,6 +63,22 @@ impl Postconditions<'_> {
         self.keeps_update()
     }
 
+    /// Whether a client's context has an update that is not `held`, or an id that has been reused
+    /// since a recovery which the context does not show.
+    fn is_ahead(&self, known: &Context, held: &Context) -> bool {
+        let mut allowed = held.clone();
+        for (marker, first) in self.was.durable.removed.iter().filter(|(it, _)| is_marker(**it)) {
+            let mut reused = first.counter..=held.latest(first.replica);
+            if !known.contains(*marker)
+                && reused.any(|counter| known.contains(Dot { counter, ..*first }))
+            {
+                return true;
+            }
+            allowed.insert(*marker);
+        }
+        !known.is_subset(&allowed)
+    }
+
     /// What `request` gives on `cell`.
     fn outcome(&self, request: &Request, cell: &Cell) -> Outcome {
         let (durable, known) = (&self.was.durable, request.terms.context.as_ref());
@@ -89,7 +106,7 @@ impl Postconditions<'_> {
         };
         match &request.operation {
             Operation::Read { .. } => shown,
-            _ if known.is_some_and(|known| !known.is_subset(&durable.seen)) => {
+            _ if known.is_some_and(|known| self.is_ahead(known, &durable.seen)) => {
                 Outcome::Refused(Refusal::Behind)
             }
             Operation::CompareAndSet { expected, .. }
@@ -106,7 +123,7 @@ impl Postconditions<'_> {
                     Kind::Set,
                     Outcome::Found(cell.set.elements().find(|it| *it == element).cloned()),
                 ),
-                _ if known.is_some_and(|known| !known.is_subset(&durable.delivered)) => {
+                _ if known.is_some_and(|known| self.is_ahead(known, &durable.delivered)) => {
                     as_kind(Kind::Text, Outcome::Refused(Refusal::Behind))
                 }
                 Edit::Insert { .. } => as_kind(Kind::Text, Outcome::Done),

@@ -1,0 +1,75 @@
+//! Detects a client's causal context that contains updates which a recovery has given up.
+//!
+//! A recovered replica gives the ids of its lost updates to new ones. A context from before the
+//! recovery would seem to have seen these new updates, and its write would replace them.
+//!
+//! So each recovery records the first id that its replica may reuse. Like the generations, the
+//! record is a tombstone in `removed`. Its key is a *marker*: a dot of that replica which no update
+//! reaches. A context that a replica gives to a client includes the markers, and so shows which
+//! recoveries came before it.
+
+use std::collections::BTreeSet;
+
+use super::generation::Generation;
+use crate::{Convergent, Durable};
+use holdfast_contract::vocabulary::{Context, Dot, ReplicaId};
+
+/// The counter of a marker is this number plus the generation of its recovery.
+const MARKERS: u64 = 1 << 47;
+
+impl Convergent {
+    /// Whether a client may merge two contexts. If a recovery lies between them, an id may name one
+    /// update in the first and another in the second.
+    #[must_use]
+    pub fn may_merge(one: &Context, other: &Context) -> bool {
+        one.split_at(MARKERS).1 == other.split_at(MARKERS).1
+    }
+}
+
+/// The updates in a client's `context`.
+pub(crate) fn unmarked(context: &Context) -> Context {
+    context.split_at(MARKERS).0
+}
+
+/// Whether this key of `removed` is a marker.
+pub(crate) fn is_marker(addition: Dot) -> bool {
+    (MARKERS..Generation::Proposed.addition().counter).contains(&addition.counter)
+}
+
+impl Durable {
+    /// Records that `me` may reuse its ids from the next one on, in the new `generation`.
+    pub(crate) fn record_reuse(&mut self, me: ReplicaId, generation: u64) {
+        let last = Generation::Proposed.addition().counter - 1;
+        let counter = MARKERS.saturating_add(generation).min(last);
+        self.removed.insert(Dot { replica: me, counter }, self.delivered.next(me));
+    }
+
+    /// The context for a client that has seen these `updates`.
+    pub(crate) fn marked(&self, mut updates: Context) -> Context {
+        let markers: Context = self.reuses(updates.replicas()).map(|(marker, _)| marker).collect();
+        updates.merge(&markers);
+        updates
+    }
+
+    /// Whether a client's `context` may contain an update that a recovery has given up since.
+    pub(crate) fn is_outdated(&self, context: &Context) -> bool {
+        let (updates, markers) = context.split_at(MARKERS);
+        let known = self.reuses(markers.replicas()).map(|(marker, _)| marker);
+        let is_reused = |first: Dot| first.counter <= updates.latest(first.replica);
+        let mut reuses = self.reuses(updates.replicas());
+        !markers.is_subset(&known.collect())
+            || reuses.any(|(marker, first)| !markers.contains(marker) && is_reused(first))
+    }
+
+    /// The marker and the first reusable id of each recovery of these `replicas`.
+    pub(crate) fn reuses(
+        &self,
+        replicas: impl Iterator<Item = ReplicaId>,
+    ) -> impl Iterator<Item = (Dot, Dot)> {
+        BTreeSet::from_iter(replicas).into_iter().flat_map(|replica| {
+            let later = self.removed.after(Some(&Dot { replica, counter: MARKERS - 1 }));
+            let own = later.take_while(move |(it, _)| it.replica == replica && is_marker(**it));
+            own.map(|(marker, first)| (*marker, *first))
+        })
+    }
+}
