@@ -4,6 +4,7 @@ use std::hash::{BuildHasher, Hasher, RandomState};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 
+use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::vocabulary::{
     ClientId, Context, Key, Operation, Outcome, Refusal, ReplicaId, Reply, Request, RequestId,
     Terms, Token,
@@ -147,6 +148,13 @@ impl Client {
             && !known.is_empty()
         {
             self.require(key, known, deadline)?;
+            // The replica would refuse only a context that includes a lost write, but that refusal
+            // would not be final. An editor takes the risk, because it has no way to read again.
+            if !matches!(operation, Operation::Edit { .. })
+                && Convergent::has_recovered_between(known, &self.held)
+            {
+                return Err(Failure::Refused(Refusal::Behind));
+            }
         }
         let (body, id) = self.request(operation, terms, deadline)?;
         let mut context = Context::default();

@@ -7,6 +7,7 @@
 
 use std::collections::VecDeque;
 
+use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::vocabulary::{Context, Edit, Key, Operation, Outcome, Place, Terms, Value};
 
 use super::cursor::Cursor;
@@ -159,8 +160,13 @@ impl Document {
             Outcome::Elements(elements) if !context.is_empty() => elements,
             other => return Err(other),
         };
+        let is_idle = at == Typed(self.typed) && self.pending.is_empty();
+        if is_idle && Convergent::has_recovered_between(&self.context, context) {
+            // Whatever the node still lacks was lost with a disk.
+            self.context = Context::default();
+        }
         self.is_ahead = !self.context.is_subset(context);
-        if at == Typed(self.typed) && self.pending.is_empty() && !self.is_ahead {
+        if is_idle && !self.is_ahead {
             self.cursor.follow(&self.screen, &shown);
             self.screen = shown;
             self.context.merge(context);
@@ -175,9 +181,10 @@ fn at(place: usize) -> Place {
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::multi_leader::convergent::Convergent;
     use holdfast_models::protocol::{Effects, Input, Protocol};
-    use holdfast_models::vocabulary::{ClientId, ReplicaId, Request, RequestId, Timestamp, Token};
+    use holdfast_models::vocabulary::{
+        ClientId, Dot, ReplicaId, Request, RequestId, Timestamp, Token,
+    };
     use proptest::prelude::*;
 
     use super::*;
@@ -273,6 +280,23 @@ mod tests {
         assert!(!node.answer(&mut one) && one.text() == "DRAFT world");
         node.sync(&mut one);
         assert_eq!((one.text(), one.pending().len()), ("DRAFT world".into(), 0));
+    }
+
+    #[test]
+    fn the_screen_follows_a_node_that_has_recovered_without_an_edit() {
+        let (mut node, mut restored, mut one) = (Node::new(), Node::new(), author());
+        one.insert(0, "kept");
+        node.sync(&mut one);
+        restored.0.clone_from(&node.0);
+        one.insert(0, "lost ");
+        node.sync(&mut one);
+        let dot = |counter| Dot { replica: ReplicaId(0), counter };
+        restored.0.durable.removed.insert(dot((1 << 47) + 100), dot(5));
+        restored.1 = node.1;
+        restored.sync(&mut one);
+        one.insert(4, "!");
+        restored.sync(&mut one);
+        assert_eq!((one.text(), one.pending().len()), ("kept!".into(), 0));
     }
 
     proptest! {

@@ -240,14 +240,14 @@ fn stale_requests_for_votes_count_only_where_silence_means_consent() {
 }
 
 #[test]
-fn a_witness_hears_every_candidate() {
+fn a_witness_hears_only_candidates_that_are_up_to_date() {
     let mut bench =
         Bench::start(SingleLeader { witnesses: ReplicaSet::of(&[2]), ..WITH_A_SPARE }, 2);
     bench.receive(0, append(1, mark(1, 2), &[], 0));
-    bench.receive(3, request_vote(2, mark(1, 1)));
-    assert!(
-        matches!(&bench.replica, Participant::Witness(witness) if witness.durable.epoch == Epoch(2))
-    );
+    for (candidate, last, epoch) in [(1, 1, Epoch(1)), (3, 1, Epoch(1)), (3, 2, Epoch(2))] {
+        bench.receive(candidate, request_vote(2, mark(1, last)));
+        assert!(matches!(&bench.replica, Participant::Witness(it) if it.durable.epoch == epoch));
+    }
 }
 
 #[test]

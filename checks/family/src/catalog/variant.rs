@@ -135,19 +135,16 @@ impl<'a> Variant<'a> {
     /// find no counterexample, for example because it is too short for a lease to run out.
     #[must_use]
     pub fn newly_gives_up(&self, property: &str) -> bool {
-        let limits = |of: &Self| {
-            let all = of.configuration.gives_up().into_iter();
-            all.filter(|it| it.property == property).collect::<Vec<_>>()
-        };
+        // `gives_up` has one reason for each property.
+        let limit =
+            |of: &Self| of.configuration.gives_up().into_iter().find(|it| it.property == property);
         let origin = Self::new(self.family, self.origin, std::iter::empty());
         let mut trials = TRIALS.iter().filter(|it| it.properties.contains(&property));
-        origin.is_ok_and(|it| {
-            let before = limits(&it);
-            limits(self).iter().any(|it| !before.contains(it))
-        }) && trials.any(|it| {
-            let promised = self.configuration.promised(property, it.environment, it.clients);
-            matches!(promised, Promised::Elsewhere(_))
-        })
+        origin.is_ok_and(|it| limit(&it) != limit(self))
+            && trials.any(|it| {
+                let promised = self.configuration.promised(property, it.environment, it.clients);
+                matches!(promised, Promised::Elsewhere(_))
+            })
     }
 
     /// The scenario that `part` of a name selects, if there is one.

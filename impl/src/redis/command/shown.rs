@@ -29,11 +29,12 @@ impl Shown {
     /// Notes that the connection has read `key` with `context`.
     pub fn note(&mut self, key: Key, context: Context) {
         if let Some(known) = self.contexts.get_mut(&key) {
-            let may_merge = Convergent::may_merge(known, &context);
+            let recovered = Convergent::has_recovered_between;
+            let is_ambiguous = recovered(known, &context) || recovered(&context, known);
             // Concurrent reads are answered in any order.
             known.merge(&context);
             // The latest context matters most, and memory is bounded.
-            if !may_merge || is_long(known) {
+            if is_ambiguous || is_long(known) {
                 *known = context;
             }
             return;

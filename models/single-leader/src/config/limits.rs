@@ -592,9 +592,8 @@ impl SingleLeader {
 
     fn shows_late(&self, faults: &Faults) -> bool {
         let members = self.most_members(faults);
-        let is_majority = self.ack == AckRule::Majority && self.ack_timeout != AckTimeout::Degrade;
         self.visibility == Visibility::Committed
-            && !is_majority
+            && !self.commits_by_majority()
             && self.copies_among(members) < majority(members)
     }
 

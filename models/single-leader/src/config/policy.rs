@@ -138,8 +138,13 @@ impl SingleLeader {
     #[must_use]
     pub const fn changes_jointly(&self) -> bool {
         !matches!(self.changing, Changing::OneByOne)
-            && matches!(self.ack, AckRule::Majority)
+            && self.commits_by_majority()
             && self.elects_by_majority()
+    }
+
+    /// Whether every commit needs a majority. A leader that has degraded commits alone.
+    pub(crate) const fn commits_by_majority(&self) -> bool {
+        matches!(self.ack, AckRule::Majority) && !matches!(self.ack_timeout, AckTimeout::Degrade)
     }
 
     /// Whether a leader may safely send entries before its own disk has synced them. A crash can

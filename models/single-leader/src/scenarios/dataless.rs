@@ -5,6 +5,8 @@ use super::availability::{NO_WRITES, WRITES, down};
 use super::membership::remove;
 use super::*;
 use crate::Persistence;
+use holdfast_cluster::script::call;
+use holdfast_cluster::{Directive, Stage};
 
 /// Two replicas, and a witness.
 const WITNESSED: SingleLeader = SingleLeader { witnesses: ReplicaSet::of(&[2]), ..MAJORITY };
@@ -14,6 +16,19 @@ const ARBITRATED: SingleLeader = SingleLeader { arbiters: ReplicaSet::of(&[2]), 
 
 /// Both replicas suspect the leader, and any member may restart.
 const FAILURES: Environment = failures(1, 2).suspected_by(&[0, 1]).at_most_once();
+
+/// Replicas 1 and 3 are removed, and do not learn of it.
+const TWO_ARE_REMOVED_UNAWARE: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Isolate(&[3]),
+        Stage::Succeed(Ask::RemoveReplica(3), 0),
+        Stage::Isolate(&[1, 3]),
+        Stage::Succeed(Ask::RemoveReplica(1), 0),
+        Stage::Reconnect,
+    ]),
+    0,
+)])];
 
 const SURVIVES: &[(Property<SingleLeader>, Verdict)] = claims! {
     reached AN_UPDATE_IS_ACKNOWLEDGED, A_LATER_LEADER_ACKNOWLEDGES;
@@ -61,6 +76,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Witnesses and ar
         WITNESSED, suspicions(1).suspected_by(&[1]).in_order(), &[client(&[remove(1, 0)])];
         reached MEMBERS_CHANGE;
         holds REPLICAS_ARE_WELL_FORMED, MAKES_PROGRESS;
+
+    "removed-members-keep-asking-a-witness"
+        "Do writes continue if two removed members keep asking a witness for its vote?"
+        SingleLeader { witnesses: ReplicaSet::of(&[2]), ..SingleLeader::majority(4) },
+        CALM.in_order(), TWO_ARE_REMOVED_UNAWARE;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds MAKES_PROGRESS;
 
     "leader-leaves-a-replica-and-a-witness"
         "Does the witness vote for the remaining replica after the leader has removed itself during a write?"

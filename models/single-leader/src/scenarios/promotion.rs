@@ -67,6 +67,34 @@ const WRITTEN_BEFORE_A_LOSS: &[Client] = &[client(&[call(
     0,
 )])];
 
+/// The leader is cut off, and commits the removal of replica 1 alone.
+const DEGRADED_AND_ALONE: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Succeed(Ask::Write("x", "1"), 0),
+            Stage::Isolate(&[0]),
+            Stage::Send(Ask::RemoveReplica(1), 0),
+            Stage::TimeOut(0, "AckTimeout"),
+        ]),
+        0,
+    ),
+    remove(2, 0),
+])];
+
+/// Replica 2 loses the first entry of epoch 2, and gets an entry of epoch 1 in its place.
+const REFILLED_BY_THE_DEPOSED: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Copy(2),
+        Stage::Isolate(&[0]),
+        Stage::TimeOut(1, "Suspect"),
+        Stage::Isolate(&[0, 2]),
+        Stage::Crash(2, Crash::Forgetful),
+        Stage::Send(Ask::Write("x", "1"), 0),
+        Stage::Reconnect,
+    ]),
+    0,
+)])];
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together again";
     "removed-synchronous-follower-times-out"
         "Does an acknowledged write survive if a removed synchronous follower promotes itself?"
@@ -458,6 +486,27 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         IN_ORDER.with_crashes(1), WRITTEN_BEFORE_A_LOSS;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_CONVERGE_WHEN_CALM;
+
+    "degraded-leader-removes-the-others"
+        "Does each epoch have one leader if a leader that is cut off degrades, and is asked to remove both followers?"
+        SingleLeader { ack_timeout: AckTimeout::Degrade, ..MAJORITY },
+        IN_ORDER.with_crashes(1).sparing(&[1, 2]).with_suspicions(2), DEGRADED_AND_ALONE;
+        reached ANOTHER_REPLICA_LEADS;
+        holds ONE_LEADER_PER_EPOCH;
+
+    "degraded-leader-removes-the-others-jointly"
+        "Does each epoch have one leader if that leader is also set to use joint consensus?"
+        SingleLeader { ack_timeout: AckTimeout::Degrade, changing: crate::Changing::Jointly, ..MAJORITY },
+        IN_ORDER.with_crashes(1).sparing(&[1, 2]).with_suspicions(2), DEGRADED_AND_ALONE;
+        reached ANOTHER_REPLICA_LEADS;
+        holds ONE_LEADER_PER_EPOCH;
+
+    "deposed-leader-refills-a-restored-follower"
+        "Does a follower catch up if it was restored unnoticed, and a deposed leader has sent it as many entries as it had?"
+        SingleLeader { rejoin: Rejoin::Trusted, ..SingleLeader::majority(4) },
+        IN_ORDER.unnoticed(), REFILLED_BY_THE_DEPOSED;
+        reached ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_RECOVER;
 
     "degraded-leader-removes-itself"
         "Does a leader keep timing a change of members that still waits when it stops degrading?"

@@ -211,11 +211,11 @@ impl Task {
     pub(crate) fn reveals(&self, answered: &Answered) -> bool {
         let Form::Each(each) = &self.form else { return false };
         match answered {
+            Err(Failure::Refused(Refusal::Behind)) => false,
             _ if self.is_update => !self.is_probing(),
             Ok(Outcome::Found(None)) => true,
             Ok(Outcome::Siblings(_)) => matches!(each.gather, Gather::Siblings),
             Ok(_) => each.gather.returns_values(),
-            Err(_) => false,
         }
     }
 

@@ -18,11 +18,15 @@ use holdfast_contract::vocabulary::{Context, Dot, ReplicaId};
 const MARKERS: u64 = 1 << 47;
 
 impl Convergent {
-    /// Whether a client may merge two contexts. If a recovery lies between them, an id may name one
-    /// update in the first and another in the second.
+    /// Whether a replica whose updates a client has seen in `earlier` has recovered before `later`.
+    /// An id may then name one update in the first context, and another in the second.
     #[must_use]
-    pub fn may_merge(one: &Context, other: &Context) -> bool {
-        one.split_at(MARKERS).1 == other.split_at(MARKERS).1
+    pub fn has_recovered_between(earlier: &Context, later: &Context) -> bool {
+        let markers = later.split_at(MARKERS).1;
+        unmarked(earlier).replicas().any(|replica| {
+            let counter = markers.latest(replica);
+            counter > 0 && !earlier.contains(Dot { replica, counter })
+        })
     }
 }
 
@@ -54,11 +58,9 @@ impl Durable {
     /// Whether a client's `context` may contain an update that a recovery has given up since.
     pub(crate) fn is_outdated(&self, context: &Context) -> bool {
         let (updates, markers) = context.split_at(MARKERS);
-        let known = self.reuses(markers.replicas()).map(|(marker, _)| marker);
         let is_reused = |first: Dot| first.counter <= updates.latest(first.replica);
         let mut reuses = self.reuses(updates.replicas());
-        !markers.is_subset(&known.collect())
-            || reuses.any(|(marker, first)| !markers.contains(marker) && is_reused(first))
+        reuses.any(|(marker, first)| !markers.contains(marker) && is_reused(first))
     }
 
     /// The marker and the first reusable id of each recovery of these `replicas`.

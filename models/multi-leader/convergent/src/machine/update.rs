@@ -157,9 +157,8 @@ impl Turn<'_> {
     /// # Rule 4.6: Contexts of clients after a recovery
     /// 1. Add to each context in a reply the markers in `removed` (rule 4.3) of the replicas that
     ///    occur in that context. Ignore the markers of a request's context in all other rules.
-    /// 2. A request's context is *outdated* if it has a marker that is not in `removed`. It is also
-    ///    outdated if it lacks a marker, but has the dot that is recorded under that marker, or a
-    ///    later dot of the same replica.
+    /// 2. A request's context is *outdated* if it lacks a marker of `removed`, but has the dot that
+    ///    is recorded under that marker, or a later dot of the same replica.
     /// 3. Refuse an update with an outdated context with `Behind` (step 2 of rule 1.3). Return
     ///    such a context unchanged, also in the answer to a retry.
     fn known_after(&self, request: &Request, dot: Option<Dot>) -> Option<Context> {

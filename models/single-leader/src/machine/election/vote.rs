@@ -122,14 +122,16 @@ impl Turn<'_> {
     /// # Rule 2.9: A vote request from a non-member, before its epoch is adopted (1.3)
     /// 1. Drop a `RequestVote` if the sender is neither in `members` nor a learner, and its log is
     ///    not up to date. A removed replica could otherwise depose the leader again and again.
+    ///
+    /// # Other settings
+    /// - `witnesses`: a witness does not know who the members are, so it applies rule 2.9 to every
+    ///   candidate.
     fn has_left(&self, candidate: ReplicaId, last: LogMark) -> bool {
-        // A witness (a member that stores no entries) does not know who the members are. With
-        // `election best-reachable`, a candidate wins unless it is refused, so ignoring it would
-        // help it to win.
+        // With `election best-reachable`, a candidate wins unless it is refused, so ignoring it
+        // would help it to win.
         self.policy.has(Safeguard::HeardLeaderKept)
-            && !self.keeps_no_data()
             && self.policy.election != Election::BestReachable
-            && !self.others().union(self.learners()).contains(candidate)
+            && (self.keeps_no_data() || !self.others().union(self.learners()).contains(candidate))
             && last < self.replica.durable.log.last_mark()
     }
 

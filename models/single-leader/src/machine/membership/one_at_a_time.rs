@@ -138,13 +138,14 @@ impl Leading<'_> {
     /// others, and both could elect a leader.
     ///
     /// # Other settings
-    /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`: if leaders are elected by a majority,
-    ///   a membership change is refused with `ChangeUnderWay` (step 3 of rule 5.3) until a majority
-    ///   has stored the log up to its base, its last membership change and `epoch_start`.
+    /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`, `ack-timeout degrade`: if leaders are
+    ///   elected by a majority, a membership change is refused with `ChangeUnderWay` (step 3 of
+    ///   rule 5.3) until a majority has stored the log up to its base, its last membership change
+    ///   and `epoch_start`.
     fn is_ahead_of_majority(&self) -> bool {
         let (durable, stored) = (&self.replica.durable, self.held_by_majority());
         self.policy.elects_by_majority()
-            && self.policy.ack != AckRule::Majority
+            && !self.policy.commits_by_majority()
             && (stored < durable.log.base().position.max(self.leader.epoch_start)
                 || self.changes_after(stored))
     }

@@ -66,7 +66,6 @@ impl Postconditions<'_> {
     /// Whether a client's context has an update that is not `held`, or an id that has been reused
     /// since a recovery which the context does not show.
     fn is_ahead(&self, known: &Context, held: &Context) -> bool {
-        let mut allowed = held.clone();
         for (marker, first) in self.was.durable.removed.iter().filter(|(it, _)| is_marker(**it)) {
             let mut reused = first.counter..=held.latest(first.replica);
             if !known.contains(*marker)
@@ -74,9 +73,8 @@ impl Postconditions<'_> {
             {
                 return true;
             }
-            allowed.insert(*marker);
         }
-        !known.is_subset(&allowed)
+        !known.split_at(1 << 47).0.is_subset(held)
     }
 
     /// What `request` gives on `cell`.
