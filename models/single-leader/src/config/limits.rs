@@ -144,7 +144,10 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         "rejoin",
         "a replica whose disk has lost data leads or votes in an epoch for the second time",
         SingleLeader::reuses_epochs,
-        &[(CONVERGENCE, "restored-replica-votes-twice")],
+        &[
+            (CONVERGENCE, "restored-replica-votes-twice"),
+            (CONVERGENCE, "backup-from-before-the-second-member"),
+        ],
     ),
     Limit::new(
         "",
@@ -562,7 +565,10 @@ impl SingleLeader {
     /// Whether a restored replica votes again without recovering, and can elect a second leader.
     fn votes_twice(&self, faults: &Faults) -> bool {
         let is_trusted = !self.recovers_from(faults) || self.members.len() < 3;
-        faults.restored_disks > 0 && self.elects_by_majority() && is_trusted && self.replicas >= 3
+        // A backup from when the replica was the only member needs no other vote.
+        let has_a_majority =
+            self.replicas >= 3 || self.members.len() == 1 && self.most_members(faults) > 1;
+        faults.restored_disks > 0 && self.elects_by_majority() && is_trusted && has_a_majority
     }
 
     /// The setting because of which the replicas that are lost or recovering can leave too few to

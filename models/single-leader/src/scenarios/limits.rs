@@ -21,6 +21,20 @@ const GROWN_AFTER_THE_BACKUP: &[Client] = &[client(&[
     write("x", "1", 0),
 ])];
 
+/// Replica 0 elects replica 1 in epoch 2, and returns to a backup that lacks replica 1.
+const ALONE_IN_THE_BACKUP: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Copy(0),
+        Stage::Succeed(Ask::AddReplica(1), 0),
+        Stage::Crash(0, Crash::Clean),
+        Stage::TimeOut(1, "Suspect"),
+        Stage::Crash(1, Crash::Clean),
+        Stage::Crash(0, Crash::Forgetful),
+    ]),
+    0,
+)])];
+
 /// The controller's backup lists replica 1 as in sync, but the leader evicts it.
 const EVICTED_AFTER_THE_BACKUP: &[Client] = &[client(&[
     call(
@@ -86,6 +100,13 @@ const NO_SERVICE: &[(Property<SingleLeader>, Verdict)] = claims! {
 };
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settings";
+    "backup-from-before-the-second-member"
+        "Do two replicas converge if one is restored from a backup in which it was the only member?"
+        SingleLeader { members: ReplicaSet::first(1), election: Election::PreVote, ..SingleLeader::majority(2) },
+        IN_ORDER, ALONE_IN_THE_BACKUP;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        violated REPLICAS_CONVERGE_WHEN_CALM 7;
+
     "one-of-two-takes-over-alone"
         "Does a write survive if two replicas fence each other, and a new leader does not wait for the old one?"
         SingleLeader { election: Election::Fenced, eviction: crate::Eviction::Deposed, ..ALL },

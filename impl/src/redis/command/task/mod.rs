@@ -216,6 +216,7 @@ impl Task {
             Ok(Outcome::Found(None)) => true,
             Ok(Outcome::Siblings(_)) => matches!(each.gather, Gather::Siblings),
             Ok(_) => each.gather.returns_values(),
+            Err(_) => false,
         }
     }
 
