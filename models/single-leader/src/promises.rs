@@ -309,7 +309,8 @@ impl SingleLeader {
         };
         let is_written =
             !self.sends_first() || self.can_send_first() || under.faults().unclean_crashes == 0;
-        careful.orders_updates(under) && is_written && (self.can_doubt() || under.disks_remember())
+        let recovers = self.can_doubt() && self.commits_by_majority();
+        careful.orders_updates(under) && is_written && (recovers || under.disks_remember())
     }
 
     fn appoints_from_in_sync_set(&self) -> bool {

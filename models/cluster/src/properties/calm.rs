@@ -33,7 +33,7 @@ use holdfast_contract::vocabulary::{
 use invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
 
 /// Rounds for each replica: in each, timers repeat messages, clocks tick, and one timeout fires.
-const ROUNDS: usize = 4;
+const ROUNDS: usize = 6;
 
 /// Attempts of a request at a replica that has just served one.
 const ATTEMPTS: usize = 4;
@@ -550,16 +550,19 @@ impl<'a, P: Protocol> Calm<'a, P> {
         self.run.repeat();
     }
 
-    /// Fires the right timeouts of the next replica that has any. Half of the rounds go backwards:
-    /// in one order, two candidates can keep step for ever, which random timeouts do not.
+    /// Fires the right timeouts of the next replica that has any. In one order, two candidates
+    /// can keep step for ever, which random timeouts do not. So after a third of the rounds the
+    /// order is reversed, and in the last third each replica gets two turns in a row.
     fn time_out(&mut self) {
         let mut timers = self.right_timeouts();
-        let goes_back = self.turns >= self.rounds() / 2;
+        let third = self.turns / (self.rounds() / 3);
+        let (goes_back, repeats) = (third > 0, third == 2 && self.turns % 2 == 1);
         if goes_back {
             timers.sort_by_key(|(replica, _)| Reverse(*replica));
         }
-        let is_next =
-            |id: ReplicaId| if goes_back { id.0 + 1 < self.next.0 } else { id >= self.next };
+        let is_next = |id: ReplicaId| {
+            if goes_back { id.0 + u8::from(!repeats) < self.next.0 } else { id >= self.next }
+        };
         let later = timers.iter().find(|(replica, _)| is_next(*replica));
         let Some(&(replica, _)) = later.or(timers.first()) else { return };
         self.turns += 1;

@@ -141,6 +141,14 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         &[(CONVERGENCE, "leader-resumes-after-truncating")],
     ),
     Limit::new(
+        "ack-timeout",
+        "a deposed leader that has stopped waiting for its followers ends the recovery of a disk",
+        |it, faults| {
+            it.ack_timeout == AckTimeout::Degrade && it.can_doubt() && it.votes_twice(faults)
+        },
+        &[(CONVERGENCE, "degraded-leader-ends-a-recovery")],
+    ),
+    Limit::new(
         "rejoin",
         "a replica whose disk has lost data leads or votes in an epoch for the second time",
         SingleLeader::reuses_epochs,
@@ -546,7 +554,10 @@ impl SingleLeader {
                 self.registers_successors()
                     && faults.restored_disks < self.copies_among(self.members.len())
             }
-            None => self.rejoin != Rejoin::Trusted && self.can_doubt(),
+            // A recovery ends with a commit, which a degraded leader makes alone.
+            None => {
+                self.rejoin != Rejoin::Trusted && self.can_doubt() && self.commits_by_majority()
+            }
         }
     }
 

@@ -67,6 +67,26 @@ const TWO_LEADERS_OF_ONE_EPOCH: &[Client] = &[client(&[
     write("x", "2", 0),
 ])];
 
+/// Replica 2 loses its vote for replica 1, recovers from replica 0 alone, and votes for that one.
+const RECOVERED_BY_THE_DEPOSED: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Copy(2),
+        Stage::Isolate(&[0]),
+        Stage::TimeOut(1, "Suspect"),
+        Stage::Succeed(Ask::Write("x", "1"), 1),
+        Stage::Isolate(&[1]),
+        Stage::Crash(2, Crash::Forgetful),
+        Stage::Send(Ask::Write("x", "2"), 0),
+        Stage::TimeOut(0, "AckTimeout"),
+        Stage::Succeed(Ask::Write("x", "3"), 0),
+        Stage::TimeOut(0, "Heartbeat"),
+        Stage::Crash(0, Crash::Clean),
+        Stage::TimeOut(0, "Suspect"),
+        Stage::Reconnect,
+    ]),
+    0,
+)])];
+
 /// Replica 0 has two entries at the positions at which replica 1 commits its own.
 const TWO_UNCOMMITTED_ENTRIES: &[Client] = &[client(&[call(
     &Directive::Prepare(&[
@@ -106,6 +126,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         IN_ORDER, ALONE_IN_THE_BACKUP;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         violated REPLICAS_CONVERGE_WHEN_CALM 7;
+
+    "degraded-leader-ends-a-recovery"
+        "Does a restored replica vote only once in an epoch, if a deposed leader degrades and ends its recovery?"
+        SingleLeader { ack_timeout: AckTimeout::Degrade, ..MAJORITY }, IN_ORDER, RECOVERED_BY_THE_DEPOSED;
+        reached ANOTHER_REPLICA_LEADS;
+        violated ONE_LEADER_PER_EPOCH 13, REPLICAS_CONVERGE_WHEN_CALM 13;
 
     "one-of-two-takes-over-alone"
         "Does a write survive if two replicas fence each other, and a new leader does not wait for the old one?"

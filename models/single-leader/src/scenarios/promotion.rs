@@ -192,6 +192,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         )])];
         claims STAYS_REMOVED;
 
+    "second-member-is-added-again-unaware"
+        "With majority commits, does a write survive if one of two replicas misses its removal, and promotes itself while it is added again?"
+        SingleLeader { election: Election::Anyone, ..SingleLeader::majority(2) },
+        suspicions(1).suspected_by(&[1]).in_order(),
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Isolate(&[1]),
+                Stage::Succeed(Ask::RemoveReplica(1), 0),
+                Stage::Succeed(Ask::Write("x", "1"), 0),
+                Stage::Send(Ask::AddReplica(1), 0),
+            ]),
+            0,
+        )])];
+        claims STAYS_REMOVED;
+
     "undone-joiner-meets-removed-replicas"
         "Does a write reach the only member if removed replicas meet one whose addition was undone?"
         SingleLeader { replicas: 4, members: ReplicaSet::first(2), ..SYNCHRONOUS.settings },
@@ -410,6 +425,21 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         &[client(&[remove(1, 0), remove(2, 0)])];
         reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
         holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
+
+    "asynchronous-leader-compacts-a-removal"
+        "Does an epoch have one leader if a leader that is cut off may compact one removal before it gets the next?"
+        SingleLeader { ack: AckRule::Asynchronous, compact_after: Some(1), compact_keeping: 0, ..MAJORITY },
+        failures(1, 2).suspected_by(&[0, 1]).sparing(&[1, 2]).cutting(&[(0, 1), (1, 0), (0, 2), (2, 0)]).in_order(),
+        &[client(&[remove(1, 0), remove(2, 0)])];
+        reached MEMBERS_CHANGE, ANOTHER_REPLICA_LEADS;
+        holds REPLICAS_ARE_WELL_FORMED, ONE_LEADER_PER_EPOCH;
+
+    "dead-follower-is-removed-after-a-compaction"
+        "Can the dead one of two members be removed, after the leader has compacted entries that it lacks?"
+        SingleLeader { ack: AckRule::Asynchronous, compact_after: Some(1), compact_keeping: 0, ..SingleLeader::majority(2) },
+        IN_ORDER.cutting(&[(0, 1), (1, 0)]), &[client(&[write("x", "1", 0), remove(1, 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED, MEMBERS_CHANGE;
+        holds REPLICAS_ARE_WELL_FORMED;
 
     "new-member-alone-acknowledges"
         "Does a write survive an election by the old members, if one follower must acknowledge it and that is a new member?"

@@ -9,7 +9,7 @@
 //! nodes merge and keep such tombstones, so the formats of disks and messages stay the same.
 
 use crate::{Durable, Told};
-use holdfast_contract::vocabulary::{Dot, Map, ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Dot, Map, ReplicaId};
 
 /// The highest counter that nodes accept in a dot.
 const LAST: u64 = 1 << 48;
@@ -47,7 +47,7 @@ impl Durable {
     #[must_use]
     pub fn tombstones(&self) -> usize {
         let is_kept = |it: &&Generation| self.removed.get(&it.addition()).is_some();
-        let recoveries = self.reuses(ReplicaSet::first(ReplicaSet::CAPACITY).iter()).count();
+        let recoveries = self.reuses().count();
         self.removed.len() - Generation::BOTH.iter().filter(is_kept).count() - recoveries
     }
 

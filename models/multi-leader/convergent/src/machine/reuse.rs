@@ -8,11 +8,9 @@
 //! reaches. A context that a replica gives to a client includes the markers, and so shows which
 //! recoveries came before it.
 
-use std::collections::BTreeSet;
-
 use super::generation::Generation;
 use crate::{Convergent, Durable};
-use holdfast_contract::vocabulary::{Context, Dot, ReplicaId};
+use holdfast_contract::vocabulary::{Context, Dot, ReplicaId, ReplicaSet};
 
 /// The counter of a marker is this number plus the generation of its recovery.
 const MARKERS: u64 = 1 << 47;
@@ -50,8 +48,9 @@ impl Durable {
 
     /// The context for a client that has seen these `updates`.
     pub(crate) fn marked(&self, mut updates: Context) -> Context {
-        let markers: Context = self.reuses(updates.replicas()).map(|(marker, _)| marker).collect();
-        updates.merge(&markers);
+        if !updates.is_empty() {
+            self.reuses().for_each(|(marker, _)| updates.insert(marker));
+        }
         updates
     }
 
@@ -59,16 +58,13 @@ impl Durable {
     pub(crate) fn is_outdated(&self, context: &Context) -> bool {
         let (updates, markers) = context.split_at(MARKERS);
         let is_reused = |first: Dot| first.counter <= updates.latest(first.replica);
-        let mut reuses = self.reuses(updates.replicas());
-        reuses.any(|(marker, first)| !markers.contains(marker) && is_reused(first))
+        self.reuses().any(|(marker, first)| !markers.contains(marker) && is_reused(first))
     }
 
-    /// The marker and the first reusable id of each recovery of these `replicas`.
-    pub(crate) fn reuses(
-        &self,
-        replicas: impl Iterator<Item = ReplicaId>,
-    ) -> impl Iterator<Item = (Dot, Dot)> {
-        BTreeSet::from_iter(replicas).into_iter().flat_map(|replica| {
+    /// The marker and the first reusable id of each recovery.
+    pub(crate) fn reuses(&self) -> impl Iterator<Item = (Dot, Dot)> {
+        let replicas = if self.removed.is_empty() { 0 } else { ReplicaSet::CAPACITY };
+        ReplicaSet::first(replicas).iter().flat_map(|replica| {
             let later = self.removed.after(Some(&Dot { replica, counter: MARKERS - 1 }));
             let own = later.take_while(move |(it, _)| it.replica == replica && is_marker(**it));
             own.map(|(marker, first)| (*marker, *first))

@@ -155,8 +155,8 @@ impl Turn<'_> {
     /// request created, if any.
     ///
     /// # Rule 4.6: Contexts of clients after a recovery
-    /// 1. Add to each context in a reply the markers in `removed` (rule 4.3) of the replicas that
-    ///    occur in that context. Ignore the markers of a request's context in all other rules.
+    /// 1. Add the markers in `removed` (rule 4.3) to the context of each reply, unless that context
+    ///    is empty. Ignore the markers of a request's context in all other rules.
     /// 2. A request's context is *outdated* if it lacks a marker of `removed`, but has the dot that
     ///    is recorded under that marker, or a later dot of the same replica.
     /// 3. Refuse an update with an outdated context with `Behind` (step 2 of rule 1.3). Return

@@ -140,14 +140,25 @@ impl Leading<'_> {
     /// # Other settings
     /// - `ack async`, `ack k=N`, `ack all`, `ack in-sync=N`, `ack-timeout degrade`: if leaders are
     ///   elected by a majority, a membership change is refused with `ChangeUnderWay` (step 3 of
-    ///   rule 5.3) until a majority has stored the log up to its base, its last membership change
-    ///   and `epoch_start`.
+    ///   rule 5.3) until a majority has stored the last membership change and `epoch_start`. While
+    ///   no majority has that change, the leader compacts (rule 5.1) only what a majority has.
     fn is_ahead_of_majority(&self) -> bool {
-        let (durable, stored) = (&self.replica.durable, self.held_by_majority());
-        self.policy.elects_by_majority()
-            && !self.policy.commits_by_majority()
-            && (stored < durable.log.base().position.max(self.leader.epoch_start)
-                || self.changes_after(stored))
+        self.may_outrun_majority() && {
+            let stored = self.held_by_majority();
+            stored < self.leader.epoch_start || self.changes_after(stored)
+        }
+    }
+
+    const fn may_outrun_majority(&self) -> bool {
+        self.policy.elects_by_majority() && !self.policy.commits_by_majority()
+    }
+
+    /// The position up to which this leader may compact its log. A snapshot would not show that
+    /// no majority has the last change yet.
+    pub(crate) fn compactable_position(&self) -> LogPosition {
+        let stored = self.may_outrun_majority().then(|| self.held_by_majority());
+        let stored = stored.filter(|stored| self.changes_after(*stored));
+        stored.map_or(self.replica.commit_position, |it| it.min(self.replica.commit_position))
     }
 
     /// Whether the log has a membership change that is not yet committed.
@@ -204,6 +215,7 @@ impl Leading<'_> {
     ///   can promote itself, it would be followed as soon as it is added, and could lack
     ///   acknowledged writes. So whatever `joining` is, it stays a learner (step 2 of rule 5.3)
     ///   until its `matched` reaches the base, the last membership change and `epoch_start`.
+    /// - `ack majority`: the same applies to the second member, because a majority of two is both.
     pub(crate) fn joiner_must_catch_up(&mut self, change: &Operation) -> bool {
         let Operation::AddReplica(added) = *change else { return false };
         let is_member = self.replica.members.with(self.me).contains(added);
@@ -215,8 +227,9 @@ impl Leading<'_> {
         let (committed, matched) = (self.replica.commit_position, self.leader.matched(added));
         let learns = self.leader.learners.contains(added);
         let has_copied = !copies_log || learns && matched.0 >= committed.0 - committed.0 / 10;
+        let is_pair = self.policy.commits_by_majority() && self.replica.members.len() == 1;
         let may_usurp = self.policy.has_impostors()
-            && self.policy.waits_for_all()
+            && (self.policy.waits_for_all() || is_pair)
             && matched < self.replica.last_change().max(self.leader.epoch_start);
         if has_copied && !may_usurp {
             return false;

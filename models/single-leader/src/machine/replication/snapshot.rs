@@ -116,7 +116,7 @@ impl<L> Turn<'_, L> {
     /// - `compact-after N`, `compact-keeping N`: a replica chooses its next snapshot once it has
     ///   applied `compact-after` entries since the last one. It compacts the log after applying
     ///   `compact-keeping` further entries (rule 5.1).
-    pub(crate) fn compact(&mut self, sync: SyncPolicy) {
+    pub(crate) fn compact(&mut self, committed: LogPosition, sync: SyncPolicy) {
         let Some(limit) = self.policy.compact_after else { return };
         let replica = &mut *self.replica;
         let applied = replica.exposed.applied.position;
@@ -125,7 +125,7 @@ impl<L> Turn<'_, L> {
         if replica.compacts_to.is_none() && is_enough {
             replica.compacts_to = Some(replica.exposed.clone());
         }
-        let (keeping, committed) = (self.policy.compact_keeping, replica.commit_position);
+        let keeping = self.policy.compact_keeping;
         let is_followed = |store: &mut StateMachine| {
             store.applied.position <= committed && applied.0 - store.applied.position.0 >= keeping
         };
