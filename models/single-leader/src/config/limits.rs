@@ -152,9 +152,15 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         "rejoin",
         "a replica whose disk has lost data leads or votes in an epoch for the second time",
         SingleLeader::reuses_epochs,
+        &[(CONVERGENCE, "restored-replica-votes-twice")],
+    ),
+    Limit::new(
+        "rejoin",
+        "a replica takes part without recovering first, and its backup lacks a member that has joined since",
+        |it, faults| it.trusts_backups(faults) && it.most_members(faults) > it.members.len(),
         &[
-            (CONVERGENCE, "restored-replica-votes-twice"),
             (CONVERGENCE, "backup-from-before-the-second-member"),
+            (CONVERGENCE, "backup-lacks-the-newest-member"),
         ],
     ),
     Limit::new(
@@ -575,11 +581,12 @@ impl SingleLeader {
 
     /// Whether a restored replica votes again without recovering, and can elect a second leader.
     fn votes_twice(&self, faults: &Faults) -> bool {
-        let is_trusted = !self.recovers_from(faults) || self.members.len() < 3;
-        // A backup from when the replica was the only member needs no other vote.
-        let has_a_majority =
-            self.replicas >= 3 || self.members.len() == 1 && self.most_members(faults) > 1;
-        faults.restored_disks > 0 && self.elects_by_majority() && is_trusted && has_a_majority
+        self.trusts_backups(faults) && self.elects_by_majority() && self.replicas >= 3
+    }
+
+    /// Whether a restored replica may take part without a recovery.
+    fn trusts_backups(&self, faults: &Faults) -> bool {
+        faults.restored_disks > 0 && (!self.recovers_from(faults) || self.members.len() < 3)
     }
 
     /// The setting because of which the replicas that are lost or recovering can leave too few to

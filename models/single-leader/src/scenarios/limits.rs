@@ -35,6 +35,21 @@ const ALONE_IN_THE_BACKUP: &[Client] = &[client(&[call(
     0,
 )])];
 
+/// Replica 1 takes over, replaces replica 0 by replica 2, and returns to a backup from before that.
+const REPLACED_AFTER_THE_BACKUP: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Copy(1),
+        Stage::TimeOut(1, "Suspect"),
+        Stage::Isolate(&[0]),
+        Stage::Succeed(Ask::RemoveReplica(0), 1),
+        Stage::Succeed(Ask::Write("x", "1"), 1),
+        Stage::Succeed(Ask::AddReplica(2), 1),
+        Stage::Crash(1, Crash::Forgetful),
+        Stage::Reconnect,
+    ]),
+    0,
+)])];
+
 /// The controller's backup lists replica 1 as in sync, but the leader evicts it.
 const EVICTED_AFTER_THE_BACKUP: &[Client] = &[client(&[
     call(
@@ -132,6 +147,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         SingleLeader { ack_timeout: AckTimeout::Degrade, ..MAJORITY }, IN_ORDER, RECOVERED_BY_THE_DEPOSED;
         reached ANOTHER_REPLICA_LEADS;
         violated ONE_LEADER_PER_EPOCH 13, REPLICAS_CONVERGE_WHEN_CALM 13;
+
+    "backup-lacks-the-newest-member"
+        "Do replicas converge if the leader replaces its follower, and then returns to an earlier backup?"
+        SingleLeader { replicas: 3, election: Election::Fenced, eviction: crate::Eviction::Deposed, ..ALL },
+        IN_ORDER, REPLACED_AFTER_THE_BACKUP;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        violated REPLICAS_CONVERGE_WHEN_CALM 8;
 
     "one-of-two-takes-over-alone"
         "Does a write survive if two replicas fence each other, and a new leader does not wait for the old one?"
