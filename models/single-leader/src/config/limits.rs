@@ -4,16 +4,17 @@
 //! violation, fix the protocol. Add an entry only for a limit that real systems of that design
 //! share, and show it in a scenario.
 
+use super::shortages::SHORTAGES;
 use crate::{
-    Accepting, AckMeans, AckRule, AckTimeout, Election, Eviction, FIRST_LEADER, Joining,
-    Persistence, ReadRule, Rejoin, SingleLeader, Truncation, Visibility,
+    AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
+    SingleLeader, Truncation, Visibility,
 };
 use holdfast_contract::settings::GivenUp;
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LASTING_READS, LINEARIZABILITY,
     Limit, Outage, PROGRESS,
 };
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, is_majority, majority};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, majority};
 
 /// The limits under which a later leader can lack an acknowledged write.
 const LOSSES: &[Limit<SingleLeader>] = &[
@@ -273,51 +274,6 @@ const DIRTY_READS: &[Limit<SingleLeader>] = &[
     ),
 ];
 
-/// The limits under which the replicas that still run are too few to serve.
-const SHORTAGES: &[Limit<SingleLeader>] = &[
-    Limit::new(
-        "ack",
-        "a replica is down that has to acknowledge writes",
-        |it, faults| faults.outage.is_some_and(|outage| !it.acknowledges(&outage)),
-        &[(PROGRESS, "synchronous-follower-stays-down")],
-    ),
-    Limit::new(
-        "election",
-        "a replica is down without which no leader can be chosen",
-        |it, faults| faults.outage.is_some_and(|outage| !it.elects(&outage)),
-        &[(PROGRESS, "fixed-leader-stays-down")],
-    ),
-    Limit::new(
-        "read",
-        "no majority is left to confirm the leader for reads",
-        |it, faults| {
-            let asks = matches!(it.read, ReadRule::ReadIndex | ReadRule::Lease { .. })
-                || it.accepting == Accepting::WhileLeased;
-            asks && faults.outage.is_some_and(|it| !is_majority(voters(&it), it.members))
-        },
-        &[(PROGRESS, "lone-leader-cannot-confirm-reads")],
-    ),
-    Limit::new(
-        "lag-limit",
-        "a follower is down, and so reaches the limit",
-        |it, faults| {
-            let lags =
-                |outage: Outage| outage.members.intersection(outage.down).difference(it.arbiters);
-            it.lag_limit.is_some() && faults.outage.is_some_and(|it| !lags(it).is_empty())
-        },
-        &[(PROGRESS, "lagging-follower-stays-down")],
-    ),
-    Limit::new(
-        "witnesses",
-        "a witness has acknowledged an entry whose data is only on replicas that are down",
-        |it, faults| {
-            let is_short = |outage: Outage| !outage.has_successor && !outage.down.is_empty();
-            !it.witnesses.is_empty() && faults.outage.is_some_and(is_short)
-        },
-        &[(PROGRESS, "witness-outlives-the-only-copy")],
-    ),
-];
-
 /// The other limits under which a cluster can stop serving for good.
 const STALLS: &[Limit<SingleLeader>] = &[
     Limit::new(
@@ -414,11 +370,6 @@ fn with_failovers(faults: &Faults) -> Faults {
     faults
 }
 
-/// The members that run, and are not recovering.
-fn voters(outage: &Outage) -> ReplicaSet {
-    outage.members.difference(outage.down).difference(outage.recovering)
-}
-
 impl SingleLeader {
     /// Whether no limit withholds `guarantee` under `faults`.
     #[must_use]
@@ -491,7 +442,7 @@ impl SingleLeader {
     }
 
     /// The fewest replicas that have the data of an acknowledged write, among so many `members`.
-    fn copies_among(&self, members: usize) -> usize {
+    pub(super) fn copies_among(&self, members: usize) -> usize {
         let at_least = match self.ack {
             _ if self.ack_timeout == AckTimeout::Degrade => return 1,
             AckRule::Asynchronous => return 1,
@@ -619,37 +570,5 @@ impl SingleLeader {
         self.visibility == Visibility::Committed
             && !self.commits_by_majority()
             && self.copies_among(members) < majority(members)
-    }
-
-    fn acknowledges(&self, outage: &Outage) -> bool {
-        let (members, present) = (outage.members, voters(outage));
-        let evicts = self.eviction == Eviction::Local
-            || self.eviction == Eviction::Registered && self.controller().is_some();
-        match self.ack {
-            AckRule::InSync { at_least } if present.len() < at_least.into() => false,
-            _ if self.ack_timeout == AckTimeout::Degrade => true,
-            AckRule::Asynchronous => true,
-            AckRule::Followers(count) => present.len() > count.into(),
-            AckRule::All | AckRule::InSync { .. } => evicts || present == members,
-            AckRule::Majority => is_majority(present.difference(self.arbiters), members),
-        }
-    }
-
-    fn elects(&self, outage: &Outage) -> bool {
-        let (members, present) = (outage.members, voters(outage));
-        match self.election {
-            Election::Never => present.contains(FIRST_LEADER),
-            Election::Anyone | Election::BestReachable => !present.is_empty(),
-            Election::Fenced => present == members,
-            Election::Majority | Election::PreVote => {
-                is_majority(present, members) && !present.is_subset(self.without_data())
-            }
-            Election::Appointed { unclean } => {
-                let is_up = self.controller().is_some_and(|it| !outage.down.contains(it));
-                let has_copies =
-                    members.difference(present).len() < self.copies_among(members.len());
-                is_up && !present.is_empty() && (unclean || outage.has_successor || has_copies)
-            }
-        }
     }
 }

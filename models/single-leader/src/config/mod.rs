@@ -7,6 +7,7 @@ pub mod spelling;
 mod settings;
 mod deployed;
 pub(crate) mod limits;
+mod shortages;
 pub(crate) mod designs;
 pub(crate) mod safeguard;
 #[cfg(feature = "model-checking")]

@@ -9,6 +9,7 @@ mod designs;
 mod asynchronous;
 mod availability;
 mod compaction;
+mod degrading;
 mod disks;
 mod divergence;
 mod exactly_once;
@@ -86,6 +87,7 @@ pub static SECTIONS: &[Section<SingleLeader>] = &[
     permanent::SECTION,
     sessions::SECTION,
     promotion::SECTION,
+    degrading::SECTION,
     limits::SECTION,
     designs::SECTION,
 ];

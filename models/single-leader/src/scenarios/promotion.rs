@@ -6,7 +6,7 @@ use super::membership::{add_replica, remove};
 use super::*;
 use crate::config::designs::SYNCHRONOUS;
 use crate::single_replica::STEPS_ARE_RIGHT;
-use crate::{AckTimeout, Eviction, Notice, Persistence, Rejoin};
+use crate::{AckTimeout, Eviction, Persistence, Rejoin};
 use holdfast_cluster::script::call;
 use holdfast_cluster::{Crash, Directive, Stage};
 
@@ -57,29 +57,6 @@ const STAYS_REMOVED: &[(Property<SingleLeader>, Verdict)] = claims! {
     reached AN_UPDATE_IS_ACKNOWLEDGED, ANOTHER_REPLICA_LEADS;
     holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST, MAKES_PROGRESS, REPLICAS_RECOVER;
 };
-
-/// All replicas have committed a write when replica 2 is lost for good.
-const WRITTEN_BEFORE_A_LOSS: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Crash(2, Crash::Permanent),
-    ]),
-    0,
-)])];
-
-/// The leader is cut off, and commits the removal of replica 1 alone.
-const DEGRADED_AND_ALONE: &[Client] = &[client(&[
-    call(
-        &Directive::Prepare(&[
-            Stage::Succeed(Ask::Write("x", "1"), 0),
-            Stage::Isolate(&[0]),
-            Stage::Send(Ask::RemoveReplica(1), 0),
-            Stage::TimeOut(0, "AckTimeout"),
-        ]),
-        0,
-    ),
-    remove(2, 0),
-])];
 
 /// Replica 2 loses the first entry of epoch 2, and gets an entry of epoch 1 in its place.
 const REFILLED_BY_THE_DEPOSED: &[Client] = &[client(&[call(
@@ -509,27 +486,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         IN_ORDER.with_suspicions(1), WRITE_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds STEPS_ARE_RIGHT;
-
-    "restarted-leader-degrades-without-a-write"
-        "Do the replicas that are left converge if a leader that can degrade restarts, and no client writes again?"
-        SingleLeader { replicas: 3, members: ReplicaSet::first(3), ack: AckRule::All, ack_timeout: AckTimeout::Degrade, notice: Notice::AtOnce, ..LED },
-        IN_ORDER.with_crashes(1), WRITTEN_BEFORE_A_LOSS;
-        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        holds REPLICAS_CONVERGE_WHEN_CALM;
-
-    "degraded-leader-removes-the-others"
-        "Does each epoch have one leader if a leader that is cut off degrades, and is asked to remove both followers?"
-        SingleLeader { ack_timeout: AckTimeout::Degrade, ..MAJORITY },
-        IN_ORDER.with_crashes(1).sparing(&[1, 2]).with_suspicions(2), DEGRADED_AND_ALONE;
-        reached ANOTHER_REPLICA_LEADS;
-        holds ONE_LEADER_PER_EPOCH;
-
-    "degraded-leader-removes-the-others-jointly"
-        "Does each epoch have one leader if that leader is also set to use joint consensus?"
-        SingleLeader { ack_timeout: AckTimeout::Degrade, changing: crate::Changing::Jointly, ..MAJORITY },
-        IN_ORDER.with_crashes(1).sparing(&[1, 2]).with_suspicions(2), DEGRADED_AND_ALONE;
-        reached ANOTHER_REPLICA_LEADS;
-        holds ONE_LEADER_PER_EPOCH;
 
     "deposed-leader-refills-a-restored-follower"
         "Does a follower catch up if it was restored unnoticed, and a deposed leader has sent it as many entries as it had?"
