@@ -18,7 +18,7 @@ properties! { for SingleLeader;
             let mut after = before.clone();
             [policy.keeping_entries(), policy.marking(), policy.compacting()].iter().all(|paced| {
                 let mut effects = Effects::none();
-                Turn::new(paced, me, Timestamp(0), &mut after, &mut effects).compact(before.commit_position, SyncPolicy::Lazy);
+                Turn::new(paced, me, Timestamp(0), &mut after, &mut effects).compact(SyncPolicy::Lazy, |_, _| true);
                 is_compacted(before, &after)
             })
         })

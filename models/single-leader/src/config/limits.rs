@@ -6,8 +6,8 @@
 
 use super::shortages::SHORTAGES;
 use crate::{
-    AckMeans, AckRule, AckTimeout, Election, Eviction, Joining, Persistence, ReadRule, Rejoin,
-    SingleLeader, Truncation, Visibility,
+    AckMeans, AckRule, AckTimeout, Election, Eviction, FIRST_LEADER, Joining, Persistence,
+    ReadRule, Rejoin, SingleLeader, Truncation, Visibility,
 };
 use holdfast_contract::settings::GivenUp;
 use holdfast_contract::settings::limits::{
@@ -158,7 +158,10 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
     Limit::new(
         "rejoin",
         "a replica takes part without recovering first, and its backup lacks a member that has joined since",
-        |it, faults| it.trusts_backups(faults) && it.most_members(faults) > it.members.len(),
+        |it, faults| {
+            let may_lead = it.election != Election::Never || !faults.spared.contains(FIRST_LEADER);
+            may_lead && it.trusts_backups(faults) && it.most_members(faults) > it.members.len()
+        },
         &[
             (CONVERGENCE, "backup-from-before-the-second-member"),
             (CONVERGENCE, "backup-lacks-the-newest-member"),

@@ -149,16 +149,17 @@ impl Leading<'_> {
         }
     }
 
-    const fn may_outrun_majority(&self) -> bool {
+    fn may_outrun_majority(&self) -> bool {
         self.policy.elects_by_majority() && !self.policy.commits_by_majority()
     }
 
-    /// The position up to which this leader may compact its log. A snapshot would not show that
-    /// no majority has the last change yet.
-    pub(crate) fn compactable_position(&self) -> LogPosition {
-        let stored = self.may_outrun_majority().then(|| self.held_by_majority());
-        let stored = stored.filter(|stored| self.changes_after(*stored));
-        stored.map_or(self.replica.commit_position, |it| it.min(self.replica.commit_position))
+    /// Whether this leader may compact its log up to `position`. A snapshot would not show that no
+    /// majority has the last change yet.
+    pub(crate) fn may_compact(&self, position: LogPosition) -> bool {
+        !self.may_outrun_majority() || {
+            let stored = self.held_by_majority();
+            position <= stored || !self.changes_after(stored)
+        }
     }
 
     /// Whether the log has a membership change that is not yet committed.

@@ -228,7 +228,7 @@ impl Turn<'_> {
             (Visibility::Acknowledged | Visibility::Committed, _) => self.replica.commit_position,
         };
         self.apply_up_to(target.min(last));
-        self.compact(self.replica.commit_position, SyncPolicy::BeforeRelease);
+        self.compact(SyncPolicy::BeforeRelease, |_, _| true);
     }
 
     /// Rejects an `Append` whose `previous` is not in this log, and gives the leader an earlier

@@ -116,7 +116,11 @@ impl<L> Turn<'_, L> {
     /// - `compact-after N`, `compact-keeping N`: a replica chooses its next snapshot once it has
     ///   applied `compact-after` entries since the last one. It compacts the log after applying
     ///   `compact-keeping` further entries (rule 5.1).
-    pub(crate) fn compact(&mut self, committed: LogPosition, sync: SyncPolicy) {
+    pub(crate) fn compact(
+        &mut self,
+        sync: SyncPolicy,
+        may_compact: impl FnOnce(&Self, LogPosition) -> bool,
+    ) {
         let Some(limit) = self.policy.compact_after else { return };
         let replica = &mut *self.replica;
         let applied = replica.exposed.applied.position;
@@ -125,11 +129,11 @@ impl<L> Turn<'_, L> {
         if replica.compacts_to.is_none() && is_enough {
             replica.compacts_to = Some(replica.exposed.clone());
         }
-        let keeping = self.policy.compact_keeping;
-        let is_followed = |store: &mut StateMachine| {
-            store.applied.position <= committed && applied.0 - store.applied.position.0 >= keeping
-        };
-        let Some(store) = replica.compacts_to.take_if(is_followed) else { return };
+        let (keeping, committed) = (self.policy.compact_keeping, replica.commit_position);
+        let Some(next) = replica.compacts_to.as_ref().map(|it| it.applied.position) else { return };
+        let is_due = next <= committed && applied.0 - next.0 >= keeping && may_compact(self, next);
+        let replica = &mut *self.replica;
+        let Some(store) = replica.compacts_to.take_if(|_| is_due) else { return };
         replica.durable.log.compact_to(store.applied.position);
         replica.durable.snapshot = store;
         self.persist(sync);
