@@ -300,6 +300,14 @@ const STALLS: &[Limit<SingleLeader>] = &[
         &[(PROGRESS, "restart-truncates-the-members")],
     ),
     Limit::new(
+        "truncation",
+        "a follower keeps a change of members that conflicts with its leader's log",
+        |it, faults| {
+            it.truncation == Truncation::Never && it.may_truncate(faults) && faults.change_members()
+        },
+        &[(PROGRESS, "conflicting-removal-stays")],
+    ),
+    Limit::new(
         "persistence",
         "every replica in the in-sync set restarts, and may have lost entries",
         |it, faults| it.controller().is_some() && it.may_forget() && faults.restarts,

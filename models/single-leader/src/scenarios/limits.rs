@@ -155,6 +155,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         violated REPLICAS_CONVERGE_WHEN_CALM 8;
 
+    "conflicting-removal-stays"
+        "Does a pair serve again if a deposed leader keeps its own removal in its log, and the new leader leaves?"
+        SingleLeader { election: Election::Fenced, truncation: Truncation::Never, ..SingleLeader::majority(2) },
+        suspicions(1).suspected_by(&[1]).in_order(), &[client(&[remove(0, 0)]), client(&[remove(1, 1)])];
+        reached ANOTHER_REPLICA_LEADS;
+        violated MAKES_PROGRESS 13;
+
     "one-of-two-takes-over-alone"
         "Does a write survive if two replicas fence each other, and a new leader does not wait for the old one?"
         SingleLeader { election: Election::Fenced, eviction: crate::Eviction::Deposed, ..ALL },
