@@ -252,3 +252,27 @@ fn a_convergent_replica_with_a_lost_disk_returns_with_the_data_of_another() {
         assert_eq!(processes.ask(replica, &["DBSIZE"]).expect("it answers"), format!(":{KEYS}"));
     }
 }
+
+#[test]
+fn a_token_with_a_lost_write_does_not_replace_a_write_that_reuses_its_id() {
+    let mut processes = Processes::of("multi-leader/convergent", "lost-token", 3, "");
+    processes.start_all();
+    wait_for_all(&processes);
+    assert!(processes.stop(0) && processes.stop(1));
+    let at_2 =
+        |of: &Processes, arguments: &[&str]| of.kv(&[&["--replica", "2"], arguments].concat());
+    let token = |of: &Processes| {
+        at_2(of, &["get", "--siblings", "x"]).1.lines().last().expect("a token").to_owned()
+    };
+    assert_eq!(at_2(&processes, &["put", "x", "lost"]).0, Some(0));
+    let outdated = token(&processes);
+    lose(&mut processes);
+    processes.restore(2, &[]);
+    (0..3).for_each(|replica| processes.start(replica));
+    wait_for_all(&processes);
+    assert_eq!(at_2(&processes, &["put", "x", "later"]).0, Some(0));
+    assert_eq!(at_2(&processes, &["put", "x", "blind", "--context", &outdated]).0, Some(1));
+    assert_eq!(at_2(&processes, &["get", "x"]), (Some(0), "later\n".to_owned()));
+    assert_eq!(at_2(&processes, &["put", "x", "new", "--context", &token(&processes)]).0, Some(0));
+    assert_eq!(at_2(&processes, &["get", "x"]), (Some(0), "new\n".to_owned()));
+}

@@ -70,6 +70,11 @@ pub const PROMISES: &[Promise<Convergent>] = &[
         },
     ),
     Promise::new(
+        &[WRITES_REPLACE_ONLY_WHAT_WAS_SHOWN],
+        "where registers keep all concurrent writes, every client sends its causal context, and no disk loses synced data undetected",
+        |policy, under| policy.merges(under) && policy.overwrites(under) == Overwrites::Seen,
+    ),
+    Promise::new(
         &[NO_ADDITION_IS_REMOVED_UNSEEN, NO_RESURRECTION],
         "where merging does not depend on the order of arrival, and no disk loses synced data",
         |policy, under| policy.merges(under) && under.disks_remember(),
@@ -150,7 +155,20 @@ impl Specified for Convergent {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
     fn reference(&self, under: &Conditions) -> Option<Reference> {
-        let overwrites = match self.register {
+        let keeps_updates =
+            under.disks_remember() && under.lost() == 0 && !under.retries_elsewhere();
+        let adds_twice =
+            under.retries_elsewhere() && under.asks(|it| matches!(it, Operation::Add { .. }));
+        let merging = Reference::new(Consistency::Convergent(self.overwrites(under)));
+        (self.merges(under) && !compares(under) && !adds_twice)
+            .then(|| if keeps_updates { merging } else { under.lossy() })
+    }
+}
+
+impl Convergent {
+    /// Which values a write may replace.
+    fn overwrites(&self, under: &Conditions) -> Overwrites {
+        match self.register {
             RegisterRule::KeepAll
                 if under.all_clients_use(Session::WithContext)
                     && under.terms().all(|it| it.context.is_some()) =>
@@ -164,18 +182,9 @@ impl Specified for Convergent {
             RegisterRule::LastWriter { .. } | RegisterRule::KeepWinner | RegisterRule::KeepAll => {
                 Overwrites::Applied
             }
-        };
-        let keeps_updates =
-            under.disks_remember() && under.lost() == 0 && !under.retries_elsewhere();
-        let adds_twice =
-            under.retries_elsewhere() && under.asks(|it| matches!(it, Operation::Add { .. }));
-        let merging = Reference::new(Consistency::Convergent(overwrites));
-        (self.merges(under) && !compares(under) && !adds_twice)
-            .then(|| if keeps_updates { merging } else { under.lossy() })
+        }
     }
-}
 
-impl Convergent {
     /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
         self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))

@@ -130,6 +130,33 @@ pub(crate) fn gives_way_shown(view: &Moment<'_>, replica: &Replica, event: &Even
     !is_write(event) || is_kept() || events(replica).any(gave_way_to)
 }
 
+/// Whether a write that a replica has accepted between `was` and `now` replaces only values that
+/// its client has read or written.
+pub(crate) fn replaces_only_shown(view: &Moment<'_>, was: &Replica, now: &Replica) -> bool {
+    let is_new = |it: &&Version| !was.durable.delivered.contains(it.dot);
+    let changed = was.durable.cells.differences(&now.durable.cells);
+    changed.filter_map(|(key, cell)| Some((key, was.durable.cells.get(key)?, cell?))).all(
+        |(key, old, cell)| {
+            let kept = cell.register.versions();
+            let Some(write) = kept.iter().find(is_new) else { return true };
+            let OperationId { session, index } = maker(write.author);
+            let earlier = || view.history().sessions()[session].iter().take(index + 1);
+            let is_shown = |value: &Value| {
+                earlier().filter(|it| it.operation.key() == Some(key)).any(|it| {
+                    match (&it.operation, it.outcome()) {
+                        (Operation::Write { value: written, .. }, _) => written == value,
+                        (Operation::Take { .. } | Operation::CompareAndSet { .. }, _) => true,
+                        (_, Some(Outcome::Siblings(values))) => values.contains(value),
+                        (_, outcome) => outcome == Some(&Outcome::Found(Some(value.clone()))),
+                    }
+                })
+            };
+            let replaced = old.register.versions().iter().filter(|it| !kept.contains(it));
+            replaced.filter_map(|it| it.value.as_ref()).all(is_shown)
+        },
+    )
+}
+
 /// Whether `id` takes or compares the value of a key, and its client has not been told that value.
 fn is_untold(view: &Moment<'_>, id: OperationId) -> bool {
     let asked = view.history().get(id);

@@ -9,8 +9,8 @@ use super::elements::{
 };
 use super::predicates::{
     all_cells, applied_events, applied_writes, are_concurrent, cells, delivered, events, given_out,
-    gives_way_knowingly, gives_way_shown, is_merge, shows_two_exceptions, swapped, total_of,
-    writes_over,
+    gives_way_knowingly, gives_way_shown, is_merge, replaces_only_shown, shows_two_exceptions,
+    swapped, total_of, writes_over,
 };
 use crate::machine::generation::Generation;
 use crate::machine::reuse::is_marker;
@@ -68,6 +68,14 @@ properties! { for Convergent;
     pub const NO_WRITE_GIVES_WAY_UNSHOWN = invariant("no-write-gives-way-unshown", |view| {
         view.running().all(|(_, replica)| {
             events(replica).all(|event| gives_way_shown(view, replica, event))
+        })
+    });
+
+    /// A replica accepts no write that replaces a value which its client has not seen.
+    pub const WRITES_REPLACE_ONLY_WHAT_WAS_SHOWN = transition("writes-replace-only-what-was-shown", |before, after| {
+        before.running().filter(|(_, was)| was.durable.doubt.is_none()).all(|(id, was)| {
+            let now = after.replica(id).filter(|now| now.durable.taken > was.durable.taken);
+            now.is_none_or(|now| replaces_only_shown(after, was, now))
         })
     });
 

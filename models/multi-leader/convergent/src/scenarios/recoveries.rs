@@ -232,7 +232,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
         "Does a write survive if a client that has not seen it writes with a context from before a recovery?"
         Convergent::keeping_all(2), RESTORED.sparing(&[1]), CONTEXT_FROM_BEFORE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
-        holds NO_WRITE_GIVES_WAY_UNSHOWN;
+        holds NO_WRITE_GIVES_WAY_UNSHOWN, WRITES_REPLACE_ONLY_WHAT_WAS_SHOWN;
 
     "context-stays-valid-if-nothing-is-lost"
         "Can a client write with a context from before a recovery that has lost none of its updates?"
