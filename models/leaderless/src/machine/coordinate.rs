@@ -25,8 +25,9 @@ impl Turn<'_> {
     /// Handles a client's request. This replica becomes the request's coordinator.
     ///
     /// # Core rule 2.1: On request
-    /// 1. Drop the request if it is in `pending`, or is older than the client's request in
-    ///    `answered`. If it is the request in `answered`, send the recorded reply again, and stop.
+    /// 1. Drop the request if `pending` has it or a later one of its client, or if it is older than
+    ///    the client's request in `answered`. If it is the request in `answered`, send the recorded
+    ///    reply again, and stop.
     ///    Whenever the coordinator replies to a client, it saves the reply in `answered`, unless it
     ///    has already answered a later request of that client.
     /// 2. Refuse a membership change with `ChangeImpossible`. Refuse `Clear` and `Edit` with
@@ -121,10 +122,12 @@ impl Turn<'_> {
         }
     }
 
-    /// Returns whether the request is already pending or answered. If it is the client's last
-    /// answered request, resends the reply.
+    /// Returns whether the request, or a later one of its client, is already pending or answered.
+    /// If it is the client's last answered request, resends the reply.
     fn is_duplicate(&mut self, author: Author) -> bool {
-        if self.replica.pending.contains_key(&author) {
+        // A write that its client has given up would replace the sibling of the next one.
+        let next = self.replica.pending.range(author..).next();
+        if next.is_some_and(|(it, _)| it.client == author.client) {
             return true;
         }
         let last = self.replica.answered.get(&author.client);

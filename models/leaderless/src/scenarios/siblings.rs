@@ -172,6 +172,13 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Siblings";
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_TOMBSTONE_IS_HELD;
         holds REGISTERS_ARE_WELL_FORMED, TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE;
 
+    "abandoned-write-arrives-late"
+        "Does a write survive if an earlier one, which its client has given up, reaches the coordinator after it?"
+        Leaderless { versions: Versions::Siblings, ..Leaderless::majority(2) }, ONCE.with_give_ups(1),
+        &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED, AN_UPDATE_IS_INDETERMINATE;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
+
     "failed-read-shows-no-sibling"
         "Does a sibling survive the write of a client whose read has found it, but has timed out in its write-back?"
         Leaderless { versions: Versions::Siblings, ..Leaderless::majority(2) }, suspicions(1, &[0]).in_order(),

@@ -69,7 +69,12 @@ impl Postconditions<'_> {
             let (reply, waits) =
                 (self.step.reply_to(*from, request.id), self.is.pending.contains_key(&author));
             let is_right = match last {
-                _ if self.was.pending.contains_key(&author) => {
+                _ if self
+                    .was
+                    .pending
+                    .keys()
+                    .any(|it| it.client == *from && it.request >= request.id) =>
+                {
                     self.was == self.is && reply.is_none()
                 }
                 Some(last) => {
