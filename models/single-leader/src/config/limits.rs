@@ -303,7 +303,9 @@ const STALLS: &[Limit<SingleLeader>] = &[
         "truncation",
         "a follower keeps a change of members that conflicts with its leader's log",
         |it, faults| {
-            it.truncation == Truncation::Never && it.may_truncate(faults) && faults.change_members()
+            let loses_entries = it.restarts_forget(faults) || faults.restored_disks > 0;
+            let may_conflict = it.fails_over(faults) || loses_entries;
+            it.truncation == Truncation::Never && may_conflict && faults.change_members()
         },
         &[(PROGRESS, "conflicting-removal-stays")],
     ),
