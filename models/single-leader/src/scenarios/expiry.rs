@@ -153,4 +153,18 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Keys with deadli
         reached A_KEY_EXPIRES;
         holds REPLICAS_ARE_WELL_FORMED;
         violated EXTENDED_KEYS_STAY 19;
+
+    "clearing-overtakes-the-first-ttl"
+        "Does a key expire in time if the wall clock steps back, while a `Clear` that followed its write is not yet committed?"
+        SingleLeader::majority(2), CALM.at_most_once().with_ticks(2),
+        &[
+            client(&[
+                call(&Directive::Prepare(&[Stage::StartClocks(&[200, 200]), Stage::StepWallClock { replica: 0, tick: 1, by: -100 }]), 0),
+                transact(&[], &[("x", "1"), ("\0expires:x", "+1")], 0),
+                read("x", 0),
+            ]),
+            client(&[Step::Ask(Ask::Clear, At::Replica(0))]),
+        ];
+        reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
+        holds ANSWERS_ARE_ALLOWED;
 };

@@ -100,7 +100,10 @@ impl<'a> Machine<'a> {
     pub(super) fn has_spent(self, Attempt { incarnation, author, .. }: Attempt) -> bool {
         let is_known = |replica: &Replica| {
             let last = replica.answered.get(&author.client);
-            replica.pending.contains_key(&author)
+            replica
+                .pending
+                .keys()
+                .any(|it| it.client == author.client && it.request >= author.request)
                 || last.is_some_and(|it| it.request >= author.request)
         };
         let is_present = self.disk.is_some() && incarnation == self.incarnation();

@@ -44,8 +44,8 @@ impl Turn<'_> {
     ///    `offset := arrival − timestamp`. Here `arrival` is the reading of the monotonic clock
     ///    when the replica last started, or appended an entry with a timestamp. After installing a
     ///    snapshot, it is the present reading until the next such entry. A leader keeps `offset`
-    ///    while only `exposed` has a timestamp. So time also counts while the cluster has no
-    ///    leader.
+    ///    after a `Clear` while `exposed` has a timestamp, or has not reached the timestamp's entry.
+    ///    So time also counts while the cluster has no leader.
     /// 2. The replica's cluster time is its monotonic clock minus `offset`. But it is the wall
     ///    clock while no TTL depends on the offset: if there is no timestamp, or if `exposed`
     ///    includes the timestamp's entry and has no TTL register.
@@ -63,7 +63,12 @@ impl Turn<'_> {
             known.filter(|it| it.position == position).unwrap_or(Anchor { position, offset })
         });
         // Until a `Clear` is committed, the leader still answers reads of the TTLs that it removes.
-        let is_clearing = self.replica.exposed.timestamp().is_some();
-        self.replica.replayed.anchor = logged.or(known.filter(|_| is_clearing));
+        // Those include TTLs that are not yet committed either.
+        let (exposed, leads) =
+            (&self.replica.exposed, matches!(self.replica.role, Role::Leader(_)));
+        let is_clearing = |it: &Anchor| {
+            exposed.timestamp().is_some() || leads && it.position > exposed.applied.position
+        };
+        self.replica.replayed.anchor = logged.or(known.filter(is_clearing));
     }
 }
