@@ -9,6 +9,7 @@ use std::time::Duration;
 use clap::{Arg, ArgMatches, Args, Command};
 use holdfast_cluster::{Conditions, Environment, FaultBudget, Session, Subject, Verdict};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::settings::limits::DURABILITY;
 
 use super::Limits;
 use crate::ask::{Workload, is_within, modifies};
@@ -159,7 +160,8 @@ pub fn judge(
     // twice.
     let reads_first = configuration.modifies_in_steps() && modifies(entry.clients);
     let is_excluded = |name: &str| {
-        reads_first && Guarantee::called(name).is_some_and(|one| one != Guarantee::ExactlyOnce)
+        let is_guarantee = Guarantee::called(name).is_some_and(|one| one != Guarantee::ExactlyOnce);
+        reads_first && (is_guarantee || name == DURABILITY)
     };
     // Where a setting gives a guarantee up, the answer says so, and names the counterexample.
     let is_qualified = |name: &str| configuration.gives_up().iter().any(|it| it.property == name);
@@ -190,8 +192,8 @@ pub fn judge(
             name,
             match (decision.is_violated(name), decision.holds(name)) {
                 (true, _) => Outcome::Found,
-                (false, false) => Outcome::Open,
-                (false, true) => Outcome::FalseAllClear,
+                (false, true) if !is_excluded(name) => Outcome::FalseAllClear,
+                (false, _) => Outcome::Open,
             },
         ));
     }

@@ -48,6 +48,7 @@ use crate::verdict::Status;
 use basis::Basis;
 use holdfast_ask::advice::Search;
 use holdfast_ask::{Decision, properties, safeguards};
+use holdfast_contract::settings::limits;
 use model::Model;
 use options::{JUDGED, Options, with_limits};
 use print::{FindCure, FindDeciding, Unknown};
@@ -285,8 +286,10 @@ impl Ask {
             Some(_) => Vec::new(),
             None => self.idle(family, configuration, (&decision, &asked)),
         };
-        let is_kept_guarantee =
-            |name: &&str| Guarantee::called(name).is_some() && decision.holds(name);
+        let is_kept_guarantee = |name: &&str| {
+            (Guarantee::called(name).is_some() || *name == limits::DURABILITY)
+                && decision.holds(name)
+        };
         let is_limited = configuration.modifies_in_steps() && asked.iter().any(is_kept_guarantee);
         let is_narrow = self.options.only_small && asked.iter().any(|name| decision.holds(name));
         let limits = [is_narrow.then_some(ONLY_SMALL), is_limited.then_some(IN_STEPS)];

@@ -44,8 +44,8 @@ impl Turn<'_> {
     ///    `offset := arrival − timestamp`. Here `arrival` is the reading of the monotonic clock
     ///    when the replica last started, or appended an entry with a timestamp. After installing a
     ///    snapshot, it is the present reading until the next such entry. A leader keeps `offset`
-    ///    after a `Clear` while `exposed` has a timestamp, or has not reached the timestamp's entry.
-    ///    So time also counts while the cluster has no leader.
+    ///    after a `Clear` while `exposed` has a timestamp, or has not reached the timestamp's
+    ///    entry. So time also counts while the cluster has no leader.
     /// 2. The replica's cluster time is its monotonic clock minus `offset`. But it is the wall
     ///    clock while no TTL depends on the offset: if there is no timestamp, or if `exposed`
     ///    includes the timestamp's entry and has no TTL register.
