@@ -95,7 +95,10 @@ impl Trial<'_> {
             if is_anchored || end.is_some() && each.is_none() {
                 break;
             }
-            self.spend(end.and(each).unwrap_or(0))?;
+            // The limit is on time, so the trial has to take these steps, and not only count them.
+            for _ in 0..=end.and(each).unwrap_or(0) {
+                self.spend(std::hint::black_box(0))?;
+            }
             at = end.unwrap_or(0).max(at + 1);
         }
         Ok(())
