@@ -50,6 +50,22 @@ const REPLACED_AFTER_THE_BACKUP: &[Client] = &[client(&[call(
     0,
 )])];
 
+/// Replica 1 stores its removal, and then misses a write and its addition. After a restart,
+/// it does not know that its removal was committed.
+const RETURNS_AFTER_A_RESTART: &[Client] = &[client(&[call(
+    &Directive::Prepare(&[
+        Stage::Succeed(Ask::RemoveReplica(1), 0),
+        Stage::Isolate(&[1]),
+        Stage::Succeed(Ask::Write("x", "1"), 0),
+        Stage::Send(Ask::AddReplica(1), 0),
+        Stage::Crash(1, Crash::Clean),
+        Stage::TimeOut(1, "Suspect"),
+        Stage::TimeOut(1, "Decide"),
+        Stage::Reconnect,
+    ]),
+    0,
+)])];
+
 /// The controller's backup lists replica 1 as in sync, but the leader evicts it.
 const EVICTED_AFTER_THE_BACKUP: &[Client] = &[client(&[
     call(
@@ -161,6 +177,13 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         suspicions(1).suspected_by(&[1]).in_order(), &[client(&[remove(0, 0)]), client(&[remove(1, 1)])];
         reached ANOTHER_REPLICA_LEADS;
         violated MAKES_PROGRESS 13;
+
+    "returning-member-promotes-itself"
+        "Does a write of the only member survive if a removed replica restarts, and promotes itself while it is added again?"
+        SingleLeader { election: Election::BestReachable, ..SingleLeader::majority(2) },
+        IN_ORDER, RETURNS_AFTER_A_RESTART;
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 8;
 
     "one-of-two-takes-over-alone"
         "Does a write survive if two replicas fence each other, and a new leader does not wait for the old one?"
