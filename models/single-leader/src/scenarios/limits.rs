@@ -2,7 +2,7 @@
 
 use super::availability::down;
 use super::in_sync::{controlled, in_sync, lazy};
-use super::membership::remove;
+use super::membership::{add_replica, remove};
 use super::*;
 use crate::config::designs::SYNCHRONOUS;
 use crate::{AckMeans, AckTimeout, Persistence, Rejoin, Truncation, Visibility};
@@ -20,51 +20,6 @@ const GROWN_AFTER_THE_BACKUP: &[Client] = &[client(&[
     call(&Directive::Prepare(&[Stage::Copy(1), Stage::Succeed(Ask::AddReplica(2), 0)]), 0),
     write("x", "1", 0),
 ])];
-
-/// Replica 0 elects replica 1 in epoch 2, and returns to a backup that lacks replica 1.
-const ALONE_IN_THE_BACKUP: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Copy(0),
-        Stage::Succeed(Ask::AddReplica(1), 0),
-        Stage::Crash(0, Crash::Clean),
-        Stage::TimeOut(1, "Suspect"),
-        Stage::Crash(1, Crash::Clean),
-        Stage::Crash(0, Crash::Forgetful),
-    ]),
-    0,
-)])];
-
-/// Replica 1 takes over, replaces replica 0 by replica 2, and returns to a backup from before that.
-const REPLACED_AFTER_THE_BACKUP: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Copy(1),
-        Stage::TimeOut(1, "Suspect"),
-        Stage::Isolate(&[0]),
-        Stage::Succeed(Ask::RemoveReplica(0), 1),
-        Stage::Succeed(Ask::Write("x", "1"), 1),
-        Stage::Succeed(Ask::AddReplica(2), 1),
-        Stage::Crash(1, Crash::Forgetful),
-        Stage::Reconnect,
-    ]),
-    0,
-)])];
-
-/// Replica 1 stores its removal, and then misses a write and its addition. After a restart,
-/// it does not know that its removal was committed.
-const RETURNS_AFTER_A_RESTART: &[Client] = &[client(&[call(
-    &Directive::Prepare(&[
-        Stage::Succeed(Ask::RemoveReplica(1), 0),
-        Stage::Isolate(&[1]),
-        Stage::Succeed(Ask::Write("x", "1"), 0),
-        Stage::Send(Ask::AddReplica(1), 0),
-        Stage::Crash(1, Crash::Clean),
-        Stage::TimeOut(1, "Suspect"),
-        Stage::TimeOut(1, "Decide"),
-        Stage::Reconnect,
-    ]),
-    0,
-)])];
 
 /// The controller's backup lists replica 1 as in sync, but the leader evicts it.
 const EVICTED_AFTER_THE_BACKUP: &[Client] = &[client(&[
@@ -154,9 +109,10 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
     "backup-from-before-the-second-member"
         "Do two replicas converge if one is restored from a backup in which it was the only member?"
         SingleLeader { members: ReplicaSet::first(1), election: Election::PreVote, ..SingleLeader::majority(2) },
-        IN_ORDER, ALONE_IN_THE_BACKUP;
+        failures(2, 1).suspected_by(&[1]).with_older_copies(1).in_order(),
+        &[client(&[write("x", "1", 0), add_replica(1, 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
-        violated REPLICAS_CONVERGE_WHEN_CALM 7;
+        violated REPLICAS_CONVERGE_WHEN_CALM 18;
 
     "degraded-leader-ends-a-recovery"
         "Does a restored replica vote only once in an epoch, if a deposed leader degrades and ends its recovery?"
@@ -167,9 +123,10 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
     "backup-lacks-the-newest-member"
         "Do replicas converge if the leader replaces its follower, and then returns to an earlier backup?"
         SingleLeader { replicas: 3, election: Election::Fenced, eviction: crate::Eviction::Deposed, ..ALL },
-        IN_ORDER, REPLACED_AFTER_THE_BACKUP;
+        suspicions(1).suspected_by(&[1]).with_older_copies(1).sparing(&[0, 2]).in_order(),
+        &[client(&[remove(0, 1), write("x", "1", 1), add_replica(2, 1)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
-        violated REPLICAS_CONVERGE_WHEN_CALM 8;
+        violated REPLICAS_CONVERGE_WHEN_CALM 15;
 
     "conflicting-removal-stays"
         "Does a pair serve again if a deposed leader keeps its own removal in its log, and the new leader leaves?"
@@ -180,10 +137,11 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
 
     "returning-member-promotes-itself"
         "Does a write of the only member survive if a removed replica restarts, and promotes itself while it is added again?"
-        SingleLeader { election: Election::BestReachable, ..SingleLeader::majority(2) },
-        IN_ORDER, RETURNS_AFTER_A_RESTART;
+        SingleLeader { replicas: 3, election: Election::BestReachable, ..SingleLeader::majority(2) },
+        failures(1, 2).suspected_by(&[1]).sparing(&[0, 2]).in_order(),
+        &[client(&[remove(1, 0), write("x", "1", 0), add_replica(1, 0)])];
         reached AN_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 8;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 11;
 
     "one-of-two-takes-over-alone"
         "Does a write survive if two replicas fence each other, and a new leader does not wait for the old one?"
