@@ -113,6 +113,10 @@ impl Hosted for Convergent {
             .collect()
     }
 
+    fn mark_fork(blank: &mut Durable, me: ReplicaId, fork: Fork) {
+        fork.mark(me, blank);
+    }
+
     fn applied_updates(durable: &Durable, author: ReplicaId) -> Option<u64> {
         durable.doubt.is_none().then(|| durable.delivered.counter(author))
     }

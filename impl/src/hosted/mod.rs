@@ -190,6 +190,9 @@ pub trait Hosted:
         Vec::new()
     }
 
+    /// Records a `fork` in the `blank` state that replaces the old copy of replica `me`.
+    fn mark_fork(_blank: &mut Self::Durable, _me: ReplicaId, _fork: Fork) {}
+
     /// A message that makes a peer send its whole state, if such a state can show that a replica
     /// which has lost data equals that peer.
     fn state_request(&self) -> Option<Self::Message> {

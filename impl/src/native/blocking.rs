@@ -148,8 +148,10 @@ impl Client {
             && !known.is_empty()
         {
             self.require(key, known, deadline)?;
-            // The replica would refuse only a context that includes a lost write, but that refusal
-            // would not be final. An editor takes the risk, because it has no way to read again.
+            // After a recovery, only the replica knows whether the context includes a lost write.
+            // But its `Behind` leaves open whether another copy of the request takes effect, so the
+            // client refuses before it sends one. An edit is still sent, because it cannot be made
+            // again from a fresh read.
             if !matches!(operation, Operation::Edit { .. })
                 && Convergent::has_recovered_between(known, &self.held)
             {

@@ -95,7 +95,7 @@ fn prepare_repetition<P: Hosted, D: Disk>(
         store.remove_saved_writes()?;
     }
     let Some(fork) = store.fork().filter(|_| !is_recovering) else { return Ok(false) };
-    let Some(blank) = blank_in_doubt(protocol, me) else { return Ok(false) };
+    let Some(mut blank) = blank_in_doubt(protocol, me) else { return Ok(false) };
     if !fork.precedes(P::applied_updates(durable, me).unwrap_or(u64::MAX)) {
         return Ok(false);
     }
@@ -105,6 +105,7 @@ fn prepare_repetition<P: Hosted, D: Disk>(
     );
     store.save_writes(&protocol.saved_writes(me, durable, fork, store.baseline().as_ref()))?;
     store.count_from(starts_before())?;
+    P::mark_fork(&mut blank, me, fork);
     store.replace(&blank)?;
     store.sync().map(|()| true)
 }

@@ -3,6 +3,7 @@
 //! In a state in which a disk has a copy, the replica returns to that copy, executes a few updates
 //! alone, recovers and repeats them. The result has to be the same as if a further replica had
 //! started on the copy. That replica has ids of its own, so ordinary merging is right for it.
+//! A client that has read on the copy must not replace values of the lost disk afterwards.
 //!
 //! If the copy may have reached a peer, an update may also be set aside for the operator, but it
 //! must not be lost or applied twice. That is checked only where the copy reuses no id, because its
@@ -11,11 +12,12 @@
 use std::collections::BTreeSet;
 
 use super::predicates::Moment;
-use crate::{Baseline, Convergent, Durable, Fork, Message, Replica};
+use crate::{Baseline, Convergent, Durable, Fork, Message, RegisterRule, Replica};
 use holdfast_cluster::expect_that;
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{
-    ClientId, Key, Operation, Outcome, ReplicaId, Request, RequestId, Timestamp, Value,
+    ClientId, Context, Key, Operation, Outcome, ReplicaId, Request, RequestId, Terms, Timestamp,
+    Value,
 };
 
 /// Tries each update that clients have sent so far on each copy, and each pair of them.
@@ -25,7 +27,9 @@ pub(super) fn keeps_its_updates(view: &Moment<'_>) -> bool {
     let pairs = updates.iter().flat_map(|one| updates.iter().map(move |two| vec![*one, *two]));
     let scripts: Vec<_> = updates.iter().map(|one| vec![*one]).chain(pairs).collect();
     view.ids().all(|me| {
-        let Some(copy) = view.disk(me).copied.as_deref() else { return true };
+        // A copy that was taken during a recovery executes no updates.
+        let copy = view.disk(me).copied.as_deref().filter(|it| it.doubt.is_none());
+        let Some(copy) = copy else { return true };
         let peers = view
             .ids()
             .filter(|id| *id != me)
@@ -33,7 +37,9 @@ pub(super) fn keeps_its_updates(view: &Moment<'_>) -> bool {
         let trial = Trial { policy: view.protocol(), me, copy, peers: peers.collect() };
         scripts.iter().all(|script| {
             let expected = trial.merged(script);
-            let is_right = |state: Durable| shown(&state) == shown(&expected);
+            let is_right = |state: Durable| {
+                shown(&state) == shown(&expected) && trial.spares_unseen(script, &state)
+            };
             let may_have_sent = |contact| trial.repeated(script, contact).is_none_or(is_right);
             let is_kept = trial.repeated(script, Contact::None).is_some_and(is_right)
                 && (trial.reuses_an_id()
@@ -91,8 +97,9 @@ impl Trial<'_> {
             self.step(id, &mut peer, Input::Message { from: me, message });
             peer.durable.told()
         };
-        let mut replica =
-            self.executing(me, &Durable { doubt: Some(1), ..Durable::default() }, &[]);
+        let mut blank = Durable { doubt: Some(1), ..Durable::default() };
+        fork.mark(me, &mut blank);
+        let mut replica = self.executing(me, &blank, &[]);
         for has_state in [true, false, false] {
             let nonce = replica.durable.doubt?;
             for &(from, peer) in &self.peers {
@@ -106,6 +113,31 @@ impl Trial<'_> {
             self.step(me, &mut replica, Input::Request { from, request });
         }
         plan.set_aside.is_empty().then_some(replica.durable)
+    }
+
+    /// Whether a client that has read a key on the copy, and deletes it in the `recovered` state,
+    /// leaves the values that it has not read.
+    fn spares_unseen(&self, script: &[&Operation], recovered: &Durable) -> bool {
+        let has_siblings = self.policy.register == RegisterRule::KeepAll;
+        recovered.cells.iter().filter(|_| has_siblings).all(|(key, _)| {
+            let mut on_copy = self.executing(self.me, self.copy, script);
+            let mut after = self.executing(self.me, recovered, &[]);
+            let read = Operation::Read { key: key.clone() };
+            let context = self.ask(&mut on_copy, read, Context::default());
+            self.ask(&mut after, Operation::Delete { key: key.clone() }, context);
+            let unseen = &values(recovered, key) - &values(&on_copy.durable, key);
+            unseen.is_subset(&values(&after.durable, key))
+        })
+    }
+
+    /// Sends the first request of a new client, and returns the context of the reply.
+    fn ask(&self, replica: &mut Replica, operation: Operation, context: Context) -> Context {
+        let (from, mut effects) = (ClientId(u8::MAX.into()), Effects::none());
+        let request =
+            Request { terms: Terms::knowing(context), ..Request::new(RequestId(1), operation) };
+        let input = Input::Request { from, request };
+        self.policy.step(self.me, replica, Timestamp(0), input, &mut effects);
+        effects.reply.into_iter().find_map(|(_, reply)| reply.context).unwrap_or_default()
     }
 
     fn reuses_an_id(&self) -> bool {
@@ -138,6 +170,11 @@ impl Trial<'_> {
     fn step(&self, id: ReplicaId, replica: &mut Replica, input: Input<Convergent>) {
         self.policy.step(id, replica, Timestamp(0), input, &mut Effects::none());
     }
+}
+
+fn values<'a>(durable: &'a Durable, key: &Key) -> BTreeSet<&'a Value> {
+    let versions = durable.cells.get(key).into_iter().flat_map(|cell| cell.register.versions());
+    versions.filter_map(|version| version.value.as_ref()).collect()
 }
 
 /// What clients can read. Texts are sorted, because the order of concurrent insertions depends on

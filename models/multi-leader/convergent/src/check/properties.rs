@@ -53,7 +53,7 @@ properties! { for Convergent;
     );
 
     /// A replica that runs alone on an old copy of its disk repeats each of its updates exactly
-    /// once after its recovery.
+    /// once after its recovery. The copy's clients then replace no value that they have not read.
     pub const OLD_COPY_KEEPS_ITS_UPDATES = invariant("old-copy-keeps-its-updates", super::old_copy::keeps_its_updates);
 
     /// A write is replaced only by one whose replica had seen it.

@@ -47,6 +47,13 @@ impl Convergent {
     }
 }
 
+impl Durable {
+    /// A number that grows with the time at which the recovery began.
+    pub(crate) fn time_of_doubt(&self) -> u64 {
+        self.doubt.unwrap_or_default() >> RANDOM_BITS
+    }
+}
+
 impl Replica {
     /// Whether it is in the first round of a recovery, in which its disk may hold updates that the
     /// cluster has given up.
@@ -139,8 +146,9 @@ impl Turn<'_> {
     ///
     /// # Rule 4.3: On message `Recovered`, if its nonce equals `doubt`
     /// 1. In round 1, if the message has a state of a later generation, replace the durable state
-    ///    by an empty one with the same `doubt`, and forget who has answered. Drop the message
-    ///    instead if it has only that generation, because nothing would replace the discarded data.
+    ///    by an empty one with the same `doubt` and markers (step 4), and forget who has answered.
+    ///    Drop the message instead if it has only that generation, because nothing would replace
+    ///    the discarded data.
     /// 2. If the message contains a state, *merge* it.
     /// 3. In round 1, count the sender as having answered only if the message contains a state. In
     ///    the other rounds, count it only if the message contains none. Stop unless all other
@@ -182,7 +190,8 @@ impl Turn<'_> {
     fn discard_disk(&mut self) {
         let durable = &self.replica.durable;
         if self.replica.is_announcing() {
-            self.replica.durable = Durable { doubt: durable.doubt, ..Durable::default() };
+            let (doubt, removed) = (durable.doubt, durable.reuses().collect());
+            self.replica.durable = Durable { doubt, removed, ..Durable::default() };
             self.replica.recovery = Recovery::default();
         }
     }
@@ -211,7 +220,7 @@ impl Turn<'_> {
     ///    number the proposed generation, and the new `doubt`. Persist, and begin round 2.
     fn propose(&mut self) {
         let durable = &mut self.replica.durable;
-        let time = durable.doubt.unwrap_or_default() >> RANDOM_BITS;
+        let time = durable.time_of_doubt();
         let number = Generation::Proposed.of(&durable.removed).max(time).saturating_add(STRIDE);
         Generation::Proposed.raise(&mut durable.removed, number);
         durable.doubt = Some(number);

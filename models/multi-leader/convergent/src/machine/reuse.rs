@@ -41,9 +41,14 @@ pub(crate) fn is_marker(addition: Dot) -> bool {
 impl Durable {
     /// Records that `me` may reuse its ids from the next one on, in the new `generation`.
     pub(crate) fn record_reuse(&mut self, me: ReplicaId, generation: u64) {
+        self.record_reuse_from(self.delivered.next(me), generation);
+    }
+
+    /// Records that the ids of a replica from `first` on may each name two updates.
+    pub(crate) fn record_reuse_from(&mut self, first: Dot, generation: u64) {
         let last = Generation::Proposed.addition().counter - 1;
         let counter = MARKERS.saturating_add(generation).min(last);
-        self.removed.insert(Dot { replica: me, counter }, self.delivered.next(me));
+        self.removed.insert(Dot { counter, ..first }, first);
     }
 
     /// The context for a client that has seen these `updates`.
@@ -56,9 +61,8 @@ impl Durable {
 
     /// Whether a client's `context` may contain an update that a recovery has given up since.
     pub(crate) fn is_outdated(&self, context: &Context) -> bool {
-        let (updates, markers) = context.split_at(MARKERS);
-        let is_reused = |first: Dot| first.counter <= updates.latest(first.replica);
-        self.reuses().any(|(marker, first)| !markers.contains(marker) && is_reused(first))
+        let is_reused = |first: Dot| first.counter <= unmarked(context).latest(first.replica);
+        self.reuses().any(|(marker, first)| !context.contains(marker) && is_reused(first))
     }
 
     /// The marker and the first reusable id of each recovery.

@@ -87,7 +87,7 @@ impl Turn<'_> {
         match self.decide(&request.operation, request.terms.context.as_ref()) {
             Ok((key, change, outcome)) => {
                 let dot = self.make(author, key, change, outcome.clone());
-                let known = self.known_after(&request, Some(dot));
+                let known = self.known_after(&request, dot);
                 self.reply_with_context(client, request.id, outcome, known);
             }
             Err(outcome) => {
@@ -109,8 +109,11 @@ impl Turn<'_> {
             && last.request >= request.id
         {
             if last.request == request.id {
-                let (outcome, dot) = (last.outcome.clone(), last.dot);
-                let known = self.known_after(request, dot);
+                let (outcome, sent) = (last.outcome.clone(), &request.terms.context);
+                let known = match last.dot {
+                    Some(dot) if !self.is_outdated(sent.as_ref()) => self.known_after(request, dot),
+                    Some(_) | None => sent.clone(),
+                };
                 self.reply_with_context(client, request.id, outcome, known);
             }
             return true;
@@ -151,9 +154,12 @@ impl Turn<'_> {
         self.reply_with_context(client, id, outcome, terms.context);
     }
 
-    /// The causal context to return to the client after `request`. `dot` is the update that the
-    /// request created, if any.
-    ///
+    /// The causal context to return to the client whose `request` has created the update `dot`.
+    fn known_after(&self, request: &Request, dot: Dot) -> Option<Context> {
+        let sent = unmarked(request.terms.context.as_ref()?);
+        Some(self.replica.durable.marked(self.seen_after(&request.operation, sent, dot)))
+    }
+
     /// # Rule 4.6: Contexts of clients after a recovery
     /// 1. Add the markers in `removed` (rule 4.3) to the context of each reply, unless that context
     ///    is empty. Ignore the markers of a request's context in all other rules.
@@ -161,12 +167,8 @@ impl Turn<'_> {
     ///    is recorded under that marker, or a later dot of the same replica.
     /// 3. Refuse an update with an outdated context with `Behind` (step 2 of rule 1.3). Return
     ///    such a context unchanged, also in the answer to a retry.
-    fn known_after(&self, request: &Request, dot: Option<Dot>) -> Option<Context> {
-        let (sent, durable) = (request.terms.context.as_ref()?, &self.replica.durable);
-        let Some(dot) = dot.filter(|_| !durable.is_outdated(sent)) else {
-            return Some(sent.clone());
-        };
-        Some(durable.marked(self.seen_after(&request.operation, unmarked(sent), dot)))
+    fn is_outdated(&self, sent: Option<&Context>) -> bool {
+        sent.is_some_and(|sent| self.replica.durable.is_outdated(sent))
     }
 
     /// The updates that a client has seen once its `operation` has created the update `dot`.
@@ -217,7 +219,7 @@ impl Turn<'_> {
     /// Decides what `operation` changes at this replica, and what the client is answered. `sent`
     /// is the client's causal context, if it has one.
     fn decide(&self, operation: &Operation, sent: Option<&Context>) -> Decision {
-        if sent.is_some_and(|sent| self.replica.durable.is_outdated(sent)) {
+        if self.is_outdated(sent) {
             return Err(Outcome::Refused(Refusal::Behind));
         }
         let updates = sent.map(unmarked);

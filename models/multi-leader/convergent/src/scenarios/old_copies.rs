@@ -27,6 +27,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Updates on an old 
         reached A_COPY_WOULD_REUSE_AN_ID;
         holds OLD_COPY_KEEPS_ITS_UPDATES, DISKS_CAN_KEEP_DIFFERENCES;
 
+    "old-copy-after-a-recovery"
+        "Does a client of an old copy of a disk spare the values that it has not read, also if the cluster has recovered before?"
+        Convergent::keeping_all(2), COPIED.with_older_copies(2),
+        &[client(&[write("x", "1", 0), write("x", "2", 0)])];
+        reached A_COPY_WOULD_REUSE_AN_ID;
+        holds OLD_COPY_KEEPS_ITS_UPDATES;
+
     "additions-on-an-old-copy"
         "Does each addition on an old copy of a disk count exactly once?"
         Convergent::keeping_all(2), COPIED, ADDITIONS;

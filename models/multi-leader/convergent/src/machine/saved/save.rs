@@ -37,6 +37,17 @@ impl Fork {
         self.is_isolated
     }
 
+    /// Prepares the `blank` state from which replica `me` recovers after this fork.
+    ///
+    /// # Rule 6.4: Contexts of the clients of an old copy
+    /// 1. Before the recovery, record the replica's first dot after the fork in `removed`, under
+    ///    the marker `(me, 2⁴⁷ + doubt / 2¹⁶)`. A context from the copy could otherwise seem to
+    ///    cover updates of the lost disk. It is now outdated (rule 4.6).
+    pub fn mark(self, me: ReplicaId, blank: &mut Durable) {
+        let first = Dot { replica: me, counter: self.earliest.saturating_add(1) };
+        blank.record_reuse_from(first, blank.time_of_doubt());
+    }
+
     const fn origin(self, dot: Dot) -> Origin {
         match dot.counter {
             number if number <= self.earliest => Origin::Shared,
