@@ -39,8 +39,11 @@ pub(super) fn try_out(
     // A replacement such as `%1%1…` takes steps at each match, even if it adds nothing to the
     // result.
     let replacing = search.raw_get::<LuaString>("replacement").map_or(0, |it| it.as_bytes().len());
-    let each = search.raw_get::<bool>("all")?.then_some(replacing);
-    let ended = if is_plain { trial.plain(from) } else { trial.search(from, is_anchored, each) };
+    // Lua's count wraps around outside this range.
+    let most = search.raw_get::<f64>("most").ok().filter(|it| (0.0..=i32::MAX.into()).contains(it));
+    let most = if search.raw_get("all")? { most.map_or(usize::MAX, |it| it as usize) } else { 1 };
+    let ended =
+        if is_plain { trial.plain(from) } else { trial.search(from, is_anchored, most, replacing) };
     match ended {
         Ok(()) | Err(End::Malformed) => Ok(Ok(Value::Nil)),
         Err(End::TooDeep) => Ok(Err("pattern too complex".to_owned())),
@@ -86,17 +89,23 @@ impl Trial<'_> {
         Ok(())
     }
 
-    /// Searches for the first match. If `each` is set, finds all matches, and charges that many
-    /// extra steps for each.
-    fn search(&mut self, mut at: usize, is_anchored: bool, each: Option<usize>) -> Result<(), End> {
-        while at <= self.subject.len() {
+    /// Searches for at `most` so many matches, and takes `extra` steps for each.
+    fn search(
+        &mut self,
+        mut at: usize,
+        is_anchored: bool,
+        mut most: usize,
+        extra: usize,
+    ) -> Result<(), End> {
+        while at <= self.subject.len() && most > 0 {
             self.captures.clear();
             let end = self.matched(at, 0, 0)?;
-            if is_anchored || end.is_some() && each.is_none() {
+            if is_anchored {
                 break;
             }
+            most -= usize::from(end.is_some());
             // The limit is on time, so the trial has to take these steps, and not only count them.
-            for _ in 0..=end.and(each).unwrap_or(0) {
+            for _ in 0..=end.map_or(0, |_| extra) {
                 self.spend(std::hint::black_box(0))?;
             }
             at = end.unwrap_or(0).max(at + 1);

@@ -47,11 +47,18 @@ end
 
 -- The time is checked only between instructions, so no function in C may run for long.
 local find, match, gmatch, gsub, rep = string.find, string.match, string.gmatch, string.gsub, string.rep
+-- C leaves open what a huge number is as an integer, so the trial and Lua could start at different places.
+local function start(from)
+  local number = tonumber(from)
+  return number and (number < 2 ^ 63 and number > -2 ^ 63 and number or 1) or from
+end
 function string.find(s, pattern, from, plain)
+  from = start(from)
   served("match", { s, pattern, from = from, plain = not not plain, may_be_plain = true })
   return find(s, pattern, from, plain)
 end
 function string.match(s, pattern, from)
+  from = start(from)
   served("match", { s, pattern, from = from })
   return match(s, pattern, from)
 end
@@ -61,7 +68,12 @@ function string.gmatch(s, pattern)
 end
 string.gfind = string.gmatch
 function string.gsub(s, pattern, replacement, most)
-  served("match", { s, pattern, all = true, replacement = replacement })
+  served("match", { s, pattern, all = true, replacement = replacement, most = tonumber(most) })
+  if type(replacement) == "table" then
+    -- A lookup can pass through a hundred metatables.
+    local entries = replacement
+    replacement = function(key) return entries[key] end
+  end
   return gsub(s, pattern, replacement, most)
 end
 function string.rep(s, times)

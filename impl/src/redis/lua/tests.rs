@@ -106,10 +106,22 @@ fn no_script_outlasts_its_time() {
         "for _ in (('a'):rep(40)):gmatch(('a*'):rep(20) .. 'b') do end",
         "return ('a'):rep(5e5):find(('a'):rep(25e4) .. 'b', 1, true)",
         "return ('a'):rep(2e5):gsub('(b?)', ('%1'):rep(1e5))",
+        "return string.match(('a'):rep(40), ('a-'):rep(20) .. 'b', 1e30)",
+        "return ('a'):rep(2e5):gsub('(b?)', ('%1'):rep(1e5), 2e5 - 2^32)",
         "local t = {} for i = 1, 3e4 do t[i] = -i end while true do table.sort(t) end",
         "while true do string.rep('', 2e9) end",
     ] {
         assert_eq!(run(code), Err(Stop::Time), "{code}");
+    }
+}
+
+#[test]
+fn gsub_replaces_from_a_table_and_stops_at_its_count() {
+    for code in [
+        "assert(('ab'):gsub('(.)()', setmetatable({}, { __index = { a = 'x' } })) == 'xb')",
+        "assert(#('a'):rep(1e5):gsub('a', ('x'):rep(1e5), 1) == 2e5 - 1)",
+    ] {
+        assert!(run(code).is_ok(), "{code}");
     }
 }
 
@@ -136,6 +148,7 @@ fn deep_recursion_and_huge_positions_are_errors() {
     for (code, problem) in [
         ("local function f(s) return (s:gsub('.', f)) end return f('a')", "C stack overflow"),
         ("return ('a'):rep(3e5):find(('a?'):rep(3e5))", "pattern too complex"),
+        ("return ('a'):rep(3e5):find(('a?'):rep(3e5), math.huge)", "pattern too complex"),
         ("local t = {} t[1] = t return cjson.encode(t)", "excessive nesting"),
         ("return cjson.decode(('['):rep(1e5))", "too many nested"),
         ("return unpack({}, -2^31, 2^31 - 1)", "position out of bounds"),
