@@ -82,7 +82,9 @@ impl Reference {
             }
             Consistency::Lossy => return lossy::check(history, &calls, Demand::NoInvention),
             Consistency::LossyWithRetries => {
-                return lossy::check(history, &calls, Demand::LeastWithLosses);
+                let demand =
+                    if self.keeps_updates { Demand::Least } else { Demand::LeastWithLosses };
+                return lossy::check(history, &calls, demand);
             }
         };
         if self.has_dirty_reads {

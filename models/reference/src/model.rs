@@ -64,6 +64,7 @@ pub struct Reference {
     pub(crate) certifies_single_keys: bool,
     pub(crate) takes_in_two_steps: bool,
     pub(crate) has_pipelines: bool,
+    pub(crate) keeps_updates: bool,
     pub(crate) recovered: Option<(Phase, u64)>,
 }
 
@@ -80,6 +81,7 @@ impl Reference {
             certifies_single_keys: false,
             takes_in_two_steps: false,
             has_pipelines: false,
+            keeps_updates: false,
             recovered: None,
         }
     }
@@ -116,6 +118,13 @@ impl Reference {
     #[must_use]
     pub const fn with_pipelines(self) -> Self {
         Self { has_pipelines: true, ..self }
+    }
+
+    /// States that no acknowledged update is lost, although the model is a lossy one. A late copy
+    /// of its request is then recognised, and cannot take effect after the answer.
+    #[must_use]
+    pub const fn with_kept_updates(self) -> Self {
+        Self { keeps_updates: true, ..self }
     }
 
     /// Sets by how much the slowest and the fastest wall clock are ahead of the history's time.

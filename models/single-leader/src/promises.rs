@@ -13,6 +13,7 @@ use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, PROGRESS,
 };
+use holdfast_contract::vocabulary::Operation;
 
 /// The condition of the guarantees whose exceptions `config/limits.rs` lists.
 #[doc(hidden)]
@@ -25,7 +26,8 @@ const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no 
 pub const PROMISES: &[Promise<SingleLeader>] = &[
     Promise::new(
         &[ANSWERS_ARE_ALLOWED, FINAL_READS_ARE_ALLOWED],
-        "with all safeguards. Where a write can be lost or a TTL cannot be measured, they demand only that no value is invented",
+        "with all safeguards. Where a write can be lost or a TTL cannot be measured, they demand only that no value is invented. Where \
+         logs can diverge too, no client may repeat an addition",
         |policy, under| policy.reference(under).is_some(),
     ),
     Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
@@ -233,7 +235,12 @@ impl Specified for SingleLeader {
             reference = reference.with_one_leader();
         }
         let is_ordered = self.orders_updates(under) && under.can_measure_ttls();
-        (self.safeguards == Safeguards::ALL)
+        // The scenario `diverged-log-holds-a-request-twice` shows why.
+        let adds_twice = !is_ordered
+            && self.may_diverge(under)
+            && under.repeats_requests()
+            && under.asks(|it| matches!(it, Operation::Add { .. }));
+        (self.safeguards == Safeguards::ALL && !adds_twice)
             .then(|| if is_ordered { reference } else { self.lossy(under) })
     }
 }
@@ -260,6 +267,8 @@ impl SingleLeader {
     pub fn lossy(&self, under: &Conditions) -> Reference {
         if self.may_diverge(under) {
             Reference::new(Consistency::LossyWithRetries)
+        } else if self.orders_updates(under) {
+            under.lossy().with_kept_updates()
         } else {
             under.lossy()
         }

@@ -43,16 +43,6 @@ const LOSSES: &[Limit<SingleLeader>] = &[
         &[(DURABILITY, "design-semi-synchronous-write")],
     ),
     Limit::new(
-        "election",
-        "a removed replica restarts and promotes itself, while the only member adds it again",
-        |it, faults| {
-            let returns = !faults.removed.intersection(faults.added).is_empty();
-            let is_alone = it.commits_by_majority() && faults.fewest_members <= 1;
-            it.leaver_has_a_veto() && is_alone && returns && faults.restarts
-        },
-        &[(DURABILITY, "returning-member-promotes-itself")],
-    ),
-    Limit::new(
         "ack-means",
         "a power failure erases entries that a follower has acknowledged without syncing them",
         |it, faults| it.ack_means == AckMeans::Received && faults.power_failures,

@@ -1,7 +1,7 @@
 //! In these scenarios, a request is sent more than once, and must take effect only once.
 
 use super::*;
-use crate::Visibility;
+use crate::{Persistence, Visibility};
 
 const EXACTLY_ONCE: Property<SingleLeader> = Property::guarantee(Guarantee::ExactlyOnce);
 
@@ -23,6 +23,14 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Exactly once";
         reached AN_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds REPLICAS_ARE_WELL_FORMED, DUPLICATES_HEAR_THE_SAME, REQUESTS_ARE_APPENDED_ONCE,
             EXACTLY_ONCE, LINEARIZABLE;
+
+    "diverged-log-holds-a-request-twice"
+        "Does a repeated addition count once if a leader loses its log, and then resumes its epoch?"
+        SingleLeader { persistence: Persistence::Nothing, ..SingleLeader::majority(2) },
+        failures(1, 1).suspected_by(&[1]).sparing(&[1]).with_retries(1).in_order(),
+        &[client(&[add("n", 1, 0), read("n", 1)]), client(&[write("x", "1", 0)])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        violated EXACTLY_ONCE 24;
 
     "client-stops-waiting" [A62]
         "Can a write that its client has abandoned take effect after a later write?"

@@ -1,6 +1,6 @@
 //! These scenarios have learners, which are replicas that copy the log before they become members.
 
-use super::membership::add_replica;
+use super::membership::{add_replica, remove};
 use super::*;
 use crate::Joining;
 use holdfast_cluster::script::call;
@@ -93,4 +93,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         reached AN_UPDATE_IS_APPENDED, ANOTHER_REPLICA_LEADS;
         unreachable AN_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
+
+    "returning-member-promotes-itself"
+        "Does a write of the only member survive if a removed replica restarts and times out while it is added again?"
+        SingleLeader { replicas: 3, election: Election::BestReachable, ..SingleLeader::majority(2) },
+        failures(1, 2).suspected_by(&[1]).sparing(&[0, 2]).in_order(),
+        &[client(&[remove(1, 0), write("x", "1", 0), add_replica(1, 0)])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED, EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, MAKES_PROGRESS;
 };

@@ -135,14 +135,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         reached ANOTHER_REPLICA_LEADS;
         violated MAKES_PROGRESS 13;
 
-    "returning-member-promotes-itself"
-        "Does a write of the only member survive if a removed replica restarts, and promotes itself while it is added again?"
-        SingleLeader { replicas: 3, election: Election::BestReachable, ..SingleLeader::majority(2) },
-        failures(1, 2).suspected_by(&[1]).sparing(&[0, 2]).in_order(),
-        &[client(&[remove(1, 0), write("x", "1", 0), add_replica(1, 0)])];
-        reached AN_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 11;
-
     "one-of-two-takes-over-alone"
         "Does a write survive if two replicas fence each other, and a new leader does not wait for the old one?"
         SingleLeader { election: Election::Fenced, eviction: crate::Eviction::Deposed, ..ALL },

@@ -72,6 +72,20 @@ impl Turn<'_> {
         })
     }
 
+    /// Whether the log ends with an entry of the only member. That member commits alone, so it may
+    /// have acknowledged later writes, and it needs no other replica to lead.
+    ///
+    /// # Other settings
+    /// - `election best-reachable`, `election fenced`: with `ack majority`, a replica that is not
+    ///   in `members` starts no election (rule 5.4) if there is only one member, and that member
+    ///   owns the epoch of the last log entry. Its removal is then committed.
+    pub(crate) fn follows_the_only_member(&self) -> bool {
+        let author = owner(self.replica.durable.log.last_mark().epoch);
+        self.policy.owns_epochs()
+            && self.policy.commits_by_majority()
+            && self.replica.members == ReplicaSet::EMPTY.with(author)
+    }
+
     /// Whether `leader`, which has sent `message` as a leader, is no member.
     ///
     /// It may have been removed without learning of it. Or it may have joined while this replica

@@ -21,7 +21,7 @@ impl Turn<'_> {
         let known = self.voters().union(self.replica.exposed.members);
         let may_stand = self.policy.has(Safeguard::LeavingMembersStand)
             && (!self.policy.owns_epochs() || self.policy.leaver_has_a_veto());
-        if may_stand {
+        if may_stand && !self.follows_the_only_member() {
             !known.contains(self.me) && !self.replica.awaiting_removal().contains(self.me)
         } else {
             !self.replica.members.contains(self.me)
