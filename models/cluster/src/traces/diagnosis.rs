@@ -5,7 +5,7 @@ use crate::erased::Erased;
 use crate::inspection::notes::{self, Notes};
 use crate::model::state::LEFT_THE_PROOF;
 use crate::reductions::dropped::Dropping;
-use crate::traces::rows::{or_nothing, rows};
+use crate::traces::rows::rows;
 use crate::traces::violation::{Steps, differing, retake_last_step};
 use crate::{Action, Cluster, Judge, Narrate, Property, Row, State};
 use holdfast_contract::vocabulary::ReplicaId;
@@ -167,11 +167,15 @@ impl Cluster<Erased> {
         let (ids, rows): (Vec<_>, Vec<_>) = running.unzip();
         let names = differing(&rows);
         let replica = |(id, row): (ReplicaId, &Row)| {
-            let field = |name: &&str| format!("{name} {}", or_nothing(row.description.get(name)));
+            // A field is also empty if it has its usual value, such as unchanged members.
+            let field = |name: &&str| {
+                let field = row.description.get(name).filter(|it| !it.is_empty())?;
+                Some(format!("{name} {field}"))
+            };
             let timers = state.place(id).process.iter().flat_map(|it| &it.timers);
             StuckReplica {
                 title: row.name(),
-                fields: names.iter().map(field).collect(),
+                fields: names.iter().filter_map(field).collect(),
                 timers: timers.map(|timer| format!("{timer:?}")).collect(),
             }
         };

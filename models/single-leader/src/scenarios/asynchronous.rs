@@ -1,5 +1,6 @@
 //! These scenarios cover asynchronous replication, in which the leader waits for no follower.
 
+use super::membership::remove;
 use super::*;
 use crate::Persistence;
 
@@ -93,4 +94,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
         reached EVERY_CLIENT_IS_DONE;
         holds REPLICAS_ARE_WELL_FORMED;
         violated LOGS_MATCH 6, CONSISTENT_PREFIX 9;
+
+    "fenced-leader-overwrites-two-removals"
+        "Does a deposed leader follow a replica that it had removed, if that one has won an election without the removal?"
+        SingleLeader { election: Election::Fenced, compact_after: Some(1), ..of_three(ASYNCHRONOUS) },
+        suspicions(2).suspected_by(&[1, 2]).in_order(),
+        &[client(&[write("x", "1", 0), remove(1, 0), remove(0, 0)])];
+        reached ANOTHER_REPLICA_LEADS, MEMBERS_CHANGE;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
 };

@@ -5,7 +5,7 @@
 //! Paxos. And a replica does not follow a leader that is no member.
 
 use crate::machine::turn::Turn;
-use crate::{AckRule, Election, FIRST_EPOCH, Message, Role, SingleLeader};
+use crate::{AckRule, AckTimeout, Election, FIRST_EPOCH, Message, Role, SingleLeader};
 use holdfast_contract::vocabulary::{Epoch, LogEntry, LogMark, LogPosition, ReplicaId, ReplicaSet};
 
 /// The number of epochs in which each possible replica has one turn. The size of the cluster would
@@ -29,6 +29,11 @@ impl SingleLeader {
     pub(crate) fn leaver_has_a_veto(&self) -> bool {
         let is_dispensable = self.waits_for_all() || self.ack == AckRule::Asynchronous;
         !is_dispensable && matches!(self.election, Election::BestReachable | Election::Fenced)
+    }
+
+    /// Whether a leader may commit an entry that none of its followers has.
+    fn commits_alone(&self) -> bool {
+        self.ack == AckRule::Asynchronous || self.ack_timeout == AckTimeout::Degrade
     }
 
     /// Whether a replica can become leader although the members have removed it.
@@ -108,7 +113,8 @@ impl Turn<'_> {
         // An outsider has missed the changes since it left, and may be about to join again. A
         // leader that was added since has the earlier changes, which an impostor would overwrite.
         // Where a new leader may lack committed entries, it may have overwritten them rightly.
-        let keeps_commits = self.policy.waits_for_all() || self.policy.election == Election::Fenced;
+        let keeps_commits = self.policy.waits_for_all()
+            || self.policy.election == Election::Fenced && !self.policy.commits_alone();
         let last_change = self.replica.last_change();
         let mut marks = message.marks().into_iter().take_while(|it| it.position <= last_change);
         let conflicts = marks.any(|it| log.agrees_with(it) == Some(false));
@@ -139,8 +145,9 @@ impl Turn<'_> {
     ///   the `leader` of the current epoch. Or the sender may have joined lately, which is assumed
     ///   if `m.commit > last_position`, and either `ack` is `all` or the log has no entry that
     ///   removes the sender. A replica that is itself no member drops the message only with
-    ///   `ack all` or `election fenced`. It does so if `m.commit ≤ last_position`, and the message
-    ///   conflicts with its log at or before the last membership change, or else the base.
+    ///   `ack all`, or with `election fenced` if a leader never commits alone. It does so if
+    ///   `m.commit ≤ last_position`, and the message conflicts with its log at or before the last
+    ///   membership change, or else the base.
     /// - `election anyone`, `election best-reachable`, `election fenced`: a leader that drops a
     ///   message from a non-member *replicates* to the sender if `m.epoch` is earlier. Otherwise it
     ///   adopts `m.epoch`, and at once runs its election timeout (rule 2.1). A leader also
