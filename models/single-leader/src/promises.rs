@@ -1,7 +1,7 @@
 //! Lists which properties are guaranteed under which settings and faults.
 
 use crate::check::properties::*;
-use crate::config::limits::TOO_FEW_ARE_LEFT;
+use crate::config::limits::{NONE_IS_IN_SYNC, TOO_FEW_ARE_LEFT};
 use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{
     AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Persistence, ReadRule,
@@ -276,7 +276,8 @@ impl SingleLeader {
 
     fn may_diverge(&self, under: &Conditions) -> bool {
         let reasons = self.limited_by(&under.for_limits(self.members));
-        reasons.iter().any(|it| it.property == CONVERGENCE && it.when != TOO_FEW_ARE_LEFT)
+        let stalls = [TOO_FEW_ARE_LEFT, NONE_IS_IN_SYNC];
+        reasons.iter().any(|it| it.property == CONVERGENCE && !stalls.contains(&it.when))
     }
 
     /// Whether every leader continues the acknowledged updates of its predecessors.

@@ -116,6 +116,10 @@ const CONSEQUENCES: &[Limit<SingleLeader>] = &[
 pub(crate) const TOO_FEW_ARE_LEFT: &str =
     "too few replicas are left to commit the writes that only some of them have applied";
 
+/// A condition under which replicas stay different although their logs do not diverge.
+pub(crate) const NONE_IS_IN_SYNC: &str =
+    "every replica in the in-sync set restarts, and may have lost entries";
+
 /// The limits under which replicas stay different, or the last copy of a write is destroyed.
 const DAMAGE: &[Limit<SingleLeader>] = &[
     Limit::new(
@@ -311,7 +315,7 @@ const STALLS: &[Limit<SingleLeader>] = &[
     ),
     Limit::new(
         "persistence",
-        "every replica in the in-sync set restarts, and may have lost entries",
+        NONE_IS_IN_SYNC,
         |it, faults| it.controller().is_some() && it.may_forget() && faults.restarts,
         &[(PROGRESS, "in-sync-set-runs-empty"), (CONVERGENCE, "in-sync-set-runs-empty")],
     ),

@@ -91,6 +91,16 @@ impl Turn<'_> {
             && self.replica.members == ReplicaSet::EMPTY.with(author)
     }
 
+    /// Whether `candidate` gets this replica's vote whatever its log. The only member needs a vote
+    /// if it has returned to a backup, and a refusal would leave the cluster without a leader.
+    ///
+    /// # Other settings
+    /// - `election best-reachable`, `election fenced`: a replica that starts no election because
+    ///   there is only one member takes the log of that member as up to date (rule 2.5).
+    pub(crate) fn yields_to(&self, candidate: ReplicaId) -> bool {
+        self.follows_the_only_member() && self.replica.members.contains(candidate)
+    }
+
     /// Whether `leader`, which has sent `message` as a leader, is no member.
     ///
     /// It may have been removed without learning of it. Or it may have joined while this replica

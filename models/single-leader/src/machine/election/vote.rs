@@ -140,15 +140,16 @@ impl Turn<'_> {
     /// vote is persisted before it is sent.
     fn grant_vote(&mut self, candidate: ReplicaId, epoch: Epoch, last: LogMark) -> bool {
         self.observe_epoch(epoch);
+        let is_eligible = self.is_up_to_date(last) || self.yields_to(candidate);
         if self.policy.election == Election::BestReachable {
             // With this setting, a vote only compares logs, and commits the voter to nothing.
-            return self.is_up_to_date(last);
+            return is_eligible;
         }
         let vote = self.replica.durable.vote;
         let is_free = vote.is_none_or(|voted| voted == candidate)
             || !self.policy.has(Safeguard::OneVoteAnEpoch);
         let follows = matches!(self.replica.role, Role::Follower);
-        let granted = is_free && follows && self.is_up_to_date(last);
+        let granted = is_free && follows && is_eligible;
         if granted && vote != Some(candidate) {
             self.replica.durable.vote = Some(candidate);
             self.persist(SyncPolicy::BeforeRelease);
