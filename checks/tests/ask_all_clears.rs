@@ -120,6 +120,8 @@ const CORRECTED: &[(&str, &str, bool)] = &[
     ),
     // A theorem decides it, and programs were told nothing.
     ("etcd", "linearizable", false),
+    // The only counterexample stood among the limits, which are not tried.
+    ("home-region --replicas 2 --disaster take-over --read home", "linearizable", true),
     // A client had not seen the character in the way.
     ("multi-leader --data text", "insertions-stand-where-asked", false),
 ];

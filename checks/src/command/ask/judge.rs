@@ -7,11 +7,14 @@ use std::io::Write;
 use std::time::Duration;
 
 use clap::{Arg, ArgMatches, Args, Command};
-use holdfast_cluster::{Conditions, Environment, FaultBudget, Session, Subject, Verdict};
+use holdfast_cluster::{
+    Conditions, Crash, Environment, FaultBudget, Session, Stage, Subject, Verdict, preparation,
+};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::limits::DURABILITY;
+use holdfast_contract::vocabulary::ReplicaSet;
 
-use super::Limits;
+use super::{Limits, remarks};
 use crate::ask::{Workload, is_within, modifies};
 use crate::catalog::{Configuration, Entry, Family, family, select};
 use crate::error::Failure;
@@ -146,12 +149,8 @@ pub fn judge(
         let violated = claims.into_iter().filter(|(_, is_violated)| *is_violated);
         return Ok(violated.map(|(name, _)| (name, Outcome::NoFlag)).collect());
     };
-    // Its operator also knows of disks that have forgotten before the search begins.
-    let prepared = Conditions::of(entry.environment, entry.clients).faults().forgets;
-    let configuration = match entry.environment.faults.forgets {
-        0 if prepared > 0 => configuration.with("forgets", &prepared.min(2).to_string())?,
-        _ => configuration,
-    };
+    let conditions = Conditions::of(entry.environment, entry.clients);
+    let configuration = with_preparation(configuration, entry, &conditions)?;
     let names: Vec<_> = claims.iter().map(|(name, _)| *name).collect();
     let except = without_itself.then_some(entry.name);
     let mut decision = Decision::except(family, &configuration, &names, except)?;
@@ -159,9 +158,11 @@ pub fn judge(
     // The answer says that it is not about updates that read first. Only additions can take effect
     // twice.
     let reads_first = configuration.modifies_in_steps() && modifies(entry.clients);
+    let mixes_types = remarks::one_type(&configuration).is_some()
+        && conditions.for_limits(ReplicaSet::EMPTY).mixed_types;
     let is_excluded = |name: &str| {
         let is_guarantee = Guarantee::called(name).is_some_and(|one| one != Guarantee::ExactlyOnce);
-        reads_first && (is_guarantee || name == DURABILITY)
+        reads_first && (is_guarantee || name == DURABILITY) || mixes_types && name == DURABILITY
     };
     // Where a setting gives a guarantee up, the answer says so, and names the counterexample.
     let is_qualified = |name: &str| configuration.gives_up().iter().any(|it| it.property == name);
@@ -198,6 +199,27 @@ pub fn judge(
         ));
     }
     Ok(outcomes)
+}
+
+/// Adds the faults of the preparation, which the operator also knows of.
+fn with_preparation(
+    mut configuration: Configuration,
+    entry: &Entry,
+    conditions: &Conditions,
+) -> Result<Configuration, Failure> {
+    let (said, stages) = (entry.environment.faults, preparation(entry.clients));
+    let is_lost = stages.iter().any(|it| matches!(it, Stage::Crash(_, Crash::Permanent)));
+    let prepared = [
+        ("forgets", said.forgets, conditions.faults().forgets.min(2)),
+        ("permanent-crashes", said.permanent_crashes, is_lost.into()),
+        ("retries", said.retries, stages.contains(&Stage::RepeatUpdates).into()),
+    ];
+    for (flag, said, count) in prepared {
+        if said == 0 && count > 0 {
+            configuration = configuration.with(flag, &count.to_string())?;
+        }
+    }
+    Ok(configuration)
 }
 
 /// The invariants that `entry` does not claim, but violates together with one of their lemmas.

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use holdfast_cluster::invariants::INTERSECTION;
 use holdfast_cluster::{Address, Verdict};
+use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::GivenUp;
 use holdfast_products::Promise;
 
@@ -130,12 +131,18 @@ fn yes(report: &Report<'_>, name: &str, said: &str, out: &mut dyn Write) -> Resu
         return put(out, Tone::Open, &said);
     }
     put(out, Tone::Good, &format!("{said}."))?;
-    let is_of_writes = [DURABILITY, Promise::Kept.property(report.family.name)].contains(&name);
+    let of_writes = [DURABILITY, Promise::Kept.property(report.family.name)];
+    let is_of_writes = of_writes.contains(&name);
     let machines = remarks::lasting_machines(report.configuration);
     let machines = machines.filter(|_| is_of_writes && !report.options.whole_row);
     let copies = remarks::single_deliveries(report.configuration);
-    let copies = copies.filter(|_| is_of_writes || name == INTERSECTION.0);
-    let mut all = machines.into_iter().chain(copies).filter(|_| report.words.product.is_none());
+    // It is said once, beside the answer about writes if there is one.
+    let is_of_reads =
+        Guarantee::called(name).is_some() && !report.asked.iter().any(|it| of_writes.contains(it));
+    let copies = copies.filter(|_| is_of_writes || is_of_reads || name == INTERSECTION.0);
+    let types = remarks::one_type(report.configuration).filter(|_| is_of_writes);
+    let all = [machines, copies, types].into_iter().flatten();
+    let mut all = all.filter(|_| report.words.product.is_none());
     all.try_for_each(|it| put(out, Tone::Open, it))
 }
 

@@ -31,13 +31,6 @@ const RECOVERY_WITHOUT_A_PEER: &[Client] = &[client(&[call(
 )])];
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Limits";
-    "takeover-drops-a-write"
-        "Does an addition count if another region takes over its key before it has received the addition?"
-        HomeRegion { read: ReadRule::Home, ..taking_over(2) }, ONCE.with_suspicions(1),
-        &[client(&[add("n", 1, 1), add("n", 2, 0), read("n", 0)])];
-        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 6, QUORUMS_INTERSECT 3, REGULAR 7, LINEARIZABLE 7;
-
     "copy-lags-behind-its-home"
         "Does a read of a region's own copy see a write that the key's home has acknowledged?"
         HomeRegion::fixed(2), ONCE, &[client(&[write("x", "1", 1), read("x", 0)])];

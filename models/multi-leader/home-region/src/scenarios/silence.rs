@@ -53,6 +53,13 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Silent homes";
             EQUAL_UPDATES_MEAN_EQUAL_STORES, QUIET_MEANS_AGREED, REPLICAS_AGREE_IN_THE_END;
         violated ONE_HOME_AT_A_TIME 3, HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED 7;
 
+    "takeover-drops-a-write"
+        "Does an addition count if another region takes over its key before it has received the addition?"
+        HomeRegion { read: ReadRule::Home, ..taking_over(2) }, ONCE.with_suspicions(1),
+        &[client(&[add("n", 1, 1), add("n", 2, 0), read("n", 0)])];
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 6, QUORUMS_INTERSECT 3, REGULAR 7, LINEARIZABLE 7;
+
     "old-home-has-the-later-clock"
         "After a takeover, do the new home's writes win if the old home keeps writing with later timestamps?"
         taking_over(2), suspicions(1).arriving_once(),
