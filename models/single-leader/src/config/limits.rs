@@ -172,6 +172,15 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         ],
     ),
     Limit::new(
+        "election",
+        "a removed replica promotes itself, and is asked to remove all members that have removed it",
+        |it, faults| {
+            let removes_all = it.members.union(faults.added).is_subset(faults.removed);
+            it.has_impostors() && it.fails_over(faults) && removes_all
+        },
+        &[(CONVERGENCE, "removed-replicas-form-a-cluster")],
+    ),
+    Limit::new(
         "",
         TOO_FEW_ARE_LEFT,
         |it, faults| it.stalling_setting(faults).is_some(),

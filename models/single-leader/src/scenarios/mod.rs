@@ -31,6 +31,7 @@ mod pre_vote;
 mod promotion;
 mod reads;
 mod registry;
+mod removed;
 mod restarts;
 mod saving;
 mod semi_synchronous;
@@ -87,6 +88,7 @@ pub static SECTIONS: &[Section<SingleLeader>] = &[
     permanent::SECTION,
     sessions::SECTION,
     promotion::SECTION,
+    removed::SECTION,
     degrading::SECTION,
     limits::SECTION,
     designs::SECTION,

@@ -454,19 +454,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         )])];
         violated MAKES_PROGRESS 3;
 
-    "leaver-votes-for-the-restored-member"
-        "With fenced elections, does the only member serve again after such a restore, while the removed one still runs?"
-        SingleLeader { election: Election::Fenced, ..SingleLeader::majority(2) }, IN_ORDER,
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Copy(0),
-                Stage::Succeed(Ask::RemoveReplica(1), 0),
-                Stage::Crash(0, Crash::Forgetful),
-            ]),
-            0,
-        )])];
-        holds MAKES_PROGRESS;
-
     "witness-outlives-a-restored-copy"
         "Does the cluster serve again if its only replica with data is restored from a backup that lacks a write?"
         SingleLeader { witnesses: ReplicaSet::of(&[1]), ..SingleLeader::majority(2) }, IN_ORDER,

@@ -9,7 +9,10 @@ use crate::{Certification, Timer};
 impl Invariants for Certification {
     fn check(bench: &Bench<Self>, _: &Effects<Self>) {
         if let Some(copy) = bench.copy() {
-            let known = Remembered::Replica(copy.durable.clone());
+            let known = match copy.doubt {
+                Some(nonce) => Remembered::InDoubt { durable: copy.durable.clone(), nonce },
+                None => Remembered::Replica(copy.durable.clone()),
+            };
             assert_eq!(bench.disk, Some(known), "the durable state is persisted");
         }
         assert!(bench.armed.contains(&Timer::Repeat), "a replica always repeats its messages");

@@ -47,13 +47,14 @@ impl Turn<'_> {
     ///   as if it had won an election (rule 2.6).
     /// - `election fenced`: the election timeout (rule 2.1) starts an election at once. The
     ///   candidate needs the vote of every member except the old leader. A voter that refuses
-    ///   answers `Vote` with `granted = false`, and the candidate then becomes a follower.
+    ///   answers `Vote` with `granted = false`, and the candidate then becomes a follower. A voter
+    ///   also refuses a request of an earlier epoch, and names its own epoch.
     /// - `election best-reachable`: a candidate wins unless a member refuses it. Elections work as
     ///   with `election fenced`, except that a voter only compares the logs, and records no vote.
-    ///   It refuses a request of an earlier epoch, and names its own epoch. The candidate asks in
-    ///   its current epoch unless that belongs to a non-member, and moves to its next epoch when it
-    ///   wins. So a candidate that loses deposes no leader. It also arms the timer `Decide`, which
-    ///   limits how long it waits for answers (rule 7.2).
+    ///   The candidate asks in its current epoch, unless it is a member and that epoch belongs to a
+    ///   non-member. It moves to its next epoch when it wins, so a candidate that loses deposes no
+    ///   leader. It also arms the timer `Decide`, which limits how long it waits for answers (rule
+    ///   7.2).
     pub(crate) fn on_suspect(&mut self) {
         if matches!(self.replica.role, Role::Leader(_)) || !self.has_election_timeout() {
             // ignored: this replica has no election timeout.

@@ -37,8 +37,9 @@ impl Turn<'_> {
     /// 3. If this replica is the only member, its own vote is a majority. It becomes leader at
     ///    once, in the same way as a candidate that receives the deciding `Vote`.
     pub(crate) fn ask_for_votes(&mut self, electorate: ReplicaSet) {
-        // The other members have to be drawn away from a leader that this replica has removed.
-        let is_usurped = !self.replica.members.contains(owner(self.replica.durable.epoch));
+        // The other members have to be drawn away from a leader that this member has removed.
+        let (members, leader) = (self.replica.members, owner(self.replica.durable.epoch));
+        let is_usurped = members.contains(self.me) && !members.contains(leader);
         if self.policy.election != Election::BestReachable || is_usurped {
             self.enter_own_epoch();
         }
@@ -87,15 +88,17 @@ impl Turn<'_> {
     ///    restarted when this replica adopted the candidate's epoch.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         let current = self.replica.durable.epoch;
-        if epoch < current && self.policy.election == Election::BestReachable {
-            // Silence would let the candidate win.
+        let refuses_aloud =
+            matches!(self.policy.election, Election::BestReachable | Election::Fenced);
+        if epoch < current && refuses_aloud {
+            // Silence would let the candidate win, or leave it far behind a restored replica's epoch.
             return self.send(from, Message::Vote { epoch: current, granted: false });
         }
         if !self.admit_vote_request(from, epoch, last) {
             return;
         }
         let granted = self.grant_vote(from, epoch, last);
-        if granted || matches!(self.policy.election, Election::BestReachable | Election::Fenced) {
+        if granted || refuses_aloud {
             self.send(from, Message::Vote { epoch, granted });
         }
     }
