@@ -9,7 +9,7 @@ use holdfast_contract::vocabulary::{Outcome, Refusal, ReplicaId};
 use holdfast_family::family::Protocols;
 use holdfast_family::generated::random::Options;
 use holdfast_family::runs::RandomRuns;
-use holdfast_models::leaderless::Leaderless;
+use holdfast_models::leaderless::{Leaderless, Message, Piece};
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
@@ -106,13 +106,20 @@ fn every_limit_is_exceeded() {
         ("batch of a transfer", |step| {
             !step.handles("compare") && step.differs(|it| it.batch += 1)
         }),
+        ("BYTES_PER_KEY", |step| {
+            let is_short =
+                |it: &Piece| it.last.is_some() && it.registers.len() < step.protocol.batch.into();
+            step.taken_by(step.protocol).1.send.iter().any(|(_, message)| {
+                matches!(message, Message::Recovered { piece, .. } if is_short(piece))
+            })
+        }),
         ("PARTS", |step| step.replica.compared.is_some()),
     ]);
 }
 
 #[test]
 fn every_constant_of_a_state_machine_is_classified() {
-    let limits = ["MOST_WAITING", "MOST_AHEAD", "PARTS"];
+    let limits = ["BYTES_PER_KEY", "MOST_WAITING", "MOST_AHEAD", "PARTS"];
     let values_of_settings = ["KEPT_FOR_FOLLOWERS", "REWRITE_BATCH"];
     let estimates_of_bytes = ["DOT", "ENTRY", "EVENT", "MESSAGE", "NAMED"];
     let encodings = ["BLOCK", "INCARNATIONS", "RELAY", "REMINDER", "ROUND", "TICKS"];

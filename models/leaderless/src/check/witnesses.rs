@@ -24,6 +24,11 @@ properties! { for Leaderless;
         })
     });
 
+    /// A recovering replica has received one range of keys, and asks for the next.
+    pub const A_RECOVERY_TAKES_SEVERAL_RANGES = witness("a-recovery-takes-several-ranges", |view| {
+        view.running().any(|(_, replica)| replica.recovery.after.is_some())
+    });
+
     /// A replica keeps a hint for a home.
     pub const A_HINT_IS_KEPT = witness("a-hint-is-kept", |view| hints(view).next().is_some());
 

@@ -123,9 +123,10 @@ impl Turn<'_> {
     }
 
     /// # Rule 3.4: On message `Recover`
-    /// 1. Collect a batch of up to `batch` keys that follow `m.after`, in key order. Set the
-    ///    batch's `last` to the last of these keys, or leave `last` empty if this replica has no
-    ///    further key.
+    /// 1. Collect a batch of up to `batch` keys that follow `m.after`, in key order. Stop early
+    ///    once their values have `batch` × 16 KiB in all, or `batch` bytes if `batch` is 1 or 2, as
+    ///    in models. Set the batch's `last` to the last of these keys, or leave `last` empty if
+    ///    this replica has no further key.
     /// 2. Answer `Recovered` with the batch, `m.nonce` and `m.after`. Include the ballots in
     ///    `promised` for the keys in the batch's range.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, after: Option<Key>) {

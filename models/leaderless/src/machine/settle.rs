@@ -5,10 +5,24 @@
 use std::collections::BTreeMap;
 
 use super::step::Turn;
-use crate::{Durable, Membership, Message, Pending, Piece, Register, Safeguard, Stage, Tag};
+use crate::{
+    Durable, Leaderless, Membership, Message, Pending, Piece, Register, Safeguard, Stage, Tag,
+};
 use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, ReplicaId, ReplicaSet, is_majority,
 };
+
+/// The bytes of values that a batch may have for each key of the setting `batch`.
+const BYTES_PER_KEY: usize = 16 << 10;
+
+impl Leaderless {
+    /// The length of values at which a batch ends early. A node encodes a batch again for each
+    /// repeated request, so a long one would keep it from serving. The tiny batches of models end
+    /// after a few bytes.
+    fn batch_bytes(&self) -> usize {
+        usize::from(self.batch) * if self.batch <= 2 { 1 } else { BYTES_PER_KEY }
+    }
+}
 
 impl Durable {
     /// Returns the old members, whose data the unfinished membership change transfers. If no change
@@ -46,9 +60,19 @@ impl Turn<'_> {
     }
 
     /// Returns the next batch of this replica's data, starting after the key `after`. It has up to
-    /// `batch` keys, so that it fits into one message.
+    /// `batch` keys, so that it fits into one message, and fewer if their values are long.
     pub(crate) fn piece(&self, after: Option<&Key>) -> Piece {
-        let range = (after.cloned(), self.last_of(usize::from(self.policy.batch), after));
+        let following = self.replica.durable.registers.after(after);
+        let (mut keys, mut bytes) = (0, 0);
+        for (_, register) in following.take(usize::from(self.policy.batch)) {
+            let values = register.cells.iter().filter_map(|cell| cell.value.as_ref());
+            keys += 1;
+            bytes += values.map(|value| value.as_bytes().len()).sum::<usize>();
+            if bytes >= self.policy.batch_bytes() {
+                break;
+            }
+        }
+        let range = (after.cloned(), self.last_of(keys, after));
         let within = self.within(&range);
         let registers = within.map(|(key, register)| (key.clone(), register.clone())).collect();
         Piece { registers, last: range.1 }

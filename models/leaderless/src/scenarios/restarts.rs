@@ -115,6 +115,13 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Restarts";
         reached EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE, A_DOUBT_ENDS;
         holds REGISTERS_ARE_WELL_FORMED, SAFE;
 
+    "long-value-ends-a-range"
+        "Does a replica that was restored from a backup recover every key if a long value ends a batch early?"
+        Leaderless { batch: 2, ..quorums(2, 1, 2) }, SECOND_FORGETS,
+        &[client(&[write("x", "long", 0), write("y", "1", 0), read("y", 1)])];
+        reached A_READ_FINDS_A_VALUE, A_RECOVERY_TAKES_SEVERAL_RANGES, A_DOUBT_ENDS;
+        holds REGISTERS_ARE_WELL_FORMED, SAFE;
+
     "forgotten-copy-is-not-counted"
         "Does a coordinator that does not store the key stop counting a replica's copy once that replica is restored from a backup?"
         Leaderless { replicas: 3, ..quorums(2, 1, 2) }, FORGETFUL,
