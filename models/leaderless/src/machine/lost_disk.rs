@@ -14,8 +14,13 @@
 
 use super::agreement::rank;
 use super::step::Turn;
-use crate::{Durable, Leaderless, Message, Pending, Piece, Recovery, Safeguard, Stage, Timer};
+use crate::{
+    Durable, Leaderless, Message, Pending, Piece, Recovery, Register, Safeguard, Stage, Timer,
+};
 use holdfast_contract::vocabulary::{Key, ReplicaId, ReplicaSet, Version};
+
+/// The bytes of values that a batch may have for each key of the setting `batch`.
+const BYTES_PER_KEY: usize = 16 << 10;
 
 impl Leaderless {
     /// Returns the durable state with which to start a recovery, or `None` if no recovery is
@@ -130,12 +135,27 @@ impl Turn<'_> {
     /// 2. Answer `Recovered` with the batch, `m.nonce` and `m.after`. Include the ballots in
     ///    `promised` for the keys in the batch's range.
     pub(crate) fn on_recover(&mut self, from: ReplicaId, nonce: u64, after: Option<Key>) {
-        let piece = self.piece(after.as_ref());
+        let piece = self.piece_of(self.keys_in_batch(after.as_ref()), after.as_ref());
         let promised = self.replica.durable.promised.after(after.as_ref());
         let promised =
             promised.take_while(|(key, _)| piece.last.as_ref().is_none_or(|last| *key <= last));
         let promised = promised.map(|(key, ballot)| (key.clone(), *ballot)).collect();
         self.send(from, Message::Recovered { nonce, after, piece, promised });
+    }
+
+    /// The number of keys in the batch that follows `after`. A node encodes a batch again for each
+    /// repeated request, so a long one would keep it from serving.
+    fn keys_in_batch(&self, after: Option<&Key>) -> usize {
+        let batch = usize::from(self.policy.batch);
+        let most = if batch <= 2 { batch } else { batch * BYTES_PER_KEY };
+        let mut bytes = 0;
+        let is_full = |(_, register): (&Key, &Register)| {
+            let values = register.cells.iter().filter_map(|cell| cell.value.as_ref());
+            bytes += values.map(|value| value.as_bytes().len()).sum::<usize>();
+            bytes >= most
+        };
+        let mut following = self.replica.durable.registers.after(after).take(batch);
+        following.position(is_full).map_or(batch, |last| last + 1)
     }
 
     /// Handles the data that another replica has sent for the key range that is being recovered.

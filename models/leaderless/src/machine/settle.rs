@@ -5,24 +5,10 @@
 use std::collections::BTreeMap;
 
 use super::step::Turn;
-use crate::{
-    Durable, Leaderless, Membership, Message, Pending, Piece, Register, Safeguard, Stage, Tag,
-};
+use crate::{Durable, Membership, Message, Pending, Piece, Register, Safeguard, Stage, Tag};
 use holdfast_contract::vocabulary::{
     Author, Key, Operation, Outcome, ReplicaId, ReplicaSet, is_majority,
 };
-
-/// The bytes of values that a batch may have for each key of the setting `batch`.
-const BYTES_PER_KEY: usize = 16 << 10;
-
-impl Leaderless {
-    /// The length of values at which a batch ends early. A node encodes a batch again for each
-    /// repeated request, so a long one would keep it from serving. The tiny batches of models end
-    /// after a few bytes.
-    fn batch_bytes(&self) -> usize {
-        usize::from(self.batch) * if self.batch <= 2 { 1 } else { BYTES_PER_KEY }
-    }
-}
 
 impl Durable {
     /// Returns the old members, whose data the unfinished membership change transfers. If no change
@@ -60,18 +46,13 @@ impl Turn<'_> {
     }
 
     /// Returns the next batch of this replica's data, starting after the key `after`. It has up to
-    /// `batch` keys, so that it fits into one message, and fewer if their values are long.
-    pub(crate) fn piece(&self, after: Option<&Key>) -> Piece {
-        let following = self.replica.durable.registers.after(after);
-        let (mut keys, mut bytes) = (0, 0);
-        for (_, register) in following.take(usize::from(self.policy.batch)) {
-            let values = register.cells.iter().filter_map(|cell| cell.value.as_ref());
-            keys += 1;
-            bytes += values.map(|value| value.as_bytes().len()).sum::<usize>();
-            if bytes >= self.policy.batch_bytes() {
-                break;
-            }
-        }
+    /// `batch` keys, so that it fits into one message.
+    fn piece(&self, after: Option<&Key>) -> Piece {
+        self.piece_of(usize::from(self.policy.batch), after)
+    }
+
+    /// Returns a batch with up to so many `keys`, starting after the key `after`.
+    pub(crate) fn piece_of(&self, keys: usize, after: Option<&Key>) -> Piece {
         let range = (after.cloned(), self.last_of(keys, after));
         let within = self.within(&range);
         let registers = within.map(|(key, register)| (key.clone(), register.clone())).collect();
@@ -92,7 +73,8 @@ impl Turn<'_> {
     /// Sends this replica's data in one range of keys to the replica that manages the membership.
     ///
     /// # Rule 7.2: On message `Gather`, unless the replica is recovering
-    /// 1. Answer `Gathered` with the batch that follows `m.after`, built as in rule 3.4.
+    /// 1. Answer `Gathered` with the batch that follows `m.after`, built as in rule 3.4. It does
+    ///    not end early, because all batches of a change have to arrive within one deadline.
     pub(crate) fn on_gather(&mut self, from: ReplicaId, tag: Tag, after: Option<Key>) {
         if self.accepts_transfer(from, tag) {
             let piece = self.piece(after.as_ref());

@@ -176,7 +176,8 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         "a removed replica promotes itself, and is asked to remove all members that have removed it",
         |it, faults| {
             let removes_all = it.members.union(faults.added).is_subset(faults.removed);
-            it.has_impostors() && it.fails_over(faults) && removes_all
+            let is_unfenced = matches!(it.election, Election::Anyone | Election::BestReachable);
+            is_unfenced && !it.waits_for_all() && it.fails_over(faults) && removes_all
         },
         &[(CONVERGENCE, "removed-replicas-form-a-cluster")],
     ),

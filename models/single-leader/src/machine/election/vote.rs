@@ -91,7 +91,7 @@ impl Turn<'_> {
         let refuses_aloud =
             matches!(self.policy.election, Election::BestReachable | Election::Fenced);
         if epoch < current && refuses_aloud {
-            // Silence would let the candidate win, or leave it far behind a restored replica's epoch.
+            // Silence would let the candidate win, or leave it far behind a restored peer's epoch.
             return self.send(from, Message::Vote { epoch: current, granted: false });
         }
         if !self.admit_vote_request(from, epoch, last) {
