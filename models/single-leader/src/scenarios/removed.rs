@@ -12,7 +12,7 @@ const fn electing(election: Election, replicas: u8) -> SingleLeader {
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas that keep running";
     "leaver-votes-for-the-restored-member"
         "With fenced elections, does the only member serve again if it is restored from a backup from before it removed the other one?"
-        electing(Election::Fenced, 2), CALM.in_order(),
+        electing(Election::Fenced, 2), suspicions(1).in_order(),
         &[client(&[call(
             &Directive::Prepare(&[
                 Stage::Copy(0),
@@ -21,11 +21,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
             ]),
             0,
         )])];
+        reached A_REPLICA_STANDS;
         holds MAKES_PROGRESS;
 
     "restored-leaver-times-out"
         "Does a leader stay if its predecessor, which has removed itself, is restored from a backup and keeps timing out?"
-        electing(Election::BestReachable, 3), CALM.in_order(),
+        electing(Election::BestReachable, 3), suspicions(1).suspected_by(&[0]).in_order(),
         &[client(&[call(
             &Directive::Prepare(&[
                 Stage::Succeed(Ask::RemoveReplica(0), 0),
@@ -35,6 +36,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
             ]),
             0,
         )])];
+        reached A_REMOVED_REPLICA_STANDS;
         holds MAKES_PROGRESS;
 
     "restored-leaver-wins-a-far-epoch"

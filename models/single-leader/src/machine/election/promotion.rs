@@ -91,8 +91,8 @@ impl Turn<'_> {
             && self.replica.members == ReplicaSet::EMPTY.with(author)
     }
 
-    /// Whether `candidate` gets this replica's vote whatever its log. The only member needs a vote
-    /// if it has returned to a backup, and a refusal would leave the cluster without a leader.
+    /// Whether the log of `candidate` counts as equal to this replica's. The only member needs a
+    /// vote if it has returned to a backup, and a refusal would leave the cluster without a leader.
     ///
     /// # Other settings
     /// - `election best-reachable`, `election fenced`: a replica that starts no election because

@@ -97,6 +97,7 @@ impl Turn<'_> {
         if !self.admit_vote_request(from, epoch, last) {
             return;
         }
+        let last = if self.yields_to(from) { self.replica.durable.log.last_mark() } else { last };
         let granted = self.grant_vote(from, epoch, last);
         if granted || refuses_aloud {
             self.send(from, Message::Vote { epoch, granted });
@@ -143,16 +144,15 @@ impl Turn<'_> {
     /// vote is persisted before it is sent.
     fn grant_vote(&mut self, candidate: ReplicaId, epoch: Epoch, last: LogMark) -> bool {
         self.observe_epoch(epoch);
-        let is_eligible = self.is_up_to_date(last) || self.yields_to(candidate);
         if self.policy.election == Election::BestReachable {
             // With this setting, a vote only compares logs, and commits the voter to nothing.
-            return is_eligible;
+            return self.is_up_to_date(last);
         }
         let vote = self.replica.durable.vote;
         let is_free = vote.is_none_or(|voted| voted == candidate)
             || !self.policy.has(Safeguard::OneVoteAnEpoch);
         let follows = matches!(self.replica.role, Role::Follower);
-        let granted = is_free && follows && is_eligible;
+        let granted = is_free && follows && self.is_up_to_date(last);
         if granted && vote != Some(candidate) {
             self.replica.durable.vote = Some(candidate);
             self.persist(SyncPolicy::BeforeRelease);
