@@ -306,6 +306,15 @@ const STALLS: &[Limit<SingleLeader>] = &[
         &[(PROGRESS, "restarts-erase-the-members")],
     ),
     Limit::new(
+        "ack-means",
+        "the only member loses power before it has synced the entry that removed the other one",
+        |it, faults| {
+            let is_alone = !faults.removed.is_empty() && faults.fewest_members <= 1;
+            it.ack_means == AckMeans::Received && faults.power_failures && is_alone
+        },
+        &[(PROGRESS, "power-failure-erases-a-removal")],
+    ),
+    Limit::new(
         "truncation",
         "a restart truncates a committed change of members",
         |it, faults| {

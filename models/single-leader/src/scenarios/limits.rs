@@ -325,6 +325,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         IN_ORDER.with_crashes(1), &[client(&[remove(0, 0)])];
         violated MAKES_PROGRESS 7;
 
+    "power-failure-erases-a-removal"
+        "Does the cluster serve again if its only member has acknowledged the other one's removal from memory, and loses power?"
+        SingleLeader { ack_means: AckMeans::Received, ..SingleLeader::majority(2) },
+        IN_ORDER.with_unclean_crashes(1), &[client(&[remove(0, 0)])];
+        violated MAKES_PROGRESS 7;
+
     "restart-truncates-the-members"
         "Does the cluster serve again if its only member restarts, and truncates the entry that removed the other one?"
         SingleLeader { truncation: Truncation::HighWatermark, ..SingleLeader::majority(2) },

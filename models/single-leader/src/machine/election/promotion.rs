@@ -31,6 +31,11 @@ impl SingleLeader {
         !is_dispensable && matches!(self.election, Election::BestReachable | Election::Fenced)
     }
 
+    /// Whether a voter answers the vote requests that it refuses, even those of an earlier epoch.
+    pub(crate) const fn sends_refusals(&self) -> bool {
+        matches!(self.election, Election::BestReachable | Election::Fenced)
+    }
+
     /// Whether a leader may commit an entry that none of its followers has.
     fn commits_alone(&self) -> bool {
         self.ack == AckRule::Asynchronous || self.ack_timeout == AckTimeout::Degrade
@@ -92,7 +97,7 @@ impl Turn<'_> {
     }
 
     /// Whether the log of `candidate` counts as equal to this replica's. The only member needs a
-    /// vote if it has returned to a backup, and a refusal would leave the cluster without a leader.
+    /// vote if it has returned to a backup, and a refusal would leave no leader.
     ///
     /// # Other settings
     /// - `election best-reachable`, `election fenced`: a replica that starts no election because

@@ -88,9 +88,7 @@ impl Turn<'_> {
     ///    restarted when this replica adopted the candidate's epoch.
     pub(crate) fn on_request_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
         let current = self.replica.durable.epoch;
-        let refuses_aloud =
-            matches!(self.policy.election, Election::BestReachable | Election::Fenced);
-        if epoch < current && refuses_aloud {
+        if epoch < current && self.policy.sends_refusals() {
             // Silence would let the candidate win, or leave it far behind a restored peer's epoch.
             return self.send(from, Message::Vote { epoch: current, granted: false });
         }
@@ -99,7 +97,7 @@ impl Turn<'_> {
         }
         let last = if self.yields_to(from) { self.replica.durable.log.last_mark() } else { last };
         let granted = self.grant_vote(from, epoch, last);
-        if granted || refuses_aloud {
+        if granted || self.policy.sends_refusals() {
             self.send(from, Message::Vote { epoch, granted });
         }
     }
