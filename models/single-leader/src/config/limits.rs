@@ -176,10 +176,18 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         "a removed replica promotes itself, and is asked to remove all members that have removed it",
         |it, faults| {
             let removes_all = it.members.union(faults.added).is_subset(faults.removed);
-            let is_unfenced = matches!(it.election, Election::Anyone | Election::BestReachable);
-            is_unfenced && !it.waits_for_all() && it.fails_over(faults) && removes_all
+            let commits_apart = match it.election {
+                Election::Anyone | Election::BestReachable => true,
+                Election::Fenced => it.copies_among(it.members.len()) <= 1,
+                Election::Never | Election::Appointed { .. } => false,
+                Election::Majority | Election::PreVote => false,
+            };
+            commits_apart && !it.waits_for_all() && it.fails_over(faults) && removes_all
         },
-        &[(CONVERGENCE, "removed-replicas-form-a-cluster")],
+        &[
+            (CONVERGENCE, "removed-replicas-form-a-cluster"),
+            (CONVERGENCE, "removed-replica-commits-alone"),
+        ],
     ),
     Limit::new(
         "",
@@ -307,12 +315,16 @@ const STALLS: &[Limit<SingleLeader>] = &[
     ),
     Limit::new(
         "ack-means",
-        "the only member loses power before it has synced the entry that removed the other one",
+        "the members lose power before they have synced a removal, and then need the removed replica's vote",
         |it, faults| {
-            let is_alone = !faults.removed.is_empty() && faults.fewest_members <= 1;
-            it.ack_means == AckMeans::Received && faults.power_failures && is_alone
+            let is_alone = faults.fewest_members <= 1 && it.elects_by_majority();
+            let needs_leaver = !faults.removed.is_empty() && (is_alone || it.leaver_has_a_veto());
+            it.ack_means == AckMeans::Received && faults.power_failures && needs_leaver
         },
-        &[(PROGRESS, "power-failure-erases-a-removal")],
+        &[
+            (PROGRESS, "power-failure-erases-a-removal"),
+            (PROGRESS, "leaver-vetoes-after-a-power-failure"),
+        ],
     ),
     Limit::new(
         "truncation",
