@@ -451,11 +451,11 @@ impl<'a, P: Protocol> Calm<'a, P> {
 
     /// Finds a replica that goes on serving, and then makes the changes. The first ones that serve
     /// may be deposed by what the faults have left: a member in a later epoch, or a removal that
-    /// commits.
+    /// commits. That can happen to each replica once.
     fn serve(&mut self, changes: &[Operation]) -> Result<(), String> {
         let write = Ask::Write(self.rules.key, "calm").operation();
         let mut stays = Ok(());
-        for _ in self.side.iter() {
+        for _ in 0..=self.side.len() {
             let server = self.succeed_anywhere(&write)?;
             stays = self.go_on_serving(server, &write);
             if stays.is_ok() {
@@ -491,7 +491,11 @@ impl<'a, P: Protocol> Calm<'a, P> {
     /// Asks the replicas in turn, round after round. Returns the one at which `operation` succeeds.
     fn succeed_anywhere(&mut self, operation: &Operation) -> Result<ReplicaId, String> {
         let mut answers = Vec::new();
-        for _ in 0..self.rounds() {
+        for round in 0..=self.rounds() {
+            if round > 0 {
+                self.time_out();
+                self.pass_time();
+            }
             answers.clear();
             let (later, earlier): (Vec<_>, Vec<_>) =
                 self.side.iter().partition(|it| *it >= self.first_asked);
@@ -501,8 +505,6 @@ impl<'a, P: Protocol> Calm<'a, P> {
                     Err(answer) => answers.push((replica, answer)),
                 }
             }
-            self.time_out();
-            self.pass_time();
         }
         let answers: Vec<_> =
             answers.iter().map(|(id, answer)| format!("{id}: {answer}")).collect();

@@ -173,16 +173,14 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
     ),
     Limit::new(
         "election",
-        "a removed replica promotes itself, and is asked to remove all members that have removed it",
+        "a removed replica promotes itself, and is asked to remove members that have removed it",
         |it, faults| {
             let removes_all = it.members.union(faults.added).is_subset(faults.removed);
-            let commits_apart = match it.election {
-                Election::Anyone | Election::BestReachable => true,
-                Election::Fenced => it.copies_among(it.members.len()) <= 1,
-                Election::Never | Election::Appointed { .. } => false,
-                Election::Majority | Election::PreVote => false,
-            };
-            commits_apart && !it.waits_for_all() && it.fails_over(faults) && removes_all
+            let is_unfenced = matches!(it.election, Election::Anyone | Election::BestReachable);
+            let needs_no_follower = it.copies_among(it.members.len().max(2)) <= 1;
+            let splits = is_unfenced && !it.waits_for_all() && removes_all
+                || it.has_impostors() && needs_no_follower && faults.removed.len() >= 2;
+            splits && it.fails_over(faults)
         },
         &[
             (CONVERGENCE, "removed-replicas-form-a-cluster"),
@@ -315,15 +313,17 @@ const STALLS: &[Limit<SingleLeader>] = &[
     ),
     Limit::new(
         "ack-means",
-        "the members lose power before they have synced a removal, and then need the removed replica's vote",
+        "a replica has left, and the others lose power before they have synced the last changes of members",
         |it, faults| {
-            let is_alone = faults.fewest_members <= 1 && it.elects_by_majority();
+            let is_stranded = it.elects_by_majority() || !faults.added.is_empty();
+            let is_alone = faults.fewest_members <= 1 && is_stranded;
             let needs_leaver = !faults.removed.is_empty() && (is_alone || it.leaver_has_a_veto());
             it.ack_means == AckMeans::Received && faults.power_failures && needs_leaver
         },
         &[
             (PROGRESS, "power-failure-erases-a-removal"),
             (PROGRESS, "leaver-vetoes-after-a-power-failure"),
+            (PROGRESS, "power-failure-erases-an-addition"),
         ],
     ),
     Limit::new(

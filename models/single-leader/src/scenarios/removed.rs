@@ -1,6 +1,6 @@
-//! These scenarios have a removed replica that keeps running, where no majority elects the leader.
+//! These scenarios have a removed replica that keeps running, where no pre-vote restrains it.
 
-use super::membership::remove;
+use super::membership::{add_replica, remove};
 use super::*;
 use crate::AckMeans;
 use holdfast_cluster::script::call;
@@ -10,8 +10,13 @@ const fn electing(election: Election, replicas: u8) -> SingleLeader {
     SingleLeader { election, ..SingleLeader::majority(replicas) }
 }
 
-const EACH_SIDE_REMOVES_THE_OTHER: &[Client] =
-    &[client(&[remove(2, 0), remove(0, 0), write("x", "1", 1), remove(1, 2), write("x", "2", 2)])];
+/// The last replica is no member at the start.
+const fn growing(policy: SingleLeader) -> SingleLeader {
+    SingleLeader { members: ReplicaSet::first(policy.replicas - 1), ..policy }
+}
+
+const FENCED_ASYNCHRONOUS: SingleLeader =
+    SingleLeader { ack: AckRule::Asynchronous, ..electing(Election::Fenced, 2) };
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas that keep running";
     "leaver-votes-for-the-restored-member"
@@ -56,19 +61,44 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
     "removed-replicas-form-a-cluster"
         "Do replicas converge if two of them are removed, and one then takes over and is asked to remove the last member?"
         electing(Election::BestReachable, 3), suspicions(2).suspected_by(&[1, 2]).in_order(),
-        EACH_SIDE_REMOVES_THE_OTHER;
+        &[client(&[remove(2, 0), remove(0, 0), write("x", "1", 1), remove(1, 2), write("x", "2", 2)])];
         violated REPLICAS_CONVERGE_WHEN_CALM 28;
 
     "removed-replica-commits-alone"
-        "With fenced elections and asynchronous writes, do replicas converge if a removed one takes over and is asked to remove the last member?"
+        "With fenced elections and asynchronous writes, do replicas converge if a removed one takes over and is asked to remove its predecessor?"
         SingleLeader { ack: AckRule::Asynchronous, ..electing(Election::Fenced, 3) },
-        suspicions(2).suspected_by(&[1, 2]).in_order(),
-        EACH_SIDE_REMOVES_THE_OTHER;
-        violated REPLICAS_CONVERGE_WHEN_CALM 22;
+        suspicions(1).in_order(), &[client(&[remove(2, 0), write("x", "1", 0), remove(0, 2)])];
+        violated REPLICAS_CONVERGE_WHEN_CALM 15;
 
     "leaver-vetoes-after-a-power-failure"
         "With fenced elections, does the cluster serve again if both members have acknowledged the leader's removal from memory, and lose power?"
         SingleLeader { ack_means: AckMeans::Received, ..electing(Election::Fenced, 3) },
         CALM.in_order().with_unclean_crashes(2), &[client(&[remove(0, 0)])];
         violated MAKES_PROGRESS 11;
+
+    "power-failure-erases-an-addition"
+        "Does the cluster serve again if a new member has acknowledged its addition from memory, and loses power after the old member has left?"
+        growing(SingleLeader { ack_means: AckMeans::Received, ..electing(Election::Anyone, 2) }),
+        CALM.in_order().with_unclean_crashes(1), &[client(&[add_replica(1, 0), remove(0, 0)])];
+        violated MAKES_PROGRESS 14;
+
+    "leader-leaves-to-an-unaware-newcomer"
+        "Does the cluster serve again if its only member adds another one asynchronously, is asked to leave, and crashes?"
+        growing(FENCED_ASYNCHRONOUS), CALM.in_order().with_crashes(1),
+        &[client(&[add_replica(1, 0), remove(0, 0)])];
+        reached MEMBERS_CHANGE;
+        holds MAKES_PROGRESS;
+
+    "only-member-is-deposed-once"
+        "Does the only member serve again after the replica that it has removed asynchronously has deposed it?"
+        FENCED_ASYNCHRONOUS, suspicions(1).in_order().with_crashes(1), &[client(&[remove(1, 0)])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds MAKES_PROGRESS;
+
+    "leaver-outruns-the-newcomer"
+        "Without pre-vote, is a newcomer elected although a leaving replica keeps raising the epoch of the member whose vote it needs?"
+        growing(SingleLeader::majority(3)), suspicions(1).suspected_by(&[2]).in_order().with_crashes(1).sparing(&[0, 1]),
+        &[client(&[add_replica(2, 0), remove(0, 0)])];
+        reached ANOTHER_REPLICA_LEADS;
+        holds MAKES_PROGRESS;
 };

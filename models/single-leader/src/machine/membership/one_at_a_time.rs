@@ -83,7 +83,7 @@ impl Leading<'_> {
                 || self.awaits_own_commit()
                 || self.is_ahead_of_majority()
         };
-        if waits {
+        if waits || self.lacks_a_successor(operation) {
             return Some(Refusal::ChangeUnderWay);
         }
         (!terms.is_forced() && !self.keeps_a_quorum(operation)).then_some(Refusal::Unavailable)
@@ -147,6 +147,20 @@ impl Leading<'_> {
             let stored = self.held_by_majority();
             stored < self.leader.epoch_start || self.changes_after(stored)
         }
+    }
+
+    /// Whether `change` removes this leader, although no other member may know yet that it is one.
+    /// After a crash, no replica would start an election.
+    ///
+    /// # Other settings
+    /// - `election anyone`, `election best-reachable`, `election fenced`: a leader refuses its own
+    ///   removal with `ChangeUnderWay` (step 3 of rule 5.3) until the `matched` of another member
+    ///   reaches the last membership change, or else the base.
+    fn lacks_a_successor(&self, change: &Operation) -> bool {
+        let is_informed = |id| self.leader.matched(id) >= self.replica.last_change();
+        self.policy.has_impostors()
+            && *change == Operation::RemoveReplica(self.me)
+            && !self.others().iter().any(is_informed)
     }
 
     fn may_outrun_majority(&self) -> bool {
