@@ -177,9 +177,11 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         |it, faults| {
             let removes_all = it.members.union(faults.added).is_subset(faults.removed);
             let is_unfenced = matches!(it.election, Election::Anyone | Election::BestReachable);
-            let needs_no_follower = it.copies_among(it.members.len().max(2)) <= 1;
-            let splits = is_unfenced && !it.waits_for_all() && removes_all
-                || it.has_impostors() && needs_no_follower && faults.removed.len() >= 2;
+            // Enough replicas are removed to commit on their own, and they remove one more.
+            let copies = it.copies_among(it.members.len().max(2));
+            let are_enough = faults.removed.len() > copies;
+            let splits = is_unfenced && !it.waits_for_all() && (removes_all || are_enough)
+                || it.has_impostors() && copies <= 1 && are_enough;
             splits && it.fails_over(faults)
         },
         &[

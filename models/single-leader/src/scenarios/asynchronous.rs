@@ -96,9 +96,9 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Asynchronous";
         violated LOGS_MATCH 6, CONSISTENT_PREFIX 9;
 
     "fenced-leader-overwrites-two-removals"
-        "Does a deposed leader follow a replica that it had removed, if that one has won an election without the removal?"
+        "Does a deposed leader follow a replica that it had removed, if a restored disk has let that one win an election without the removal?"
         SingleLeader { election: Election::Fenced, compact_after: Some(1), ..of_three(ASYNCHRONOUS) },
-        suspicions(2).suspected_by(&[1, 2]).in_order(),
+        suspicions(1).suspected_by(&[1]).in_order().with_older_copies(1).sparing(&[0, 1]),
         &[client(&[write("x", "1", 0), remove(1, 0), remove(0, 0)])];
         reached ANOTHER_REPLICA_LEADS, MEMBERS_CHANGE;
         holds REPLICAS_CONVERGE_WHEN_CALM;

@@ -124,22 +124,21 @@ impl Turn<'_> {
     /// # Rule 2.9: A vote request from a non-member, before its epoch is adopted (1.3)
     /// 1. Drop a `RequestVote` if the sender is neither in `members` nor a learner, and its log is
     ///    not up to date. A removed replica could otherwise depose the leader again and again.
-    /// 2. Do not drop it if the sender's removal is uncommitted, and the log has no entry of the
-    ///    current epoch. There is then no known leader to protect, and this replica must keep up
-    ///    with the epoch of the members that have missed the removal.
+    /// 2. A candidate does not drop it if the sender's removal is uncommitted. It has no leader to
+    ///    protect, and must keep up with the epoch of the members that have missed the removal.
     ///
     /// # Other settings
     /// - `witnesses`: a witness does not know who the members are, so it applies rule 2.9 to every
     ///   candidate.
     fn has_left(&self, candidate: ReplicaId, last: LogMark) -> bool {
-        let is_leaderless = self.replica.durable.log.last_mark().epoch < self.replica.durable.epoch;
+        let stands = matches!(self.replica.role, Role::Candidate(_));
         // With `election best-reachable`, a candidate wins unless it is refused, so ignoring it
         // would help it to win.
         self.policy.has(Safeguard::HeardLeaderKept)
             && self.policy.election != Election::BestReachable
             && (self.keeps_no_data() || !self.others().union(self.learners()).contains(candidate))
             && last < self.replica.durable.log.last_mark()
-            && !(is_leaderless && self.leaving().contains(candidate))
+            && !(stands && self.leaving().contains(candidate))
     }
 
     /// Votes for `candidate` if the election rules allow that, and returns whether it did. By

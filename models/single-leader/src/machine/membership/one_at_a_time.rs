@@ -155,7 +155,8 @@ impl Leading<'_> {
     /// # Other settings
     /// - `election anyone`, `election best-reachable`, `election fenced`: a leader refuses its own
     ///   removal with `ChangeUnderWay` (step 3 of rule 5.3) until the `matched` of another member
-    ///   reaches the last membership change, or else the base.
+    ///   reaches the last membership change, or else the base. If `compact-keeping` is less than
+    ///   the writes of one round trip, that can take until the writes pause.
     fn lacks_a_successor(&self, change: &Operation) -> bool {
         let is_informed = |id| self.leader.matched(id) >= self.replica.last_change();
         self.policy.has_impostors()
