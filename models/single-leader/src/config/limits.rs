@@ -1,18 +1,19 @@
 //! Lists the settings and faults under which single-leader replication gives up a guarantee.
 //!
-//! `check` demands every guarantee wherever no entry of this file applies. So if it finds a
+//! `check` demands every guarantee wherever none of these limits applies. So if it finds a
 //! violation, fix the protocol. Add an entry only for a limit that real systems of that design
 //! share, and show it in a scenario.
 
 use super::shortages::SHORTAGES;
+use super::stalls::STALLS;
 use crate::{
-    AckMeans, AckRule, AckTimeout, Election, Eviction, FIRST_LEADER, Joining, Persistence,
-    ReadRule, Rejoin, SingleLeader, Truncation, Visibility,
+    AckMeans, AckRule, AckTimeout, Election, Eviction, FIRST_LEADER, Persistence, ReadRule, Rejoin,
+    SingleLeader, Truncation, Visibility,
 };
 use holdfast_contract::settings::GivenUp;
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LASTING_READS, LINEARIZABILITY,
-    Limit, Outage, PROGRESS,
+    Limit, Outage,
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, majority};
 
@@ -299,113 +300,6 @@ const DIRTY_READS: &[Limit<SingleLeader>] = &[
     ),
 ];
 
-/// The other limits under which a cluster can stop serving for good.
-const STALLS: &[Limit<SingleLeader>] = &[
-    Limit::new(
-        "election",
-        "some links stay cut, so that a leader which receives nothing still sends heartbeats",
-        |it, faults| faults.cut_links && it.election != Election::PreVote && it.fails_over(faults),
-        &[(PROGRESS, "deaf-leader-stays-in-office")],
-    ),
-    Limit::new(
-        "persistence",
-        "a restart erases a change of members",
-        |it, faults| it.restarts_forget(faults) && faults.change_members(),
-        &[(PROGRESS, "restarts-erase-the-members")],
-    ),
-    Limit::new(
-        "ack-means",
-        "a replica has left, and the others lose power before they have synced the last changes of members",
-        |it, faults| {
-            let is_stranded = it.elects_by_majority() || !faults.added.is_empty();
-            let is_alone = faults.fewest_members <= 1 && is_stranded;
-            let needs_leaver = !faults.removed.is_empty() && (is_alone || it.leaver_has_a_veto());
-            it.ack_means == AckMeans::Received && faults.power_failures && needs_leaver
-        },
-        &[
-            (PROGRESS, "power-failure-erases-a-removal"),
-            (PROGRESS, "leaver-vetoes-after-a-power-failure"),
-            (PROGRESS, "power-failure-erases-an-addition"),
-        ],
-    ),
-    Limit::new(
-        "truncation",
-        "a restart truncates a committed change of members",
-        |it, faults| {
-            it.truncation == Truncation::HighWatermark && faults.restarts && faults.change_members()
-        },
-        &[(PROGRESS, "restart-truncates-the-members")],
-    ),
-    Limit::new(
-        "truncation",
-        "a follower keeps a change of members that conflicts with its leader's log",
-        |it, faults| {
-            let loses_entries = it.restarts_forget(faults) || faults.restored_disks > 0;
-            let may_conflict = it.fails_over(faults) || loses_entries;
-            it.truncation == Truncation::Never && may_conflict && faults.change_members()
-        },
-        &[(PROGRESS, "conflicting-removal-stays")],
-    ),
-    Limit::new(
-        "persistence",
-        NONE_IS_IN_SYNC,
-        |it, faults| it.controller().is_some() && it.may_forget() && faults.restarts,
-        &[(PROGRESS, "in-sync-set-runs-empty"), (CONVERGENCE, "in-sync-set-runs-empty")],
-    ),
-    Limit::new(
-        "rejoin",
-        "a replica that was restored from a backup votes for a second leader of one epoch",
-        SingleLeader::votes_twice,
-        &[(PROGRESS, "two-leaders-share-a-follower")],
-    ),
-    Limit::new(
-        "joining",
-        "a machine is lost, and a change of members is accepted that leaves too few running members",
-        |it, faults| {
-            let is_checked = it.joining == Joining::AsLearner && !faults.forced_removals;
-            !is_checked && faults.change_members() && faults.lost_machines > 0
-        },
-        &[(PROGRESS, "change-leaves-too-few-members")],
-    ),
-    Limit::new(
-        "",
-        "all remaining members are restored from backups that still name a removed member",
-        |_, faults| {
-            let lost = faults.restored_disks + faults.lost_machines;
-            faults.restored_disks > 0 && !faults.removed.is_empty() && lost >= faults.fewest_members
-        },
-        &[(PROGRESS, "backup-names-a-removed-member")],
-    ),
-    Limit::new(
-        "witnesses",
-        "an election needs a witness, which knows of an entry that a restored disk has lost",
-        |it, faults| it.needs_a_witness(faults) && faults.restored_disks > 0,
-        &[(PROGRESS, "witness-outlives-a-restored-copy")],
-    ),
-    Limit::new(
-        "witnesses",
-        "an election needs a witness, which knows of an entry that a restart has erased",
-        |it, faults| {
-            let erases = it.restarts_forget(faults) && it.persistence != Persistence::LogOnly
-                || it.truncation == Truncation::HighWatermark && faults.restarts;
-            it.needs_a_witness(faults) && erases
-        },
-        &[
-            (PROGRESS, "witness-outlives-an-erased-entry"),
-            (PROGRESS, "witness-outlives-a-truncated-entry"),
-        ],
-    ),
-    Limit::new(
-        "persistence",
-        "replicas that store nothing restart, and so many have to recover that no majority is left",
-        |it, faults| {
-            let recovers = it.rejoin != Rejoin::Trusted && it.can_doubt();
-            it.persistence == Persistence::Nothing && recovers && faults.restarts
-        },
-        &[(PROGRESS, "majority-restarts-without-disks")],
-    ),
-];
-
 /// All limits.
 pub(crate) fn all() -> impl Iterator<Item = &'static Limit<SingleLeader>> {
     [LOSSES, DAMAGE, STALE_READS, DIRTY_READS, CONSEQUENCES, SHORTAGES, STALLS]
@@ -468,7 +362,7 @@ impl SingleLeader {
     }
 
     /// Whether another replica may become leader.
-    fn fails_over(&self, faults: &Faults) -> bool {
+    pub(super) fn fails_over(&self, faults: &Faults) -> bool {
         let has_cause = faults.timeouts || faults.restarts || faults.cut_links;
         self.election != Election::Never
             && self.replicas > 1
@@ -536,13 +430,7 @@ impl SingleLeader {
             && matches!(self.eviction, Eviction::Never | Eviction::Registered)
     }
 
-    fn needs_a_witness(&self, faults: &Faults) -> bool {
-        let members = faults.fewest_members;
-        !self.witnesses.is_empty()
-            && members.saturating_sub(self.witnesses.len()) < majority(members)
-    }
-
-    fn restarts_forget(&self, faults: &Faults) -> bool {
+    pub(super) fn restarts_forget(&self, faults: &Faults) -> bool {
         match self.persistence {
             Persistence::BeforeAck => false,
             Persistence::WhileSending | Persistence::InParallel => {
@@ -581,7 +469,7 @@ impl SingleLeader {
     }
 
     /// Whether a restored replica votes again without recovering, and can elect a second leader.
-    fn votes_twice(&self, faults: &Faults) -> bool {
+    pub(super) fn votes_twice(&self, faults: &Faults) -> bool {
         self.trusts_backups(faults) && self.elects_by_majority() && self.replicas >= 3
     }
 

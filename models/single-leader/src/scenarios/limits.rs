@@ -234,6 +234,18 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         )])];
         violated MAKES_PROGRESS 8;
 
+    "forgotten-vote-elects-a-rival"
+        "Do writes go on if all followers must acknowledge, and a vote that a restart has erased leads to two leaders of one epoch?"
+        SingleLeader { election: Election::Majority, persistence: Persistence::LogOnly, ..of_three(ALL) },
+        failures(1, 2).in_order().suspected_by(&[0, 1]).sparing(&[1, 2]), &[];
+        violated MAKES_PROGRESS 15;
+
+    "rivals-lose-their-only-follower"
+        "Does a majority serve if it consists of two leaders of one epoch, because a restart has erased a vote?"
+        SingleLeader { persistence: Persistence::LogOnly, ..MAJORITY },
+        failures(1, 2).in_order().suspected_by(&[0, 1]).with_permanent_crashes(1).sparing(&[1]), &[];
+        violated MAKES_PROGRESS 11;
+
     "survivors-cannot-commit"
         "Do the remaining synchronous replicas converge if a machine is lost during a write?"
         SingleLeader { ack_means: AckMeans::Applied, ..of_three(ALL) },

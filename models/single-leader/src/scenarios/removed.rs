@@ -101,4 +101,25 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
         &[client(&[add_replica(2, 0), remove(0, 0)])];
         reached ANOTHER_REPLICA_LEADS;
         holds MAKES_PROGRESS;
+
+    "restored-leavers-delay-the-election"
+        "Do the two members converge if two removed replicas were restored from backups, and disturb each election but the last?"
+        SingleLeader { ack: AckRule::All, ..electing(Election::Fenced, 4) },
+        CALM.in_order().with_older_copies(2).sparing(&[1, 3]),
+        &[client(&[call(
+            &Directive::Prepare(&[
+                Stage::Copy(0),
+                Stage::Copy(1),
+                Stage::Copy(3),
+                Stage::Succeed(Ask::RemoveReplica(1), 2),
+                Stage::Succeed(Ask::Write("x", "1"), 2),
+                Stage::Succeed(Ask::RemoveReplica(3), 2),
+                Stage::Copy(2),
+                Stage::Crash(1, Crash::Forgetful),
+                Stage::Crash(3, Crash::Forgetful),
+            ]),
+            0,
+        )])];
+        reached MEMBERS_CHANGE;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
 };

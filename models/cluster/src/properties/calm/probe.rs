@@ -247,9 +247,12 @@ impl<P: Protocol> Calm<'_, P> {
     fn settled(mut self) -> Self {
         for _ in 0..self.rounds() {
             if !self.round() && (self.rules.has_recovered)(&self.view()) {
-                break;
+                return self;
             }
         }
+        // The last timeout may have elected a leader, whose heartbeat carries its commit index.
+        self.pass_time();
+        self.pass_on_panic();
         self
     }
 
