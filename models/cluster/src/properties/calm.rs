@@ -274,15 +274,12 @@ fn recovery<P: Protocol>(calm: &mut Calm<'_, P>) -> Result<(), String> {
         (calm.rules.has_recovered)(&now) || !(calm.rules.suffice)(&now, calm.side)
     };
     let rounds = calm.rounds();
-    for round in 0..=rounds {
+    for _ in 0..rounds {
         if is_over(calm) {
             return calm.concluded(Ok(()));
         }
         calm.pass_time();
-        // Each timeout is followed by a heartbeat, which may carry a new leader's commit index.
-        if round < rounds {
-            calm.time_out();
-        }
+        calm.time_out();
     }
     if is_over(calm) {
         return calm.concluded(Ok(()));

@@ -188,6 +188,7 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
         &[
             (CONVERGENCE, "removed-replicas-form-a-cluster"),
             (CONVERGENCE, "removed-replica-commits-alone"),
+            (CONVERGENCE, "removed-pair-commits-together"),
         ],
     ),
     Limit::new(

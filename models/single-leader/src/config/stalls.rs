@@ -2,7 +2,8 @@
 
 use super::limits::NONE_IS_IN_SYNC;
 use crate::{
-    AckMeans, AckRule, AckTimeout, Election, Joining, Persistence, Rejoin, SingleLeader, Truncation,
+    AckMeans, AckRule, AckTimeout, Election, Joining, Persistence, ReadRule, Rejoin, SingleLeader,
+    Truncation, Visibility,
 };
 use holdfast_contract::settings::limits::{CONVERGENCE, Faults, Limit, PROGRESS};
 use holdfast_contract::vocabulary::majority;
@@ -68,11 +69,12 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
     ),
     Limit::new(
         "persistence",
-        "a restart erases a vote, so that one epoch has two leaders, and each needs the other",
+        "a restart erases a vote, so that one epoch has two leaders, and each needs the other, for example because all followers must acknowledge or the rest are lost",
         |it, faults| it.forgets_votes(faults) && it.needs_more_than_its_voters(faults),
         &[
             (PROGRESS, "forgotten-vote-elects-a-rival"),
             (PROGRESS, "rivals-lose-their-only-follower"),
+            (PROGRESS, "rivals-follower-has-to-recover"),
         ],
     ),
     Limit::new(
@@ -128,7 +130,10 @@ impl SingleLeader {
     fn forgets_votes(&self, faults: &Faults) -> bool {
         use Persistence::{Lazy, LogOnly, Nothing};
         let is_unsynced = matches!(self.persistence, Lazy | LogOnly | Nothing);
+        let recovers =
+            self.rejoin == Rejoin::AlwaysInDoubt && self.can_doubt() && self.commits_by_majority();
         is_unsynced
+            && !recovers
             && self.restarts_forget(faults)
             && self.elects_by_majority()
             && self.replicas >= 3
@@ -139,11 +144,14 @@ impl SingleLeader {
         let members = self.members.len();
         let waits_for_in_sync = matches!(self.ack, AckRule::All | AckRule::InSync { .. })
             && self.ack_timeout != AckTimeout::Degrade;
+        let serves_alone = self.copies_among(members) <= 1
+            && !matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. })
+            && self.visibility != Visibility::Committed;
         waits_for_in_sync
             || self.copies_among(members) > majority(members)
             || self.lag_limit.is_some()
             || !self.arbiters.is_empty()
-            || faults.lost_machines > 0 && self.election == Election::Majority
+            || faults.lost_disks() > 0 && self.election == Election::Majority && !serves_alone
     }
 
     fn needs_a_witness(&self, faults: &Faults) -> bool {

@@ -246,6 +246,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         failures(1, 2).in_order().suspected_by(&[0, 1]).with_permanent_crashes(1).sparing(&[1]), &[];
         violated MAKES_PROGRESS 11;
 
+    "rivals-follower-has-to-recover"
+        "Does the cluster serve if a restart has erased a vote, and the only follower of two leaders of one epoch is restored from a backup?"
+        SingleLeader { persistence: Persistence::LogOnly, rejoin: Rejoin::InDoubt, ..MAJORITY },
+        failures(1, 2).in_order().suspected_by(&[0, 1]).with_older_copies(1).sparing(&[1]), &[];
+        violated MAKES_PROGRESS 13;
+
     "survivors-cannot-commit"
         "Do the remaining synchronous replicas converge if a machine is lost during a write?"
         SingleLeader { ack_means: AckMeans::Applied, ..of_three(ALL) },

@@ -70,6 +70,25 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
         suspicions(1).in_order(), &[client(&[remove(2, 0), write("x", "1", 0), remove(0, 2)])];
         violated REPLICAS_CONVERGE_WHEN_CALM 15;
 
+    "removed-pair-commits-together"
+        "If one follower must acknowledge, do replicas converge after two removed ones have taken over and are asked to remove a member?"
+        SingleLeader { ack: AckRule::Followers(1), ..electing(Election::Anyone, 4) },
+        suspicions(1).suspected_by(&[2]).in_order(),
+        &[client(&[
+            call(
+                &Directive::Prepare(&[
+                    Stage::Isolate(&[2, 3]),
+                    Stage::Succeed(Ask::RemoveReplica(3), 0),
+                    Stage::Succeed(Ask::RemoveReplica(2), 0),
+                    Stage::Succeed(Ask::Write("x", "1"), 0),
+                ]),
+                0,
+            ),
+            remove(0, 2),
+            write("x", "2", 2),
+        ])];
+        violated REPLICAS_CONVERGE_WHEN_CALM 9;
+
     "leaver-vetoes-after-a-power-failure"
         "With fenced elections, does the cluster serve again if both members have acknowledged the leader's removal from memory, and lose power?"
         SingleLeader { ack_means: AckMeans::Received, ..electing(Election::Fenced, 3) },
@@ -121,5 +140,5 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas
             0,
         )])];
         reached MEMBERS_CHANGE;
-        holds REPLICAS_CONVERGE_WHEN_CALM;
+        holds REPLICAS_CONVERGE_WHEN_CALM, REPLICAS_RECOVER;
 };
