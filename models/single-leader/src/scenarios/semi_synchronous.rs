@@ -1,6 +1,7 @@
 //! These scenarios cover semi-synchronous replication, in which the leader waits for some of the
 //! followers.
 
+use super::membership::add_replica;
 use super::*;
 use crate::AckMeans;
 
@@ -94,6 +95,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Semi-synchronous
         holds REPLICAS_ARE_WELL_FORMED;
         violated ACKNOWLEDGED_UPDATES_ARE_ON_DISK 5, NO_ACKNOWLEDGED_UPDATE_IS_LOST 8,
             NO_ACKNOWLEDGED_WRITE_IS_LOST 8;
+
+    "write-follows-a-committed-change"
+        "Is a write that one follower has stored committed as soon as a majority has the change of members before it?"
+        elected(4), CALM.with_down(&[2]), &[client(&[add_replica(2, 0)]), client(&[write("x", "1", 0)])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_ARE_WELL_FORMED;
 
     "majority-of-four-elects-at-length" [A14] thorough
         "Is one follower's acknowledgement enough if a majority of four elects the leader, and one replica crashes?"

@@ -179,13 +179,6 @@ impl Leading<'_> {
         true
     }
 
-    /// Whether the set of members that form quorums may have changed since the commit index was
-    /// `known`. If so, the commit index has to be computed again.
-    pub(crate) fn counts_others_since(&self, known: LogPosition) -> bool {
-        self.policy.changing == Changing::JointlyOnceCommitted
-            && self.replica.commit_position > known
-    }
-
     /// Whether a joint change is committed, but the no-op entry that ends it is not. Until that
     /// entry is committed, the old members are still needed.
     pub(crate) fn awaits_end(&self) -> bool {
