@@ -58,13 +58,18 @@ impl Client {
     /// The terms of its requests, with an empty causal context in place of any other.
     #[doc(hidden)]
     pub fn terms(&self) -> impl Iterator<Item = Terms> {
+        self.blank_requests().map(|request| request.terms)
+    }
+
+    /// Its requests as a new session would send them, each without its operation.
+    pub(crate) fn blank_requests(&self) -> impl Iterator<Item = Request> {
         let sends = |(_, step): &(usize, &Step)| {
             matches!(step, Step::Ask(..) | Step::Next(..))
                 && !matches!(step.directive(), Some(Directive::Prepare(_)))
         };
         self.script.iter().enumerate().filter(sends).map(|(next, _)| {
             let state = ClientState { next, ..ClientState::default() };
-            self.request(&state, RequestId(1), Operation::Clear).terms
+            self.request(&state, RequestId(1), Operation::Clear)
         })
     }
 }

@@ -36,8 +36,12 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
     .in_random_runs(),
     Promise::new(
         &[EVERY_REPLICA_SERVES],
-        "where no disk loses synced data undetected, and no read goes to a home region that is lost",
-        |policy, under| policy.remembers(under) && (policy.read != ReadRule::Home || under.lost() == 0),
+        "where no disk loses synced data undetected, no read goes to a home region that is lost, and no restored disk loses a write with a huge made-up token",
+        |policy, under| {
+            policy.remembers(under)
+                && (policy.read != ReadRule::Home || under.lost() == 0)
+                && (under.disks_remember() || under.invented_token() < 1 << 32)
+        },
     )
     .in_random_runs(),
     Promise::new(

@@ -1,7 +1,7 @@
 //! Scenarios in which a recovery from a backup meets a second fault.
 
 use super::*;
-use holdfast_cluster::script::call;
+use holdfast_cluster::script::{Amended, call};
 use holdfast_cluster::{Ask, Crash, Directive, Stage};
 
 const THREE: HomeRegion = HomeRegion::fixed(3);
@@ -133,6 +133,10 @@ const RESTORED_IN_TURN: &[Client] = &[client(&[call(
 /// A session's token gets further ahead than the writes of a calm period advance the clocks.
 const LONG_SESSION: &[Client] = &[client_with_token(&[write("y", "1", 0); 8])];
 
+/// A write whose token no region has issued moves its home's clock further than a recovery does.
+const MADE_UP_TOKEN: &[Client] =
+    &[client_with_token(&[call(&Amended::new(Ask::Write("y", "1")).token(1 << 32), 0)])];
+
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
     "regions-meet-a-restore-and-a-crash"
         "Do three regions recover if any of them is restored from a backup, and any of them crashes?"
@@ -233,4 +237,9 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
         HomeRegion::fixed(2), RESTORED.sparing(&[1]), LONG_SESSION;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds EVERY_REPLICA_SERVES;
+
+    "made-up-token-outruns-a-recovery"
+        "Can a session read again if a recovery has given up a write that carried a huge token, which no region had issued?"
+        HomeRegion::fixed(2), RESTORED.sparing(&[1]), MADE_UP_TOKEN;
+        violated EVERY_REPLICA_SERVES 13;
 };
