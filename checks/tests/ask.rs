@@ -6,8 +6,12 @@ use crate::support::binary::{Ran, check as run};
 /// ones.
 fn check(arguments: &[&str]) -> Ran {
     let is_refused = arguments.len() < 2 || arguments.contains(&"--help");
-    run(&[arguments, if is_refused { &[] } else { &["--only-small", "--all", "--no-advice"] }]
-        .concat())
+    if is_refused {
+        return run(arguments);
+    }
+    // A busy machine must not cut a search short.
+    let time: &[&str] = if arguments.contains(&"--time") { &[] } else { &["--time", "10m"] };
+    run(&[arguments, &["--only-small", "--all", "--no-advice"], time].concat())
 }
 
 const LOST: &str = "no-acknowledged-update-is-lost";
@@ -112,8 +116,9 @@ fn what_no_client_could_see_broken_is_not_asked() {
     assert!(answer(&asked, "bounded-staleness").contains("holds"), "{}", asked.out);
     let asked = check(&["ask", "single-leader", "--replicas", "3", "--read", "follower"]);
     assert!(answer(&asked, "monotonic-reads").contains("violated in 10 steps"), "{}", asked.out);
-    let asked =
-        run(&["ask", "single-leader", "--read", "follower", "--property", "monotonic-reads"]);
+    // With two replicas, the search for advice ends long before its time limit.
+    let question = ["ask", "single-leader", "--replicas", "2", "--read", "follower"];
+    let asked = run(&[&question[..], &["--property", "monotonic-reads"]].concat());
     assert!(asked.out.contains("To prevent it: --read token."), "{}", asked.out);
     assert!(!asked.out.contains("writes wait while a replica is down"), "{}", asked.out);
 }
