@@ -1,7 +1,8 @@
 //! Lists which properties are guaranteed under which settings and faults.
 
 use crate::check::properties::*;
-use crate::config::limits::{NONE_IS_IN_SYNC, TOO_FEW_ARE_LEFT};
+use crate::config::limits::TOO_FEW_ARE_LEFT;
+use crate::config::stalls::NONE_IS_IN_SYNC;
 use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{
     AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Persistence, ReadRule,

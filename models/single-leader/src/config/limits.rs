@@ -117,10 +117,6 @@ const CONSEQUENCES: &[Limit<SingleLeader>] = &[
 pub(crate) const TOO_FEW_ARE_LEFT: &str =
     "too few replicas are left to commit the writes that only some of them have applied";
 
-/// A condition under which replicas stay different although their logs do not diverge.
-pub(crate) const NONE_IS_IN_SYNC: &str =
-    "every replica in the in-sync set restarts, and may have lost entries";
-
 /// The limits under which replicas stay different, or the last copy of a write is destroyed.
 const DAMAGE: &[Limit<SingleLeader>] = &[
     Limit::new(

@@ -8,7 +8,7 @@ mod settings;
 mod deployed;
 pub(crate) mod limits;
 mod shortages;
-mod stalls;
+pub(crate) mod stalls;
 pub(crate) mod designs;
 pub(crate) mod safeguard;
 #[cfg(feature = "model-checking")]

@@ -1,12 +1,15 @@
 //! Lists the limits under which the cluster stops serving although enough replicas run.
 
-use super::limits::NONE_IS_IN_SYNC;
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Joining, Persistence, ReadRule, Rejoin, SingleLeader,
     Truncation, Visibility,
 };
 use holdfast_contract::settings::limits::{CONVERGENCE, Faults, Limit, PROGRESS};
 use holdfast_contract::vocabulary::majority;
+
+/// A condition under which replicas stay different although their logs do not diverge.
+pub(crate) const NONE_IS_IN_SYNC: &str =
+    "every replica in the in-sync set restarts, and may have lost entries";
 
 /// The limits under which a cluster can stop serving for good.
 pub(super) const STALLS: &[Limit<SingleLeader>] = &[
