@@ -58,18 +58,19 @@ impl Client {
     /// The terms of its requests, with an empty causal context in place of any other.
     #[doc(hidden)]
     pub fn terms(&self) -> impl Iterator<Item = Terms> {
-        self.blank_requests().map(|request| request.terms)
+        self.blank_requests().map(|(_, request)| request.terms)
     }
 
-    /// Its requests as a new session would send them, each without its operation.
-    pub(crate) fn blank_requests(&self) -> impl Iterator<Item = Request> {
+    /// Its steps that send a request. Each comes with the request that a new session would send,
+    /// but without its operation.
+    pub(crate) fn blank_requests(&self) -> impl Iterator<Item = (&Step, Request)> {
         let sends = |(_, step): &(usize, &Step)| {
             matches!(step, Step::Ask(..) | Step::Next(..))
                 && !matches!(step.directive(), Some(Directive::Prepare(_)))
         };
-        self.script.iter().enumerate().filter(sends).map(|(next, _)| {
+        self.script.iter().enumerate().filter(sends).map(|(next, step)| {
             let state = ClientState { next, ..ClientState::default() };
-            self.request(&state, RequestId(1), Operation::Clear)
+            (step, self.request(&state, RequestId(1), Operation::Clear))
         })
     }
 }

@@ -324,11 +324,13 @@ impl Conditions {
         self.clients.iter().flat_map(Client::terms)
     }
 
-    /// The greatest session token that a script makes up, or else 0.
+    /// The greatest session token that a script makes up for an update, or else 0.
     #[must_use]
     pub fn invented_token(&self) -> u64 {
         let requests = self.clients.iter().flat_map(Client::blank_requests);
-        requests.map(|request| request.token.0.0).max().unwrap_or_default()
+        let updates = requests
+            .filter(|(step, _)| matches!(step, Step::Ask(ask, _) if ask.operation().is_update()));
+        updates.map(|(_, request)| request.token.0.0).max().unwrap_or_default()
     }
 
     /// Whether some request is of this kind.
