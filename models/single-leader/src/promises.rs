@@ -259,6 +259,14 @@ impl SingleLeader {
     fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
             && (under.fences_forgotten_messages() || self.needs_no_binding(under.faults().forgets))
+            && !self.leads_twice(under)
+    }
+
+    /// Whether a restored member of a pair can lead an epoch again, because messages of its earlier
+    /// start still arrive. Nodes drop those. The scenario `pair-without-bound-answers` shows why.
+    fn leads_twice(&self, under: &Conditions) -> bool {
+        let holds_elections = self.elects_by_majority() && under.faults().suspicions > 0;
+        self.replicas == 2 && holds_elections && !under.fences_forgotten_messages()
     }
 
     /// The reference for this log if it may lose updates. Where replicas can diverge, one may apply
@@ -279,6 +287,7 @@ impl SingleLeader {
         let reasons = self.limited_by(&under.for_limits(self.members));
         let stalls = [TOO_FEW_ARE_LEFT, NONE_IS_IN_SYNC];
         reasons.iter().any(|it| it.property == CONVERGENCE && !stalls.contains(&it.when))
+            || self.leads_twice(under)
     }
 
     /// Whether every leader continues the acknowledged updates of its predecessors.

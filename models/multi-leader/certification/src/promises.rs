@@ -11,7 +11,7 @@ use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::limits::{
-    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY,
+    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, PROGRESS,
 };
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_single_leader::promises::UNLESS_LIMITED;
@@ -38,12 +38,14 @@ pub const PROMISES: &[Promise<Certification>] = &[
     })
     .in_random_runs(),
     Promise::new(&[MAKES_PROGRESS], UNLESS_LIMITED, |policy, under| {
-        policy.safeguards == Safeguards::ALL && policy.log.promises_progress(under)
+        policy.adds_no_limit(PROGRESS, under) && policy.log.promises_progress(under)
     }),
     Promise::new(
         &[REPLICAS_RECOVER],
         "where the replicas would converge if none were lost",
-        |policy, under| policy.safeguards == Safeguards::ALL && policy.log.promises_recovery(under),
+        |policy, under| {
+            policy.adds_no_limit(PROGRESS, under) && policy.log.promises_recovery(under)
+        },
     ),
     Promise::new(
         &[
@@ -166,9 +168,13 @@ impl Certification {
     }
 
     fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.adds_no_limit(guarantee, under) && self.log_for_limits().keeps(guarantee, under)
+    }
+
+    /// Whether all safeguards are on, and no limit of certification itself withholds `guarantee`.
+    fn adds_no_limit(&self, guarantee: &str, under: &Conditions) -> bool {
         let faults = under.for_limits(self.log.members);
         self.safeguards == Safeguards::ALL
-            && self.log_for_limits().keeps(guarantee, under)
             && !LIMITS.iter().any(|it| it.withholds(guarantee, self, &faults))
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::{
     AckMeans, AckRule, AckTimeout, Election, Joining, Persistence, ReadRule, Rejoin, SingleLeader,
-    Truncation, Visibility,
+    Truncation,
 };
 use holdfast_contract::settings::limits::{CONVERGENCE, Faults, Limit, PROGRESS};
 use holdfast_contract::vocabulary::majority;
@@ -148,13 +148,19 @@ impl SingleLeader {
         let waits_for_in_sync = matches!(self.ack, AckRule::All | AckRule::InSync { .. })
             && self.ack_timeout != AckTimeout::Degrade;
         let serves_alone = self.copies_among(members) <= 1
-            && !matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. })
-            && self.visibility != Visibility::Committed;
+            && !matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. });
         waits_for_in_sync
             || self.copies_among(members) > majority(members)
             || self.lag_limit.is_some()
             || !self.arbiters.is_empty()
-            || faults.lost_disks() > 0 && self.election == Election::Majority && !serves_alone
+            || self.strands_rivals(faults) && !serves_alone
+    }
+
+    /// Whether two leaders of one epoch can lose their only follower, and both stay in office.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn strands_rivals(&self, faults: &Faults) -> bool {
+        self.forgets_votes(faults) && faults.lost_disks() > 0 && self.election == Election::Majority
     }
 
     fn needs_a_witness(&self, faults: &Faults) -> bool {

@@ -56,6 +56,19 @@ const TWO_STAND: Environment = CALM.with_suspicions(2).suspected_by(&[1, 4]).cut
     (4, 3),
 ]);
 
+/// Two replicas are too few for a recovery.
+const PAIR: SingleLeader = SingleLeader::majority(2);
+
+/// Replica 1 stands for election, returns to its backup, and stands again.
+const STANDS_TWICE: Environment =
+    CALM.with_older_copies(1).sparing(&[0]).with_suspicions(2).suspected_by(&[1]);
+
+/// The backup of replica 1 is from before any election.
+const BEFORE_THE_ELECTION: &[Client] = &[
+    client(&[call(&Directive::Prepare(&[Stage::Copy(1)]), 0), write("x", "1", 1)]),
+    client(&[write("x", "2", 1)]),
+];
+
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose synced data";
     "disk-returns-to-an-older-copy"
         "Does an acknowledged write survive if one disk loses the end of its log, or returns to an older copy?"
@@ -166,6 +179,17 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
         FIVE_IN_DOUBT, TWO_STAND.in_order(), A_VOTE_IS_FORGOTTEN;
         reached ANOTHER_REPLICA_LEADS;
         holds ONE_LEADER_PER_EPOCH, LEADERS_ARE_COMPLETE, STEPS_ARE_PROVED;
+
+    "pair-without-bound-answers"
+        "Does a pair converge if its leader is restored from a backup, and messages of its earlier start still arrive?"
+        PAIR, STANDS_TWICE.arriving_once(), BEFORE_THE_ELECTION;
+        violated REPLICAS_CONVERGE_WHEN_CALM 15;
+
+    "pair-drops-what-a-restore-overtakes"
+        "Does a pair converge if its leader is restored from a backup, and the restart closes its connections?"
+        PAIR, STANDS_TWICE.in_order(), BEFORE_THE_ELECTION;
+        reached ANOTHER_REPLICA_LEADS, EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "one-in-doubt-and-one-down"
         "Are writes acknowledged while one of three replicas is recovering from a loss of data, and another is down?"

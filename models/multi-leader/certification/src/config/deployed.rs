@@ -81,6 +81,12 @@ pub(crate) const LIMITS: &[Limit<Certification>] = &[
         |it, faults| faults.outage.is_some_and(|outage| !it.decides_despite(outage)),
         &[(PROGRESS, "lone-replica-cannot-certify")],
     ),
+    Limit::new(
+        "visibility",
+        "a restart erases a vote, and two leaders of one epoch lose the follower that would make an entry visible",
+        |it, faults| it.log.visibility == Visibility::Committed && it.log.strands_rivals(faults),
+        &[(PROGRESS, "rivals-cannot-certify")],
+    ),
 ];
 
 impl Certification {

@@ -6,7 +6,7 @@ use holdfast_cluster::CrashPoints;
 use holdfast_cluster::script::{call, write_anywhere};
 use holdfast_cluster::{Crash, Directive, Stage};
 use holdfast_contract::vocabulary::ReplicaSet;
-use holdfast_single_leader::{Persistence, Rejoin};
+use holdfast_single_leader::{Persistence, Rejoin, Visibility};
 
 /// Two replicas that acknowledge entries that both have on disk.
 const fn flushed() -> Certification {
@@ -161,6 +161,18 @@ pub(super) const SECTION: Section<Certification> = scenarios! { "Crashes";
         ONE_WRITER;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated EVERY_REQUEST_IS_ANSWERED 2;
+
+    "rivals-cannot-certify"
+        "Does an asynchronous log decide transactions if only a majority makes them visible, and its survivors are two leaders of one epoch?"
+        Certification::over(SingleLeader {
+            election: Election::Majority,
+            persistence: Persistence::LogOnly,
+            visibility: Visibility::Committed,
+            ..write_sets(3).log
+        }),
+        Environment::CALM.in_order().with_crashes(1).with_suspicions(2).suspected_by(&[0, 1])
+            .with_permanent_crashes(1).sparing(&[1]), &[];
+        violated MAKES_PROGRESS 11;
 
     "recovering-replica-is-asked-to-read"
         "Does a replica answer a read from its backup before it has recovered?"

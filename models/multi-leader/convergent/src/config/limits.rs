@@ -48,6 +48,7 @@ const DIVERGING: &[Limit<Convergent>] = &[
         &[
             (DURABILITY, "erasure-overtakes-its-insertion"),
             (CONVERGENCE, "erasure-overtakes-its-insertion"),
+            (DURABILITY, "removal-outlives-its-addition"),
         ],
     ),
 ];

@@ -10,6 +10,25 @@ const MERGING: Convergent = Convergent::keeping_all(2);
 
 const BY_STATES: Convergent = Convergent { propagation: Propagation::States, ..MERGING };
 
+/// Replica 2 receives a removal, but not its addition. The other two lose both.
+const ONLY_THE_REMOVAL_IS_LEFT: &[Client] = &[client(&[
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(0),
+            Stage::Copy(1),
+            Stage::Isolate(&[2]),
+            Stage::Succeed(Ask::Include("s", "a"), 0),
+            Stage::Isolate(&[0]),
+            Stage::Succeed(Ask::Exclude("s", "a"), 1),
+            Stage::Crash(0, Crash::Forgetful),
+            Stage::Crash(1, Crash::Forgetful),
+            Stage::Reconnect,
+        ]),
+        0,
+    ),
+    include("s", "b", 0),
+])];
+
 /// Replica 0 returns to a backup that lacks a write which replica 1 has.
 const RESTORED: &[Client] = &[client(&[
     call(
@@ -71,6 +90,19 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Limits";
         CALM.with_repeats(2), &[client(&[include("s", "a", 0), exclude("s", "a", 0)])];
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 7;
+
+    "removal-outlives-its-addition"
+        "Does a set keep a new element if a removal has overtaken its addition, and two restores have lost that addition?"
+        Convergent { delivery: Delivery::Fifo, ..Convergent::keeping_all(3) }, ONCE.in_order(),
+        ONLY_THE_REMOVAL_IS_LEFT;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 12;
+
+    "causal-removal-is-lost-with-its-addition"
+        "Does a set keep a new element after the same faults, if a removal has to wait for its addition?"
+        Convergent::keeping_all(3), ONCE.in_order(), ONLY_THE_REMOVAL_IS_LEFT;
+        reached EVERY_UPDATE_IS_ACKNOWLEDGED;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST;
 
     "erasure-overtakes-its-insertion"
         "Does a character stay erased if the erasure arrives before the insertion?"
