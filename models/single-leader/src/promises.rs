@@ -251,7 +251,9 @@ impl SingleLeader {
     #[doc(hidden)]
     #[must_use]
     pub fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
-        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits(self.members))
+        self.runs_as_on_nodes(under)
+            && self.guarantees(guarantee, &under.for_limits(self.members))
+            && !(guarantee == CONVERGENCE && self.leads_twice(under))
     }
 
     /// Whether all safeguards are on, and the network does nothing that matters and that nodes
@@ -259,11 +261,10 @@ impl SingleLeader {
     fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
         self.safeguards == Safeguards::ALL
             && (under.fences_forgotten_messages() || self.needs_no_binding(under.faults().forgets))
-            && !self.leads_twice(under)
     }
 
-    /// Whether a restored member of a pair can lead an epoch again, because messages of its earlier
-    /// start still arrive. Nodes drop those. The scenario `pair-without-bound-answers` shows why.
+    /// Whether a restored member of a pair can lead an epoch again (`pair-leads-an-epoch-twice`).
+    /// That takes a message from or to its earlier start, which nodes drop once they know the next.
     fn leads_twice(&self, under: &Conditions) -> bool {
         let holds_elections = self.elects_by_majority() && under.faults().suspicions > 0;
         self.replicas == 2 && holds_elections && !under.fences_forgotten_messages()

@@ -15,6 +15,9 @@ use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
 const UNLESS_LIMITED: &str = "where no limit applies";
 
+/// A model's recovery has no time of day to go by, and moves the clocks only a little beyond this.
+const HUGE_TOKEN: u64 = 12_000;
+
 /// All guarantees of home regions.
 pub const PROMISES: &[Promise<HomeRegion>] = &[
     Promise::new(
@@ -40,7 +43,7 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         |policy, under| {
             policy.remembers(under)
                 && (policy.read != ReadRule::Home || under.lost() == 0)
-                && (under.disks_remember() || under.invented_token() < 1 << 32)
+                && (under.disks_remember() || under.invented_token() < HUGE_TOKEN)
         },
     )
     .in_random_runs(),

@@ -78,6 +78,7 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
             (PROGRESS, "forgotten-vote-elects-a-rival"),
             (PROGRESS, "rivals-lose-their-only-follower"),
             (PROGRESS, "rivals-follower-has-to-recover"),
+            (PROGRESS, "rivals-lose-their-witness"),
         ],
     ),
     Limit::new(
@@ -148,6 +149,7 @@ impl SingleLeader {
         let waits_for_in_sync = matches!(self.ack, AckRule::All | AckRule::InSync { .. })
             && self.ack_timeout != AckTimeout::Degrade;
         let serves_alone = self.copies_among(members) <= 1
+            && !self.commits_by_majority()
             && !matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. });
         waits_for_in_sync
             || self.copies_among(members) > majority(members)

@@ -180,7 +180,7 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
         reached ANOTHER_REPLICA_LEADS;
         holds ONE_LEADER_PER_EPOCH, LEADERS_ARE_COMPLETE, STEPS_ARE_PROVED;
 
-    "pair-without-bound-answers"
+    "pair-leads-an-epoch-twice"
         "Does a pair converge if its leader is restored from a backup, and messages of its earlier start still arrive?"
         PAIR, STANDS_TWICE.arriving_once(), BEFORE_THE_ELECTION;
         violated REPLICAS_CONVERGE_WHEN_CALM 15;

@@ -135,7 +135,7 @@ const LONG_SESSION: &[Client] = &[client_with_token(&[write("y", "1", 0); 8])];
 
 /// A write whose token no region has issued moves its home's clock further than a recovery does.
 const MADE_UP_TOKEN: &[Client] =
-    &[client_with_token(&[call(&Amended::new(Ask::Write("y", "1")).token(1 << 32), 0)])];
+    &[client_with_token(&[call(&Amended::new(Ask::Write("y", "1")).token(13_000), 0)])];
 
 pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
     "regions-meet-a-restore-and-a-crash"
