@@ -9,7 +9,7 @@ use crate::{
     Safeguards, SingleLeader, Truncation,
 };
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
-use holdfast_cluster::{Conditions, Promise, Property, Session};
+use holdfast_cluster::{Conditions, FaultBudget, NetworkKind, Promise, Property, Session};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, PROGRESS,
@@ -270,6 +270,18 @@ impl SingleLeader {
         self.replicas == 2 && holds_elections && !under.fences_forgotten_messages()
     }
 
+    /// Whether both members of a pair can win one epoch (`pair-elects-two-leaders`). That takes
+    /// three restarts that erase votes, and a vote for an earlier start, which nodes drop.
+    fn elects_both(&self, under: &Conditions) -> bool {
+        let FaultBudget { crashes, unclean_crashes, forgets, amnesias, .. } = under.faults();
+        let mut erasures = forgets.saturating_add(amnesias);
+        if self.erases_votes(&under.for_limits(self.members)) {
+            erasures = erasures.saturating_add(crashes).saturating_add(unclean_crashes);
+        }
+        let is_ordered = under.environment.network == NetworkKind::Fifo;
+        self.replicas == 2 && self.elects_by_majority() && erasures >= 3 && !is_ordered
+    }
+
     /// The reference for this log if it may lose updates. Where replicas can diverge, one may apply
     /// an entry to another state than its leader did, so that a refused condition holds there.
     #[doc(hidden)]
@@ -387,7 +399,9 @@ impl SingleLeader {
         // `deaf-leader-renews-its-lease`.
         let mut faults = under.for_limits(self.members);
         faults.cut_links &= matches!(self.read, ReadRule::Lease { .. });
-        self.runs_as_on_nodes(under) && self.guarantees(PROGRESS, &faults)
+        self.runs_as_on_nodes(under)
+            && self.guarantees(PROGRESS, &faults)
+            && !self.elects_both(under)
     }
 
     /// Whether the replicas catch up with each other once faults end, if enough of them run.

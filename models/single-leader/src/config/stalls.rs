@@ -79,6 +79,7 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
             (PROGRESS, "rivals-lose-their-only-follower"),
             (PROGRESS, "rivals-follower-has-to-recover"),
             (PROGRESS, "rivals-lose-their-witness"),
+            (PROGRESS, "rivals-share-an-arbiter"),
         ],
     ),
     Limit::new(
@@ -132,15 +133,16 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
 impl SingleLeader {
     /// Whether a restarted replica votes again, and can elect a second leader.
     fn forgets_votes(&self, faults: &Faults) -> bool {
+        self.erases_votes(faults) && self.replicas >= 3
+    }
+
+    /// Whether a restart erases a vote, and no recovery follows.
+    pub(crate) fn erases_votes(&self, faults: &Faults) -> bool {
         use Persistence::{Lazy, LogOnly, Nothing};
         let is_unsynced = matches!(self.persistence, Lazy | LogOnly | Nothing);
         let recovers =
             self.rejoin == Rejoin::AlwaysInDoubt && self.can_doubt() && self.commits_by_majority();
-        is_unsynced
-            && !recovers
-            && self.restarts_forget(faults)
-            && self.elects_by_majority()
-            && self.replicas >= 3
+        is_unsynced && !recovers && self.restarts_forget(faults) && self.elects_by_majority()
     }
 
     /// Whether a leader stays in office, and needs a replica that has not voted for it.

@@ -2,7 +2,7 @@
 //! from an older copy.
 
 use super::*;
-use crate::{Notice, Rejoin};
+use crate::{Notice, Persistence, Rejoin};
 use holdfast_cluster::script::call;
 use holdfast_cluster::{Crash, Directive, Stage};
 
@@ -190,6 +190,11 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Disks that lose 
         PAIR, STANDS_TWICE.in_order(), BEFORE_THE_ELECTION;
         reached ANOTHER_REPLICA_LEADS, EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REPLICAS_CONVERGE_WHEN_CALM;
+
+    "pair-elects-two-leaders"
+        "Does a pair serve if restarts erase its votes, and a vote can reach a later start of its candidate?"
+        SingleLeader { persistence: Persistence::LogOnly, ..PAIR }, failures(3, 3).arriving_once(), &[];
+        violated MAKES_PROGRESS 16;
 
     "one-in-doubt-and-one-down"
         "Are writes acknowledged while one of three replicas is recovering from a loss of data, and another is down?"

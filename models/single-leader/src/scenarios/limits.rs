@@ -257,6 +257,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         failures(1, 2).in_order().suspected_by(&[0, 1]).with_permanent_crashes(1).sparing(&[1]), &[];
         violated MAKES_PROGRESS 11;
 
+    "rivals-share-an-arbiter"
+        "Do writes go on if a restart has erased a vote, and the only follower of two leaders of one epoch is an arbiter?"
+        SingleLeader { persistence: Persistence::LogOnly, arbiters: ReplicaSet::of(&[2]), ..MAJORITY },
+        failures(1, 2).in_order().suspected_by(&[0, 1]).sparing(&[1, 2]), &[];
+        violated MAKES_PROGRESS 15;
+
     "rivals-follower-has-to-recover"
         "Does the cluster serve if a restart has erased a vote, and the only follower of two leaders of one epoch is restored from a backup?"
         SingleLeader { persistence: Persistence::LogOnly, rejoin: Rejoin::InDoubt, ..MAJORITY },
