@@ -319,10 +319,16 @@ impl Recovering for Leaderless {
     }
 
     fn has_recovered(view: &Moment<'_>) -> bool {
+        let mut hints = view.running().flat_map(|(_, it)| it.durable.hints.iter());
         none_is_recovering(view)
             && expect_that(
                 view.running().all(|(_, it)| it.pending.is_empty()),
                 "every coordinator finishes its requests",
+            )
+            && expect_that(
+                view.running().all(|(_, it)| it.owed.is_empty())
+                    && hints.all(|(hint, _)| view.replica(hint.owner).is_none()),
+                "every hint for a running replica is handed over",
             )
             && expect_that(have_converged(view), "the replicas of each key hold the same versions")
     }

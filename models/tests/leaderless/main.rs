@@ -26,3 +26,4 @@ mod versions;
 
 mod coverage;
 mod exploration;
+mod recovering;
