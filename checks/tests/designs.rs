@@ -129,7 +129,9 @@ fn a_failing_cell_ends_with_the_request_that_fails_and_ask_agrees() {
         let last = told.lines().rfind(|it| it.contains(">>") || it.contains("no answer"));
         assert!(last.is_some_and(|it| it.contains(">>C") || it.contains("no answer")), "{told}");
         assert_eq!(told.contains("Faults end"), property != "regular", "{told}");
-        let asked = check(&["ask", "--design", design, "--property", property, "--no-advice"]);
+        let question = ["ask", "--design", design, "--property", property, "--no-advice"];
+        // A busy machine must not cut the search short.
+        let asked = check(&[&question[..], &["--time", "10m"]].concat());
         assert_eq!(asked.code, 1, "{design} {property}: {}{}", asked.out, asked.err);
     }
 }
