@@ -78,8 +78,6 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
             (PROGRESS, "forgotten-vote-elects-a-rival"),
             (PROGRESS, "rivals-lose-their-only-follower"),
             (PROGRESS, "rivals-follower-has-to-recover"),
-            (PROGRESS, "rivals-lose-their-witness"),
-            (PROGRESS, "rivals-share-an-arbiter"),
         ],
     ),
     Limit::new(
@@ -145,7 +143,8 @@ impl SingleLeader {
         is_unsynced && !recovers && self.restarts_forget(faults) && self.elects_by_majority()
     }
 
-    /// Whether a leader stays in office, and needs a replica that has not voted for it.
+    /// Whether a leader stays in office, and needs a replica that has not voted for it. The
+    /// scenarios `rivals-lose-their-witness` and `rivals-share-an-arbiter` show further cases.
     fn needs_more_than_its_voters(&self, faults: &Faults) -> bool {
         let members = self.members.len();
         let waits_for_in_sync = matches!(self.ack, AckRule::All | AckRule::InSync { .. })
