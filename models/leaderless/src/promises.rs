@@ -305,12 +305,13 @@ impl Recovering for Leaderless {
     }
 
     /// With commit wait, a coordinator waits until its clock has passed a version, which may come
-    /// from the fastest clock, or from before a step back.
+    /// from the fastest clock, or from before a step back. It also waits before it sends hints.
     fn ticks_per_round(view: &Moment<'_>) -> u64 {
-        let Versions::CommitWait { uncertainty } = view.protocol().versions else { return 1 };
+        let least = view.protocol().patience.map_or(1, |it| it.fallback.max(1));
+        let Versions::CommitWait { uncertainty } = view.protocol().versions else { return least };
         let clocks = || view.ids().flat_map(|id| [view.clock(id).0, view.wall_clock(id).0]);
         let back = view.ids().map(|id| view.steps_back(id)).max().unwrap_or(0);
-        uncertainty.max(1) + back + clocks().max().unwrap_or(0) - clocks().min().unwrap_or(0)
+        uncertainty.max(least) + back + clocks().max().unwrap_or(0) - clocks().min().unwrap_or(0)
     }
 
     /// A quorum answers whether or not its replicas agree.

@@ -279,7 +279,8 @@ impl SingleLeader {
             erasures = erasures.saturating_add(crashes).saturating_add(unclean_crashes);
         }
         let is_ordered = under.environment.network == NetworkKind::Fifo;
-        self.replicas == 2 && self.elects_by_majority() && erasures >= 3 && !is_ordered
+        let is_pair = self.replicas == 2 || self.members.len() == 2;
+        is_pair && self.elects_by_majority() && erasures >= 3 && !is_ordered
     }
 
     /// The reference for this log if it may lose updates. Where replicas can diverge, one may apply
