@@ -304,8 +304,9 @@ impl Recovering for Leaderless {
         }
     }
 
-    /// With commit wait, a coordinator waits until its clock has passed a version, which may come
-    /// from the fastest clock, or from before a step back. It also waits before it sends hints.
+    /// A round lasts at least as long as a coordinator waits before it sends hints. With commit
+    /// wait, a coordinator also waits until its clock has passed a version, which may come from the
+    /// fastest clock, or from before a step back.
     fn ticks_per_round(view: &Moment<'_>) -> u64 {
         let least = view.protocol().patience.map_or(1, |it| it.fallback.max(1));
         let Versions::CommitWait { uncertainty } = view.protocol().versions else { return least };

@@ -15,7 +15,8 @@ use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
 const UNLESS_LIMITED: &str = "where no limit applies";
 
-/// A model's recovery has no time of day to go by, and moves the clocks only a little beyond this.
+/// In a model, a recovery moves the logical clocks to just above this time. A write with a higher
+/// token can stay ahead of them, as in the scenario `made-up-token-outruns-a-recovery`.
 const HUGE_TOKEN: u64 = 12_000;
 
 /// All guarantees of home regions.
