@@ -16,7 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The released API and the changed handlers are found in the history.
+          # The changed handlers are found in the history.
           fetch-depth: 0
       - run: rustup update stable
       - uses: Swatinem/rust-cache@v2
@@ -24,7 +24,7 @@ jobs:
           key: ${{ matrix.job }}
       - uses: taiki-e/install-action@v2
         with:
-          tool: cargo-deny,cargo-semver-checks
+          tool: cargo-deny
       # It installs the databases, z3 and a browser with .ci/tools.
       - run: .ci/run ${{ matrix.job }}
         env:

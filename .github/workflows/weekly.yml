@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [tests, whole, build_once, packages, nodes, policies, seeds, processes, downgrade, release, oracles, walks, faults, servers]
+        job: [tests, whole, build_once, packages, nodes, policies, seeds, processes, release, oracles, walks, faults, servers]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -31,7 +31,7 @@ jobs:
       - run: rustup update stable
       - uses: taiki-e/install-action@v2
         with:
-          tool: cargo-deny,cargo-semver-checks
+          tool: cargo-deny
       - run: .ci/tools
       - if: matrix.job == 'servers'
         run: sudo apt-get install --yes mariadb-server

@@ -11,8 +11,7 @@
 
 use std::net::{IpAddr, SocketAddr};
 
-use crate::config::{ANYBODY, Cluster, Member};
-use crate::disk::Label;
+use crate::config::{Cluster, Listening};
 
 /// What the cluster file says about the clients of one node.
 #[derive(Clone, Copy, Debug)]
@@ -27,39 +26,31 @@ pub(crate) struct Exposure {
 }
 
 impl Exposure {
-    pub(crate) fn of<F>(cluster: &Cluster<F>, member: &Member) -> Self {
+    pub(crate) fn of<F>(cluster: &Cluster<F>, own: Listening) -> Self {
         let are_certified = cluster.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some());
         Self {
             has_accounts: cluster.clients.users.is_some() || are_certified,
             has_key: cluster.clients.key.is_some(),
             are_all_welcome: cluster.clients.are_all_welcome,
-            resp: member.resp.map(|address| member.own(address)),
-            client: member.client.map(|address| member.own(address)),
+            resp: own.resp,
+            client: own.client,
         }
     }
 
-    /// The guard of a node whose data folder has this label. A folder of a release without guards
-    /// keeps its open access, with a warning.
-    pub(crate) fn guard(self, label: Label) -> Guard {
+    /// The guard of the node. Only the cluster file admits other machines, and never the contents
+    /// of the data folder.
+    pub(crate) fn guard(self) -> Guard {
         let is_said = self.has_accounts || self.are_all_welcome;
         let unprotected = [self.resp, self.client.filter(|_| !self.has_key)].into_iter().flatten();
         let reached = Vec::from_iter(unprotected.filter(|it| !is_said && !it.ip().is_loopback()));
         for address in &reached {
-            if label.is_guarded {
-                tracing::warn!(
-                    %address,
-                    "only clients on this machine are served: name a file of users under [clients] of the cluster file"
-                );
-            } else {
-                tracing::warn!(
-                    %address,
-                    "EVERY CLIENT that reaches this address can read and write all keys. Name a file of users under [clients] \
-                     of the cluster file. If open access is intended, set access = \"{ANYBODY}\" there"
-                );
-            }
+            tracing::warn!(
+                %address,
+                "only clients on this machine are served: name a file of users under [clients] of the cluster file"
+            );
         }
         Guard {
-            is_guarded: label.is_guarded && !reached.is_empty(),
+            is_guarded: !reached.is_empty(),
             // Otherwise a client could avoid its password or certificate by the native protocol.
             takes_native_clients: self.has_key || !self.has_accounts,
         }
@@ -130,10 +121,14 @@ mod tests {
         })
     }
 
+    fn is_reached(at: Option<SocketAddr>) -> bool {
+        at.is_some_and(|at| !at.ip().is_loopback())
+    }
+
     /// Whether another machine gets in without credentials: at `resp`, and at `client`.
-    fn is_open(exposure: Exposure, label: Label) -> [bool; 2] {
-        let guard = exposure.guard(label);
-        let is_reached = |at: Option<SocketAddr>| at.is_some_and(|at| !at.ip().is_loopback());
+    fn is_open(exposure: Exposure) -> [bool; 2] {
+        let guard = exposure.guard();
+
         let redis = guard.refuses_redis(false).is_none() && !exposure.has_accounts;
         let native = guard.refuses_native(|| false).is_none() && !exposure.has_key;
         [is_reached(exposure.resp) && redis, is_reached(exposure.client) && native]
@@ -142,24 +137,22 @@ mod tests {
     #[test]
     fn no_port_is_open_to_other_machines_unless_the_cluster_file_says_so() {
         for exposure in exposures() {
-            let [new, old] = [true, false].map(|is_guarded| Label { is_guarded });
             let is_said = exposure.are_all_welcome && !exposure.has_accounts;
-            let expected = if is_said { is_open(exposure, old) } else { [false; 2] };
-            assert_eq!(is_open(exposure, new), expected, "{exposure:?}");
+            let expected =
+                [is_reached(exposure.resp), is_reached(exposure.client) && !exposure.has_key];
+            assert_eq!(is_open(exposure), expected.map(|it| it && is_said), "{exposure:?}");
         }
     }
 
     #[test]
-    fn credentials_this_machine_and_earlier_folders_keep_their_access() {
+    fn credentials_and_this_machine_keep_their_access() {
         for exposure in exposures() {
-            let [new, old] = [true, false].map(|is_guarded| exposure.guard(Label { is_guarded }));
-            let Exposure { has_accounts, has_key, .. } = exposure;
+            let (guard, Exposure { has_accounts, has_key, .. }) = (exposure.guard(), exposure);
             let has_native = has_key || !has_accounts;
-            assert_eq!((new.refuses_redis(true), old.refuses_redis(false)), (None, None));
-            assert_eq!(new.refuses_native(|| true).is_none(), has_native, "{exposure:?}");
-            assert_eq!(old.refuses_native(|| false).is_none(), has_native, "{exposure:?}");
+            assert_eq!(guard.refuses_redis(true), None);
+            assert_eq!(guard.refuses_native(|| true).is_none(), has_native, "{exposure:?}");
             if has_key && (has_accounts || exposure.resp.is_none()) {
-                assert_eq!(new.refuses_native(|| false), None, "{exposure:?}");
+                assert_eq!(guard.refuses_native(|| false), None, "{exposure:?}");
             }
         }
     }

@@ -24,8 +24,8 @@ use crate::driver::Envelope;
 use crate::hosted::Hosted;
 use crate::moment::Moment;
 use crate::native::ClientKey;
-use crate::redis::commands::{Expiry, Plan, Planner};
-use crate::redis::resp::{Arguments, Decoder, Limits, ProtocolError};
+use crate::redis::codec::{Arguments, Decoder, Limits, ProtocolError};
+use crate::redis::command::{Expiry, Plan, Planner, Scripts};
 use crate::wire::{Boot, Dropped, Identity, Wire, seal_any};
 
 /// Small limits, so that inputs often reach them.
@@ -59,7 +59,7 @@ pub fn resp(bytes: &[u8]) {
     for length in [1, 2, 7] {
         assert_eq!(decoded(SMALL, bytes.chunks(length)), at_once);
     }
-    let mut planner = Planner::new(true).expiring(Expiry::Possible);
+    let mut planner = Planner::new(true, Scripts::default()).expiring(Expiry::Possible);
     for arguments in at_once.0 {
         if let Plan::Task(mut task) = planner.plan(arguments) {
             let _ = task.begin();

@@ -39,10 +39,11 @@ pub mod redis {
     pub(crate) mod command;
     pub(crate) mod lua;
 
-    pub use crate::released::{commands, resp};
+    pub use codec::{Response, Version};
+    pub use command::{COMMANDS, Command, Expiry, Kind, present_time};
 }
 mod refusals;
-mod released;
+
 mod socket_buffer;
 pub mod submission;
 #[doc(hidden)]
@@ -53,8 +54,3 @@ mod udp;
 #[cfg(test)]
 mod uninterrupted;
 pub mod wire;
-
-// These paths were released, and have to keep working.
-pub use cli::{kv, node as subcommand};
-pub use redis::{commands, resp};
-pub use {native as client, trace as steps};

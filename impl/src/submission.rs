@@ -20,7 +20,6 @@ use serde::Serialize;
 
 pub use crate::config::Addresses;
 use crate::hosted::{Contents, Facts, LogFacts, Observation, Placement};
-use crate::udp::is_resolved;
 
 /// The maximum number of replies from other replicas that wait for the driver.
 const MOST_FORWARDED: usize = 10_000;
@@ -102,9 +101,6 @@ struct Shared {
     forwarded: Mutex<Vec<(ClientId, Reply)>>,
     directory: RwLock<Vec<Addresses>>,
     status: RwLock<Status>,
-    /// The peers that run an earlier release, whose answers may reach a later boot than the one
-    /// that sent the request.
-    unbound: RwLock<ReplicaSet>,
     placement: RwLock<Option<Placement>>,
     /// Whether a transaction that only reads may miss updates that other clients have completed.
     reads_may_lag: AtomicBool,
@@ -160,7 +156,7 @@ impl Submitter {
             forwarded: Mutex::default(),
             directory: RwLock::new(directory),
             status: RwLock::new(status),
-            unbound: RwLock::default(),
+
             placement: RwLock::default(),
             // That is the safe assumption until the driver has reported.
             reads_may_lag: AtomicBool::new(true),
@@ -270,13 +266,10 @@ impl Submitter {
         self.directory().len()
     }
 
-    /// The addresses of `replica` for clients, if it exists. An unresolved name is no address.
+    /// The addresses of `replica` for clients, if it exists.
     #[must_use]
     pub fn redirect(&self, replica: ReplicaId) -> Option<Addresses> {
-        let mut addresses = *self.directory().get(usize::from(replica.0))?;
-        addresses.client = addresses.client.filter(is_resolved);
-        addresses.resp = addresses.resp.filter(is_resolved);
-        Some(addresses)
+        self.directory().get(usize::from(replica.0)).copied()
     }
 
     /// Whether the replica can serve clients, as `GET /readyz` says.
@@ -303,13 +296,13 @@ impl Submitter {
     pub fn relocate(&self, replica: ReplicaId, client: SocketAddr) {
         let mut directory = self.shared.directory.write().unwrap_or_else(PoisonError::into_inner);
         if let Some(addresses) = directory.get_mut(usize::from(replica.0)) {
-            let before = addresses.client.replace(client).map(|it| it.ip());
+            let before = addresses.client.replace(client.into()).map(|it| it.ip);
             // The address for Redis clients usually has the same host name.
             addresses
                 .resp
                 .iter_mut()
-                .filter(|it| Some(it.ip()) == before)
-                .for_each(|it| it.set_ip(client.ip()));
+                .filter(|it| Some(it.ip) == before)
+                .for_each(|it| it.ip = Some(client.ip()));
         }
     }
 
@@ -388,14 +381,6 @@ impl Submitter {
 
     pub(crate) fn set_keeps_siblings(&self, keeps_siblings: bool) {
         self.shared.keeps_siblings.store(keeps_siblings, Ordering::Relaxed);
-    }
-
-    pub(crate) fn unbound(&self) -> ReplicaSet {
-        *self.shared.unbound.read().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(crate) fn set_unbound(&self, replicas: ReplicaSet) {
-        *self.shared.unbound.write().unwrap_or_else(PoisonError::into_inner) = replicas;
     }
 }
 

@@ -2,18 +2,10 @@
 
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::io::{self, ErrorKind};
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, SocketAddr};
 use std::sync::{Mutex, PoisonError};
 
 use mio::net::UdpSocket;
-
-/// Stands for a host name that does not resolve yet, where a public type needs an address. Nothing
-/// is sent to it.
-pub(crate) const NOWHERE: IpAddr = IpAddr::V4(Ipv4Addr::BROADCAST);
-
-pub(crate) fn is_resolved(address: &SocketAddr) -> bool {
-    address.ip() != NOWHERE
-}
 
 /// One for each replica of the largest cluster.
 const MOST_SPARES: usize = 16;

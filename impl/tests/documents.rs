@@ -1,7 +1,7 @@
 //! Tests of the tables in the documents for clients and operators.
 
 use holdfast_node::config::reference;
-use holdfast_node::redis::commands::COMMANDS;
+use holdfast_node::redis::COMMANDS;
 
 #[test]
 fn the_document_has_the_table_of_commands() {
@@ -43,7 +43,6 @@ fn no_method_of_hosted_gets_both_a_replica_and_an_input() {
         let has_input = ["Message", "Request", "Operation", "Reply", "Input", "Self::Timer"]
             .iter()
             .any(|input| signature.contains(input));
-        let is_deprecated = ["is_heard", "simplified"].contains(&name);
-        assert_eq!(has_input && signature.contains("Self::Replica"), is_deprecated, "`{name}`");
+        assert!(!has_input || !signature.contains("Self::Replica"), "`{name}`");
     }
 }

@@ -83,7 +83,7 @@ fn an_indeterminate_update_has_an_exit_code_of_its_own() {
 /// The request terms that `kv` sends with an update. The test acknowledges it.
 fn terms(arguments: &str) -> Terms {
     let socket = UdpSocket::bind("127.0.0.1:0").expect("a port is free");
-    let client = socket.local_addr().ok();
+    let client = socket.local_addr().ok().map(Into::into);
     let status = Status::new("test".to_owned(), ReplicaId(0), 1);
     let (submitter, submitted) =
         Submitter::new(10, vec![Addresses { client, resp: None }], status, || ());

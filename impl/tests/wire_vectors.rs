@@ -10,7 +10,7 @@ use holdfast_node::digest::digest;
 use holdfast_node::disk::{DiskIdentity, FaultyDisk, Store, Writing};
 use holdfast_node::moment::Moment;
 use holdfast_node::node::{Origin, Starting};
-use holdfast_node::wire::{HEADER_LENGTH, Header, VERSION, Wire};
+use holdfast_node::wire::{HEADER_LENGTH, Header, Wire};
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use ring::hkdf::{HKDF_SHA256, Salt};
 use serde::Serialize;
@@ -21,10 +21,6 @@ const FILE: &str = "../spec-docs/specification/vectors/wire.jsonl";
 
 /// With this environment variable set, the test writes the file.
 const REWRITE: &str = "HOLDFAST_REWRITE_VECTORS";
-
-/// The wire version of the vectors. Later versions have the same handshake, and nodes have to keep
-/// these bytes for older peers.
-const PUBLISHED: u8 = 5;
 
 const SECRET: [u8; 32] = [1; 32];
 
@@ -126,13 +122,13 @@ fn key_of(datagram: &[u8]) -> [u8; 32] {
 }
 
 fn key_vector(datagram: &[u8]) -> Vector {
-    let Header { from, to, boot, .. } = Header::read(datagram, VERSION).expect("a node sent it");
+    let Header { from, to, boot, .. } = Header::read(datagram).expect("a node sent it");
     let (secret, salt, key) = (hex(&SECRET), hex_word(boot.salt), hex(&key_of(datagram)));
     Vector::Key { secret, from: from.0, to: to.0, start: boot.count, salt, key }
 }
 
 fn datagram_vector(about: &'static str, datagram: &[u8]) -> Vector {
-    let header = Header::read(datagram, VERSION).expect("a node sent it");
+    let header = Header::read(datagram).expect("a node sent it");
     let (key, (plain, sealed)) = (key_of(datagram), datagram.split_at(HEADER_LENGTH));
     let cipher = LessSafeKey::new(UnboundKey::new(&AES_256_GCM, &key).expect("it has 32 bytes"));
     let nonce = Nonce::try_assume_unique_for_key(&[&[0; 4], &plain[40..]].concat());
@@ -160,7 +156,7 @@ fn new_replica(me: ReplicaId) -> Starting<SingleLeader, FaultyDisk> {
     let identity = DiskIdentity { cluster: shop().id(), replica: me.0 };
     let store = Store::open(FaultyDisk::default(), identity, 1 << 20, Writing::AtOnce);
     let (met, salt) = (ReplicaSet::EMPTY, SALTS[usize::from(me.0)]);
-    let origin = Origin { me, is_new: true, is_restored: false, met, salt, version: PUBLISHED };
+    let origin = Origin { me, is_new: true, is_restored: false, met, salt, is_directed: false };
     Starting::new(&shop(), &Keys::Cluster(Secret(SECRET)), origin, store.expect("the disk is new"))
 }
 

@@ -6,12 +6,10 @@ use std::net::{Shutdown, TcpListener, TcpStream};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
-use holdfast_models::vocabulary::ReplicaId;
-
 use super::{Board, metrics};
 use crate::access::needs_certificate;
 use crate::refusals;
-use crate::submission::{Status, Submitter};
+use crate::submission::Submitter;
 use crate::tls::{Certificates, Stream};
 
 /// The time limit for a request and its answer together.
@@ -162,25 +160,6 @@ fn answer(
 
 const TEXT: &str = "text/plain; charset=utf-8";
 
-/// The page `/state`.
-#[derive(serde::Serialize)]
-struct State {
-    #[serde(flatten)]
-    status: Status,
-    /// Whether all known peers bind their answers to the boot that sent the request.
-    answers_are_bound: bool,
-    /// The peers whose wire version is too old to bind their answers.
-    older_replicas: Vec<ReplicaId>,
-}
-
-impl State {
-    fn of(submitter: &Submitter) -> Self {
-        let older_replicas: Vec<_> = submitter.unbound().iter().collect();
-        let answers_are_bound = older_replicas.is_empty();
-        Self { status: submitter.status(), answers_are_bound, older_replicas }
-    }
-}
-
 fn page(
     path: &str,
     board: &Board,
@@ -206,7 +185,7 @@ fn page(
         }
         "/state" => {
             board.refresh(submitter);
-            let state = serde_json::to_string_pretty(&State::of(submitter));
+            let state = serde_json::to_string_pretty(&submitter.status());
             ("200 OK", "application/json", state.unwrap_or_default() + "\n")
         }
         _ => {

@@ -11,7 +11,7 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use toml::{Spanned, Value};
 
 use super::members::HostNames;
-use super::{Configuration, Family, canonical};
+use super::{Cluster, Family, canonical};
 
 /// A protocol with its policies, as a cluster file names them.
 pub trait Chosen {
@@ -106,7 +106,7 @@ pub struct WrongPolicy {
     pub problem: String,
 }
 
-impl<F> Configuration<F> {
+impl<F> Cluster<F> {
     /// Reads the cluster file of a user-defined protocol. `choose` makes the configuration from the
     /// policies and the number of replicas.
     ///

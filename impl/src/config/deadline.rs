@@ -14,8 +14,8 @@ pub(crate) const DEFAULT: Duration = Duration::from_millis(2_500);
 const LEAST: Duration = Duration::from_millis(100);
 
 /// The deadline of a cluster whose file sets none. It grows with the timers of far replicas, up to
-/// the 5 s of earlier releases.
-pub(crate) fn by_default(timers: &Timers) -> Duration {
+/// 5 s.
+pub(super) fn by_default(timers: &Timers) -> Duration {
     (timers.suspect_at_most.max(timers.deadline) * 5 / 2).clamp(DEFAULT, DEFAULT * 2)
 }
 

@@ -8,12 +8,11 @@ use holdfast_cluster_file::{ConfigError, ReplicaTable, Source};
 use holdfast_models::vocabulary::ReplicaId;
 use toml::Spanned;
 
-use super::Member;
-use crate::udp::NOWHERE;
+use super::{Address, Member};
 
 /// How a cluster file's host names are resolved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum HostNames {
+pub(super) enum HostNames {
     /// Only IP addresses are allowed.
     Refused,
     /// Every name has to resolve now.
@@ -71,17 +70,18 @@ pub(super) fn members(
         }
         let mut address = |said: &Spanned<String>, name: &str, transport: &'static str| {
             let field = format!("{field}.{name}");
-            let address = parse(resolver, said, &field)?;
-            if address.ip() == NOWHERE && address.port() != 0 {
-                return Ok(address);
-            }
+            let parsed = parse(resolver, said, &field)?;
             let wrong = |problem| Err(source.wrong(said.span(), &field, problem));
-            if address.port() == 0 || transport == "udp" && address.ip().is_unspecified() {
+            if parsed.port == 0
+                || transport == "udp" && parsed.ip.is_some_and(|it| it.is_unspecified())
+            {
                 return wrong(format!(
-                    "{address} cannot be reached: give the address and port that peers and clients send to. To listen at all \
-                     interfaces, use `bind`"
+                    "{} cannot be reached: give the address and port that peers and clients send to. To listen at all \
+                     interfaces, use `bind`",
+                    said.get_ref()
                 ));
             }
+            let Some(address) = parsed.resolved() else { return Ok(parsed) };
             // One socket sends to all peers, so they need the same IP version.
             let is_ipv6 = address.is_ipv6();
             if transport == "udp" && *kinds.entry(name.to_owned()).or_insert(is_ipv6) != is_ipv6 {
@@ -91,7 +91,7 @@ pub(super) fn members(
             }
             match seen.insert((transport, address), field.clone()) {
                 Some(other) => wrong(format!("{address} is also that of {other}")),
-                None => Ok(address),
+                None => Ok(parsed),
             }
         };
         *place = Some(Member {
@@ -118,31 +118,13 @@ pub(super) fn members(
 
 /// A warning for each replica that listens at a loopback address, although others do not.
 pub(crate) fn unreachable(members: &[Member]) -> impl Iterator<Item = String> {
-    let is_spread =
-        members.iter().any(|it| !it.peers.ip().is_loopback() && it.peers.ip() != NOWHERE);
-    let local = members
-        .iter()
-        .enumerate()
-        .filter(move |(_, it)| is_spread && it.own(it.peers).ip().is_loopback());
-    local.map(|(id, Member { peers, .. })| {
-        format!("replica {id} has the loopback address {peers}, which other machines cannot reach. If /etc/hosts maps its \
+    let is_spread = members.iter().filter_map(|it| it.peers.ip).any(|ip| !ip.is_loopback());
+    let is_local = |it: &Member| it.bind.or(it.peers.ip).is_some_and(|ip| ip.is_loopback());
+    let local = members.iter().enumerate().filter(move |(_, it)| is_spread && is_local(it));
+    local.filter_map(|(id, it)| Some((id, it.peers.resolved()?))).map(|(id, peers)| {
+format!("replica {id} has the loopback address {peers}, which other machines cannot reach. If /etc/hosts maps its \
              name to that address, correct that file, or add bind = \"0.0.0.0\" to the replica's entry")
     })
-}
-
-impl Member {
-    /// The field of an address whose host name does not resolve, if there is one. The replica
-    /// cannot listen there.
-    pub(crate) fn unfound(&self) -> Option<&'static str> {
-        let all = [
-            ("peers", Some(self.peers)),
-            ("client", self.client),
-            ("resp", self.resp),
-            ("admin", self.admin),
-        ];
-        let is_nowhere = |address: &SocketAddr| self.own(*address).ip() == NOWHERE;
-        all.into_iter().find(|(_, address)| address.as_ref().is_some_and(is_nowhere)).map(|of| of.0)
-    }
 }
 
 /// A host name in the cluster file, whose address may change while nodes run.
@@ -152,8 +134,8 @@ pub struct Named {
     pub replica: ReplicaId,
     /// Which of the replica's addresses uses the name.
     pub port: Port,
-    /// The address when it was last looked up.
-    pub address: SocketAddr,
+    /// The address that the name had last, if it ever had one.
+    pub address: Option<SocketAddr>,
     host: String,
 }
 
@@ -176,17 +158,8 @@ impl Named {
     /// Whether the name ever had an address since the file was read. Until then nothing is sent to
     /// it.
     #[must_use]
-    pub fn is_found(&self) -> bool {
-        self.address.ip() != NOWHERE
-    }
-
-    /// Looks the name up. Returns the address if it has changed.
-    ///
-    /// # Errors
-    /// If the name has no address now, or only one that the node's sockets do not reach.
-    pub fn look_up(&mut self) -> Result<Option<SocketAddr>, String> {
-        let like = if self.is_found() { self.address } else { look_up(&self.host)? };
-        self.take(&addresses(&self.host)?, like)
+    pub const fn is_found(&self) -> bool {
+        self.address.is_some()
     }
 
     /// Looks the name up for a node that sends from `own`. Returns the address if it has changed.
@@ -207,8 +180,7 @@ impl Named {
                 self.host
             ));
         };
-        let earlier = std::mem::replace(&mut self.address, address);
-        Ok((address != earlier).then_some(address))
+        Ok((self.address.replace(address) != Some(address)).then_some(address))
     }
 }
 
@@ -225,33 +197,37 @@ pub(super) fn names(replicas: &Spanned<Vec<ReplicaTable>>, members: &[Member]) -
             if let (Some(said), Some(address)) = (said, address)
                 && said.get_ref().parse::<SocketAddr>().is_err()
             {
-                names.push(Named { replica, port, address, host: said.get_ref().clone() });
+                names.push(Named {
+                    replica,
+                    port,
+                    address: address.resolved(),
+                    host: said.get_ref().clone(),
+                });
             }
         }
     }
     names
 }
 
-/// Parses or resolves the address `said`. A host name that is allowed to resolve later yields
-/// [`NOWHERE`] for now.
+/// Parses or resolves the address `said`.
 fn parse(
     resolver: &Resolver<'_>,
     said: &Spanned<String>,
     field: &str,
-) -> Result<SocketAddr, ConfigError> {
+) -> Result<Address, ConfigError> {
     let source = &resolver.source;
     let text = said.get_ref();
-    let problem = match (text.parse(), host_and_port(text)) {
-        (Ok(address), _) => return Ok(address),
+    let problem = match (text.parse::<SocketAddr>(), host_and_port(text)) {
+        (Ok(address), _) => return Ok(address.into()),
         (Err(_), Some((host, port))) if resolver.names != HostNames::Refused => {
             let mut hosts = resolver.hosts.borrow_mut();
             let found = hosts
                 .entry(host.to_owned())
                 .or_insert_with(|| look_up(text).map(|address| address.ip()));
             match found {
-                Ok(ip) => return Ok(SocketAddr::new(*ip, port)),
+                Ok(ip) => return Ok(Address { ip: Some(*ip), port }),
                 Err(_) if resolver.names == HostNames::Awaited => {
-                    return Ok(SocketAddr::new(NOWHERE, port));
+                    return Ok(Address { ip: None, port });
                 }
                 Err(problem) => format!("\"{text}\" cannot be found: {problem}"),
             }
@@ -302,7 +278,7 @@ fn bind(
         ))
     })?;
     let public = parse(resolver, peers, &field)?;
-    if public.ip() != NOWHERE && ip.is_ipv4() != public.is_ipv4() {
+    if public.ip.is_some_and(|public| ip.is_ipv4() != public.is_ipv4()) {
         return Err(wrong(format!(
             "{ip} does not match the other addresses of this replica: use either IPv4 or IPv6 for all of them"
         )));
@@ -333,10 +309,10 @@ mod tests {
         let cluster = with_file("localhost:7000", Cluster::load).expect("it is right");
         let [named] = &cluster.names[..] else { panic!("{:?}", cluster.names) };
         assert_eq!((named.replica, named.port), (ReplicaId(0), Port::Peers));
-        let here = cluster.members[0].peers;
-        let mut moved = Named { address: SocketAddr::new(here.ip(), 1), ..named.clone() };
-        assert_eq!(moved.look_up(), Ok(Some(here)));
-        assert_eq!(moved.look_up(), Ok(None));
+        let here = cluster.members[0].peers.resolved().expect("it is this machine");
+        let mut moved = Named { address: Some(SocketAddr::new(here.ip(), 1)), ..named.clone() };
+        assert_eq!(moved.look_up_from(here), Ok(Some(here)));
+        assert_eq!(moved.look_up_from(here), Ok(None));
     }
 
     #[test]
@@ -355,7 +331,7 @@ mod tests {
         // Resolvers reject this name without asking a server.
         let cluster = with_file("no..where:7000", Cluster::load).expect("it may come");
         assert!(!cluster.names[0].is_found());
-        assert_eq!(cluster.members[0].unfound(), Some("peers"));
+        assert_eq!(cluster.members[0].listening(), Err("peers"));
         let refused = with_file("no..where:7000", Cluster::load_with_all_names).expect_err("now");
         assert!(refused.to_string().contains("line 6, replicas[0].peers"), "{refused}");
         let refused = with_file("10.0.0.256:7000", Cluster::load).expect_err("it is no name");

@@ -3,6 +3,7 @@
 //!
 //! Every error is reported with file, line and field before any socket or disk is opened.
 
+mod addresses;
 mod canonical;
 mod chosen;
 pub(crate) mod deadline;
@@ -14,7 +15,6 @@ mod reference;
 mod timers;
 mod users;
 
-use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -27,14 +27,15 @@ use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::settings::Deployed;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::ReplicaId;
-use serde::Serialize;
 
+pub(crate) use addresses::Listening;
+pub use addresses::{Address, Addresses, Member};
 pub use chosen::{Chosen, Policies, WrongPolicy};
 pub use holdfast_cluster_file::ConfigError;
 pub use keys::{Keys, Secret};
 pub(crate) use keys::{read_secret, unreadable};
-use members::Resolver;
-pub(crate) use members::{HostNames, unreachable};
+pub(crate) use members::unreachable;
+use members::{HostNames, Resolver};
 pub use members::{Named, Port};
 pub(crate) use policies::warnings;
 pub use reference::reference;
@@ -83,7 +84,7 @@ pub struct Cluster<F = Family> {
     pub timers: Timers,
     /// Bounds on messages, queues and logs.
     pub limits: Limits,
-    /// Access control for clients.
+    /// Access control and the deadline for clients.
     pub clients: Clients,
     /// The files for TLS. Without them, connections of clients and operators are not encrypted.
     pub tls: Option<Tls>,
@@ -147,30 +148,7 @@ macro_rules! with_protocol {
 
 pub(crate) use with_protocol;
 
-/// The addresses of one replica.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Member {
-    /// The UDP address for other replicas.
-    pub peers: SocketAddr,
-    /// The UDP address for native clients.
-    pub client: Option<SocketAddr>,
-    /// The TCP address for Redis clients.
-    pub resp: Option<SocketAddr>,
-    /// The HTTP address of the admin pages.
-    pub admin: Option<SocketAddr>,
-    /// The address to listen at, if it differs: in a container, or behind address translation.
-    pub bind: Option<IpAddr>,
-}
-
-impl Member {
-    /// The address at which the replica itself listens, given a public one.
-    #[must_use]
-    pub fn own(&self, address: SocketAddr) -> SocketAddr {
-        SocketAddr::new(self.bind.unwrap_or(address.ip()), address.port())
-    }
-}
-
-/// Access control for clients.
+/// The table `[clients]` of a cluster file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Clients {
     /// The file with users, if there is one.
@@ -179,6 +157,8 @@ pub struct Clients {
     pub key: Option<PathBuf>,
     /// Whether all clients that reach a node have access.
     pub are_all_welcome: bool,
+    /// The time within which a node answers a Redis command, if the file sets it.
+    pub deadline: Option<Duration>,
 }
 
 /// The files for encrypted connections of clients and operators.
@@ -190,15 +170,6 @@ pub struct Tls {
     pub key: PathBuf,
     /// The authorities of clients' certificates, if clients need one.
     pub client_ca: Option<PathBuf>,
-}
-
-/// The addresses of one replica for clients.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Addresses {
-    /// The native protocol, over UDP.
-    pub client: Option<SocketAddr>,
-    /// The Redis protocol, over TCP.
-    pub resp: Option<SocketAddr>,
 }
 
 /// The maximum value of `datagram`, in bytes.
@@ -238,26 +209,32 @@ impl Default for Limits {
     }
 }
 
-/// All settings of a cluster file. [`Cluster`] is released and cannot grow, so a new setting
-/// becomes a field here.
-#[derive(Clone, Debug)]
-pub(crate) struct Configuration<F = Family> {
-    pub(crate) cluster: Cluster<F>,
-    /// The time within which a node answers a Redis command.
-    pub(crate) deadline: Duration,
-}
-
-impl Configuration {
-    pub(crate) fn load(path: &Path, names: HostNames) -> Result<Self, ConfigError> {
-        Self::parse(path, &Source::load(path)?, names)
+impl Cluster {
+    /// Reads a cluster file. A host name without an address is not an error, because it may get
+    /// one later.
+    ///
+    /// # Errors
+    /// If it cannot be read, or is invalid.
+    pub fn load(path: &Path) -> Result<Self, ConfigError> {
+        policies::configuration(&Source::new(path, &Source::load(path)?), HostNames::Awaited)
     }
 
-    pub(crate) fn parse(path: &Path, text: &str, names: HostNames) -> Result<Self, ConfigError> {
-        policies::configuration(&Source::new(path, text), names)
+    /// Reads a cluster file whose host names all have to have an address now.
+    pub(crate) fn load_with_all_names(path: &Path) -> Result<Self, ConfigError> {
+        policies::configuration(&Source::new(path, &Source::load(path)?), HostNames::Resolved)
+    }
+
+    /// Parses a cluster file without resolving host names. `path` is for errors, and for the path
+    /// of the key file.
+    ///
+    /// # Errors
+    /// If it is invalid.
+    pub fn parse(path: &Path, text: &str) -> Result<Self, ConfigError> {
+        policies::configuration(&Source::new(path, text), HostNames::Refused)
     }
 }
 
-impl<F> Configuration<F> {
+impl<F> Cluster<F> {
     /// The configuration in `file`. Its family depends on the number of replicas.
     fn of<P>(
         source: &Source<'_>,
@@ -269,7 +246,7 @@ impl<F> Configuration<F> {
         let nodes = file.nodes(source)?;
         let members = members::members(&Resolver::new(*source, names), &file.replicas)?;
         let folder = source.path.parent().unwrap_or(Path::new(""));
-        let cluster = Cluster {
+        Ok(Self {
             name,
             family: family(nodes)?,
             names: members::names(&file.replicas, &members),
@@ -283,14 +260,14 @@ impl<F> Configuration<F> {
                 key: folder.join(&table.key),
                 client_ca: table.client_ca.as_ref().map(|file| folder.join(file)),
             }),
-        };
-        let deadline =
-            deadline::of(&file.clients, source)?.unwrap_or(deadline::by_default(&cluster.timers));
-        Ok(Self { cluster, deadline })
+        })
     }
-}
 
-impl<F> Cluster<F> {
+    /// The time within which a node answers a Redis command.
+    pub(crate) fn deadline(&self) -> Duration {
+        self.clients.deadline.unwrap_or_else(|| deadline::by_default(&self.timers))
+    }
+
     /// The identifier of the cluster, on the wire and on disk.
     #[must_use]
     pub fn id(&self) -> u64 {
@@ -350,7 +327,8 @@ fn clients(source: &Source<'_>, table: &ClientTable) -> Result<Clients, ConfigEr
     }
     let within = |file: &Option<PathBuf>| file.as_ref().map(|file| folder.join(file));
     let (users, key) = (within(&table.users), within(&table.key));
-    Ok(Clients { users, key, are_all_welcome: table.access.is_some() })
+    let deadline = deadline::of(table, source)?;
+    Ok(Clients { users, key, are_all_welcome: table.access.is_some(), deadline })
 }
 
 #[cfg(test)]

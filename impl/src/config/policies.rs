@@ -8,14 +8,11 @@ use holdfast_cluster_file::{ClusterFile, ConfigError, Policy, Source};
 use holdfast_models::settings::{Deployed, Deployment, GivenUp};
 
 use super::members::HostNames;
-use super::{Chosen, Configuration, Family, file, with_protocol};
+use super::{Chosen, Cluster, Family, file, with_protocol};
 use crate::bounds::{LEAST_VALUE, MAX_KEY};
 
 /// Parses a cluster file. Its protocol decides which policies there are.
-pub(super) fn configuration(
-    source: &Source<'_>,
-    names: HostNames,
-) -> Result<Configuration, ConfigError> {
+pub(super) fn configuration(source: &Source<'_>, names: HostNames) -> Result<Cluster, ConfigError> {
     let protocol = source.protocol()?;
     let read = of(source, names, protocol.get_ref(), Family::SingleLeader)
         .or_else(|| of(source, names, protocol.get_ref(), Family::Leaderless))
@@ -36,12 +33,12 @@ fn of<P: Deployed>(
     names: HostNames,
     protocol: &str,
     family: fn(P) -> Family,
-) -> Option<Result<Configuration, ConfigError>> {
+) -> Option<Result<Cluster, ConfigError>> {
     (protocol == P::PROTOCOL).then(|| {
         let file = ClusterFile::read(source)?;
         let deployment = Deployment::<P>::of();
         let known = Policy::all(deployment.settings());
-        Configuration::of(source, names, &file, |_| {
+        Cluster::of(source, names, &file, |_| {
             let read = |nodes, chosen: &[(&str, &str)]| deployment.read(nodes, chosen);
             let family = file.configured(source, &known, read).map(family)?;
             match too_long(&family, file::limits(&file.limits, source)?.message) {

@@ -5,9 +5,7 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use super::{
-    ANYBODY, Chosen, Clients, Cluster, Configuration, Limits, Member, Timers, Tls, policies,
-};
+use super::{ANYBODY, Address, Chosen, Clients, Cluster, Limits, Member, Timers, Tls, policies};
 
 /// A field of a table of the file.
 struct Field<T> {
@@ -100,11 +98,6 @@ impl<F: Chosen> Cluster<F> {
     /// Formats this configuration as a cluster file, with the given table of policies.
     #[must_use]
     pub fn written_with(&self, policies: &str) -> String {
-        self.text(policies, "")
-    }
-
-    /// Formats a cluster file. `clients` holds additional lines for the table `[clients]`.
-    fn text(&self, policies: &str, clients: &str) -> String {
         let mut text = format!(
             "# cluster {:016x}\n# configuration {:016x}: nodes exchange messages only if it is the same\n",
             self.id(),
@@ -119,21 +112,8 @@ impl<F: Chosen> Cluster<F> {
         );
         section(&mut text, "timers", TIMERS, &self.timers);
         section(&mut text, "limits", LIMITS, &self.limits);
-        let _ = write!(text, "\n[clients]\n{clients}");
+        let _ = write!(text, "\n[clients]\ndeadline = \"{}ms\"\n", self.deadline().as_millis());
         text + &access(&self.clients, self.tls.as_ref()) + &addresses(&self.members)
-    }
-}
-
-impl Configuration {
-    /// A cluster file that names every setting.
-    pub(crate) fn written(&self) -> String {
-        self.written_with(&policies::written(&self.cluster.family))
-    }
-}
-
-impl<F: Chosen> Configuration<F> {
-    pub(crate) fn written_with(&self, policies: &str) -> String {
-        self.cluster.text(policies, &format!("deadline = \"{}ms\"\n", self.deadline.as_millis()))
     }
 }
 
@@ -143,7 +123,7 @@ fn path(path: &Path) -> String {
 
 fn access(clients: &Clients, tls: Option<&Tls>) -> String {
     let mut text = String::new();
-    let Clients { users, key, are_all_welcome } = clients;
+    let Clients { users, key, are_all_welcome, deadline: _ } = clients;
     let mut file = |name, file: Option<&PathBuf>| {
         let line = file.map(|file| format!("{name} = {}\n", path(file)));
         text.push_str(&line.unwrap_or_default());
@@ -165,9 +145,11 @@ fn access(clients: &Clients, tls: Option<&Tls>) -> String {
 fn addresses(members: &[Member]) -> String {
     let mut text = String::new();
     for (id, Member { peers, client, resp, admin, bind }) in members.iter().enumerate() {
-        let _ = write!(text, "\n[[replicas]]\nid = {id}\npeers = \"{peers}\"\n");
-        for (name, address) in [("client", client), ("resp", resp), ("admin", admin)] {
-            let line = address.map(|address| format!("{name} = \"{address}\"\n"));
+        let _ = write!(text, "\n[[replicas]]\nid = {id}\n");
+        for (name, address) in
+            [("peers", &Some(*peers)), ("client", client), ("resp", resp), ("admin", admin)]
+        {
+            let line = address.and_then(Address::resolved).map(|it| format!("{name} = \"{it}\"\n"));
             text.push_str(&line.unwrap_or_default());
         }
         text.push_str(&bind.map(|ip| format!("bind = \"{ip}\"\n")).unwrap_or_default());

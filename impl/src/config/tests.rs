@@ -112,8 +112,8 @@ fn a_single_leader_file_is_parsed_completely() {
     assert_eq!(cluster.key_file, Path::new("conf/shop.key"));
     assert_eq!(cluster.limits.datagram, 1_400);
     assert_eq!(cluster.timers.heartbeat.as_millis(), 20);
-    assert_eq!(cluster.members[0].resp.map(|address| address.port()), Some(6_379));
-    assert!(cluster.members[1].peers.is_ipv6());
+    assert_eq!(cluster.members[0].resp.map(|address| address.port), Some(6_379));
+    assert!(cluster.members[1].peers.ip.is_some_and(|ip| ip.is_ipv6()));
 }
 
 #[test]

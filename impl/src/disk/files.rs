@@ -13,8 +13,8 @@ pub const FORMAT: u32 = 2;
 /// The version of snapshots of several records. Earlier releases refuse it by its number.
 pub(super) const LONG_FORMAT: u32 = 3;
 
-/// The version in the file `identity` of a folder that has had a log entry which flushes a
-/// database. Release 0.4.0 would skip that entry, so it has to refuse the folder.
+/// The version that releases 0.6.0 and 0.7.0 have written to the file `identity` after a `FLUSHDB`.
+/// Its layout is that of the others.
 pub(super) const FLUSH_FORMAT: u32 = 4;
 
 pub(super) const IDENTITY: &str = "identity";

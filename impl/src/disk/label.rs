@@ -11,6 +11,10 @@ use super::{Disk, DiskError};
 
 pub(crate) const LABEL: &str = "protocol";
 
+/// The second line of a new label. Nodes ignore it, but after a downgrade to 0.7.0, a node would
+/// serve every machine without it.
+const GUARDED: &str = "guarded";
+
 /// The beginning of the line with the first members.
 const MEMBERS: &str = "members ";
 
@@ -20,35 +24,25 @@ const HEARD: &str = "heard ";
 /// The line of a witness.
 const WITNESS: &str = "witness";
 
-/// Facts about a folder that are known before it is opened.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Label {
-    /// Whether the folder's node refuses clients of other machines until access is configured.
-    pub is_guarded: bool,
-}
-
 /// Writes the label of a folder, or checks an existing one.
 ///
 /// # Errors
 /// If another protocol wrote the folder, or the label cannot be read or written.
-pub fn label<D: Disk>(disk: &D, protocol: &str, is_new: bool) -> Result<Label, DiskError> {
+pub fn label<D: Disk>(disk: &D, protocol: &str) -> Result<(), DiskError> {
     let names = disk.list().map_err(DiskError::failed("listing", "the folder"))?;
     if !names.iter().any(|name| name == LABEL) {
-        let guard = if is_new { "guarded\n" } else { "" };
-        replace(disk, LABEL, format!("{protocol}\n{guard}").as_bytes())?;
-        return Ok(Label { is_guarded: is_new });
+        return replace(disk, LABEL, format!("{protocol}\n{GUARDED}\n").as_bytes());
     }
     let content = disk.read(LABEL).map_err(DiskError::failed("reading", LABEL))?;
     let text = String::from_utf8_lossy(&content);
-    let mut lines = text.lines();
-    let written_by = lines.next().unwrap_or_default();
+    let written_by = text.lines().next().unwrap_or_default();
     if written_by != protocol {
         let reason = format!(
             "this folder was written under protocol = \"{written_by}\", and the cluster file says \"{protocol}\""
         );
         return Err(DiskError::Foreign { file: LABEL.to_owned(), reason });
     }
-    Ok(Label { is_guarded: lines.next() == Some("guarded") })
+    Ok(())
 }
 
 /// Records the cluster's initial members in the label unless they are already there, and whether
@@ -88,8 +82,7 @@ fn change<D: Disk>(disk: &D, change: impl FnOnce(&mut Vec<String>)) -> Result<()
     let content = disk.read(LABEL).map_err(DiskError::failed("reading", LABEL))?;
     let text = String::from_utf8_lossy(&content);
     let mut lines: Vec<_> = text.lines().map(str::to_owned).collect();
-    // The second line says whether access is guarded.
-    lines.resize(lines.len().max(2), String::new());
+
     change(&mut lines);
     let changed = lines.join("\n") + "\n";
     if changed == text { Ok(()) } else { replace(disk, LABEL, changed.as_bytes()) }
@@ -127,27 +120,25 @@ mod tests {
     use crate::disk::FaultyDisk;
 
     #[test]
-    fn a_folder_is_labelled_with_its_protocol_and_access_rule() {
-        for is_new in [true, false] {
-            let disk = FaultyDisk::default();
-            let guarded = Label { is_guarded: is_new };
-            assert_eq!(label(&disk, "leaderless", is_new).expect("it is made"), guarded);
-            assert_eq!(label(&disk, "leaderless", false).expect("it is right"), guarded);
-            let refused = label(&disk, "single-leader", false).expect_err("it is another's");
-            assert!(refused.to_string().contains("protocol = \"leaderless\""), "{refused}");
-        }
+    fn a_folder_is_labelled_with_its_protocol() {
+        let disk = FaultyDisk::default();
+        label(&disk, "leaderless").expect("it is made");
+        label(&disk, "leaderless").expect("it is right");
+        let refused = label(&disk, "single-leader").expect_err("it is another's");
+        assert!(refused.to_string().contains("protocol = \"leaderless\""), "{refused}");
     }
+
     #[test]
     fn a_label_keeps_the_first_members_and_the_rest() {
-        for is_new in [true, false] {
+        for is_witness in [false, true] {
             let disk = FaultyDisk::default();
-            let before = label(&disk, "leaderless", is_new).expect("it is made");
+            label(&disk, "leaderless").expect("it is made");
             for members in [ReplicaSet::of(&[0, 2, 11]), ReplicaSet::first(3)] {
-                label_members(&disk, members, !is_new).expect("it is written");
+                label_members(&disk, members, is_witness).expect("it is written");
                 let text = String::from_utf8(disk.read(LABEL).expect("it is there"));
                 let text = text.expect("it is text");
                 assert_eq!(first_members(&text), Some(ReplicaSet::of(&[0, 2, 11])));
-                assert_eq!(lacks_data(&text), !is_new);
+                assert_eq!(lacks_data(&text), is_witness);
                 assert_eq!(heard(&text), ReplicaSet::EMPTY);
             }
             for (more, all) in [(&[1][..], &[1][..]), (&[3], &[1, 3]), (&[1], &[1, 3])] {
@@ -157,7 +148,7 @@ mod tests {
                 assert_eq!(heard(&text), ReplicaSet::of(all));
                 assert_eq!(first_members(&text), Some(ReplicaSet::of(&[0, 2, 11])));
             }
-            assert_eq!(label(&disk, "leaderless", false).expect("it is right"), before);
+            label(&disk, "leaderless").expect("it is right");
         }
         for damaged in ["leaderless\n", "leaderless\n\nmembers 0,99\n", "leaderless\n\nmembers \n"]
         {

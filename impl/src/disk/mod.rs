@@ -61,7 +61,7 @@ pub use journal::{
     RememberedChange,
 };
 pub(crate) use label::{LABEL, first_members, heard, lacks_data};
-pub use label::{Label, label, label_heard, label_members};
+pub use label::{label, label_heard, label_members};
 pub use log_thread::Writing;
 pub use record::RECORD_HEADER_LENGTH;
 pub(crate) use record::{Found, find_record, write_record};

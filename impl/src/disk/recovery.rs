@@ -2,13 +2,13 @@
 
 use holdfast_models::encoding::last_field;
 use holdfast_models::multi_leader::convergent::Fork;
-use holdfast_models::vocabulary::ReplicaSet;
+
 use serde::{Deserialize, Serialize};
 
 use super::boots::BootRecords;
 use super::files::{
-    BOOT, DiskIdentity, FLUSH_FORMAT, Head, IDENTITY, decode, encode, is_unfinished, numbered,
-    payload, read_head, replace, segment_name, snapshot_name, unknown,
+    BOOT, DiskIdentity, Head, IDENTITY, decode, encode, is_unfinished, numbered, payload, replace,
+    segment_name, snapshot_name, unknown,
 };
 use super::heard::{self, Heard};
 use super::record::{Found, known_to_be_synced, write_record};
@@ -30,11 +30,10 @@ pub(super) struct Recovered<J> {
     /// The length of a torn record that was cut off.
     pub(super) cut: u64,
     pub(super) heard: Heard,
-    /// Whether any record has had a log entry that flushes a database.
-    pub(super) has_flush: bool,
 }
 
-/// The content of the file `boot`.
+/// The content of the file `boot`. Releases 0.5.0 to 0.7.0 have appended a set of replicas, which a
+/// further field would have to skip.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Starts {
     pub(super) count: u64,
@@ -54,9 +53,6 @@ pub(super) struct Starts {
     /// peers for good.
     #[serde(deserialize_with = "last_field")]
     pub(super) has_diverged: bool,
-    /// The peers that applied flushes of a database when they were last heard.
-    #[serde(deserialize_with = "last_field")]
-    pub(super) upgraded: ReplicaSet,
 }
 
 /// Whether no replica was ever started on the disk.
@@ -110,18 +106,6 @@ pub(super) fn claim<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<Starts,
 pub fn succeed<D: Disk>(disk: &D, identity: DiskIdentity, started: u64) -> Result<(), DiskError> {
     claim(disk, identity)?;
     count_start(disk, identity, &Starts { count: started, ..Starts::default() })
-}
-
-pub(super) fn has_flush_format<D: Disk>(disk: &D) -> Result<bool, DiskError> {
-    Ok(read_head(&read(disk, IDENTITY)?, IDENTITY)?.0.format == FLUSH_FORMAT)
-}
-
-pub(super) fn raise_format<D: Disk>(disk: &D, identity: DiskIdentity) -> Result<(), DiskError> {
-    replace(
-        disk,
-        IDENTITY,
-        &encode(&Head { format: FLUSH_FORMAT, ..Head::new(identity, 0) }, 0, &()),
-    )
 }
 
 /// Writes the file `boot`.
@@ -179,14 +163,12 @@ fn latest_snapshot<D: Disk, J: Journal>(
             snapshot_length: 0,
             cut: 0,
             heard: Heard::new(),
-            has_flush: false,
         });
     };
     let name = snapshot_name(number);
     let file = Checked::open(disk, &name, LENGTHS)?;
     let durable = file.durable(identity, number)?;
     Ok(Recovered {
-        has_flush: J::has_flush(Change::Whole(&durable)),
         durable: Some(durable),
         segment: number,
         length: 0,
@@ -264,7 +246,7 @@ impl<J: Journal> Recovered<J> {
     fn apply(&mut self, payload: &[u8]) -> Result<(), String> {
         let (change, rest) = postcard::take_from_bytes(payload).map_err(unknown)?;
         self.heard.extend(heard::read(rest));
-        self.has_flush |= J::has_flush(Change::as_ref(&change));
+
         self.durable = Some(match (self.durable.take(), change) {
             (_, Change::Whole(durable)) => durable,
             (Some(durable), Change::Part(part)) => durable.changed(part)?,

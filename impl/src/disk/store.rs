@@ -15,9 +15,7 @@ use super::heard::{self, Heard};
 use super::lag::Lag;
 use super::log_thread::{Syncer, Syncing, Wake, Writing};
 use super::record::{RECORD_HEADER_LENGTH, check_length, finish_record};
-use super::recovery::{
-    Recovered, Starts, claim, count_start, has_flush_format, list, raise_format, recover,
-};
+use super::recovery::{Recovered, Starts, claim, count_start, list, recover};
 use super::{Change, Disk, DiskError, Journal};
 
 /// How far the log has been written and synced, as record numbers. Also describes what a message
@@ -64,9 +62,7 @@ pub struct Store<D, J> {
     heard: Heard,
     newly_heard: Heard,
     lag: Lag,
-    has_flush: bool,
-    /// Opening does not raise the format, because that would change a backup that is only read.
-    has_flush_format: bool,
+
     durable: Option<J>,
     segment: u64,
     /// Bytes of the segment: reserved, written, synced, and stated as synced in a record.
@@ -136,8 +132,6 @@ impl<D: Disk, J: Journal> Store<D, J> {
         disk.sync(&name).map_err(DiskError::failed("syncing", &name))?;
         let wake = Wake::default();
         Ok(Self {
-            has_flush: recovered.has_flush,
-            has_flush_format: has_flush_format(&disk)?,
             lag: Lag::of(&disk),
             disk,
             identity,
@@ -202,26 +196,12 @@ impl<D: Disk, J: Journal> Store<D, J> {
     pub fn write(&mut self, durable: &J) -> Result<(), DiskError> {
         let part = self.durable.as_ref().map(|before| before.change(durable));
         let change = part.as_ref().map_or(Change::Whole(durable), Change::Part);
-        self.note_flush(J::has_flush(change.clone()))?;
+
         self.sequence += 1;
         let record = with_payload(self.begin_record(), &change);
         let record = heard::append(record, &std::mem::take(&mut self.newly_heard));
         self.append(record)?;
         self.durable = Some(durable.clone());
-        Ok(())
-    }
-
-    /// Whether this folder has ever had a log entry that flushes a database.
-    pub(crate) const fn has_flush(&self) -> bool {
-        self.has_flush || self.has_flush_format
-    }
-
-    /// Makes earlier releases refuse this folder if it has a flush, or its next record `has_flush`.
-    pub(crate) fn note_flush(&mut self, has_flush: bool) -> Result<(), DiskError> {
-        if (has_flush || self.has_flush) && !self.has_flush_format {
-            raise_format(&self.disk, self.identity)?;
-            self.has_flush_format = true;
-        }
         Ok(())
     }
 

@@ -14,7 +14,6 @@ use crate::disk::{Disk, DiskError};
 use crate::hosted::Hosted;
 use crate::moment::Moment;
 use crate::trace::Tracer;
-use crate::wire::WITH_FLUSHES;
 
 impl<P: Hosted, D: Disk> Driver<P, D> {
     /// Writes any new durable state, and begins to sync it. Sends the datagrams (through
@@ -72,11 +71,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Records on disk which peers this boot works with.
     fn connect(&mut self) -> Result<(), DiskError> {
-        let (store, wire) = (&mut self.storage.store, &mut self.peers.wire);
-        store.note_releases(wire.heard_with(WITH_FLUSHES..), wire.heard_with(..WITH_FLUSHES));
-        store.connect(wire.connected());
-        store.hear()?;
-        store.note_flush(self.has_admitted_flush)
+        self.storage.store.connect(self.peers.wire.connected());
+        self.storage.store.hear()
     }
 
     /// Asks peers for their states, while this replica may differ from them.
@@ -137,7 +133,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         if self.repeats_heartbeats() {
             self.sender.keep_alive(&mut self.peers, timers, now);
         }
-        self.peers.hold(store.unconnected(), store.has_flush() || self.has_admitted_flush);
+        self.peers.wire.hold(store.unconnected());
         self.peers.wire.report_synced(store.reported_synced());
         self.report_updates();
         self.peers.wire.flush(now, transmit);

@@ -129,10 +129,6 @@ impl<P: Hosted> Machine<P> {
         P::lagging(&self.replica)
     }
 
-    pub(super) fn learners(&self) -> ReplicaSet {
-        P::learners(&self.replica)
-    }
-
     pub(super) fn farewell(&self) -> Option<P::Timer> {
         self.protocol.farewell(&self.replica)
     }

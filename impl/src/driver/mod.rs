@@ -23,7 +23,7 @@ mod clients;
 mod clock;
 mod commit;
 mod event_loop;
-mod learners;
+
 mod machine;
 mod observing;
 mod outbox;
@@ -43,7 +43,7 @@ use std::sync::mpsc::Receiver;
 
 use holdfast_models::protocol::{Effects, Input};
 use holdfast_models::vocabulary::{
-    ClientId, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Request,
+    ClientId, Outcome, Refusal, ReplicaId, ReplicaSet, Reply, Request,
 };
 
 pub use alarms::ALL;
@@ -67,11 +67,11 @@ use alarms::Alarms;
 use bulk::{Arrival, Bulk};
 use clients::Clients;
 use clock::timestamp;
-use learners::RecentCommits;
+
 use machine::Machine;
 use outbox::Outbox;
 use peers::Peers;
-use recovery::{Recovering, Recovery};
+use recovery::Recovery;
 use sender::Sender;
 use storage::Storage;
 
@@ -101,9 +101,7 @@ pub struct Driver<P: Hosted, D> {
     peers: Peers,
     clients: Clients,
     recovery: Recovery,
-    recent_commits: RecentCommits,
-    /// Whether a request has flushed a database. It may reach a peer before it reaches the log.
-    has_admitted_flush: bool,
+
     work: Work,
 }
 
@@ -137,8 +135,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             sender: Sender::new(),
             peers: Peers::new(wire, &P::kinds(), settings.limits.message),
             clients: Clients::default(),
-            recent_commits: RecentCommits::default(),
-            has_admitted_flush: false,
+
             work: Work::default(),
         };
         driver.collect(effects, now);
@@ -208,15 +205,8 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             return Err(Refusal::Full);
         }
         self.protocol.admits(request)?;
-        if request.operation.keys().any(|key| key.flushes().is_some()) {
-            self.may_flush().then_some(()).ok_or(Refusal::Unsupported)?;
-            self.has_admitted_flush = true;
-        }
         if self.recovery.is_resuming(&self.machine) {
             return Err(Refusal::Behind);
-        }
-        if matches!(request.operation, Operation::AddReplica(new) if self.is_lagging_learner(new)) {
-            return Err(Refusal::ChangeUnderWay);
         }
         // The replica's own redirection would wait for the disk.
         let leader = self.storage.hangs().then(|| self.observe().facts.leader()).flatten();
@@ -224,28 +214,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             Some(leader) => Err(Refusal::NotLeader { leader: Some(leader) }),
             None => Ok(()),
         }
-    }
-
-    /// Whether every other member and learner is known to apply the flush of a database.
-    fn may_flush(&self) -> bool {
-        let members = self
-            .machine
-            .observe()
-            .facts
-            .log()
-            .into_iter()
-            .flat_map(|log| log.members.clone())
-            .collect();
-        let others = self.machine.learners().union(members).without(self.settings.me);
-        others.difference(self.storage.store.upgraded()).is_empty()
-    }
-
-    /// With held timers, time does not count, so no learner lags.
-    fn is_lagging_learner(&self, replica: ReplicaId) -> bool {
-        let is_lagging = |log: &_| self.recent_commits.is_lagging(replica, log);
-        !self.alarms.are_held()
-            && self.machine.learners().contains(replica)
-            && self.machine.observe().facts.log().is_some_and(is_lagging)
     }
 
     /// Removes the replies to clients that wait at another replica, for
@@ -275,11 +243,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             }
         }
         self.clients.forget(now);
-        let committed = || {
-            let observation = (!self.machine.learners().is_empty()).then(|| self.machine.observe());
-            Some(observation?.facts.log()?.committed)
-        };
-        self.recent_commits.sample(committed, self.settings.timers.suspect, now);
     }
 
     /// Informs the state machine that the node is about to stop, so that a leader can hand over to

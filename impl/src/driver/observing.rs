@@ -90,7 +90,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         submitter.set_keeps_siblings(self.machine.takes_siblings());
         submitter.publish(status.clone());
         submitter.set_placement(self.machine.placement());
-        submitter.set_unbound(self.peers.wire.unbound());
+
         let (work, counters, messages) = (self.work(), *self.counters(), self.messages());
         let hindrance = self.hindrance(&status);
         submitter.set_ready(hindrance.is_none());

@@ -8,7 +8,7 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::outbox::LONG;
 use crate::moment::Moment;
-use crate::wire::{Delivery, Dropped, GREETED_AT, Header, VERSION, WITH_FLUSHES, Way, Wire};
+use crate::wire::{Delivery, Dropped, GREETED_AT, Header, Way, Wire};
 
 /// A peer counts as reachable for this long after its last datagram.
 const REACHABLE_FOR: Duration = Duration::from_secs(1);
@@ -27,8 +27,7 @@ pub(super) struct Peers {
     /// Called when another replica is heard for the first time.
     pub(super) meet: Box<dyn Fn(ReplicaId) + Send>,
     heard_at: BTreeMap<ReplicaId, Moment>,
-    /// The peers whose release would misread this replica's log.
-    outdated: ReplicaSet,
+
     longest_message: usize,
     messages: Messages,
     bytes_received: u64,
@@ -41,7 +40,7 @@ impl Peers {
             wire,
             meet: Box::new(|_| ()),
             heard_at: BTreeMap::new(),
-            outdated: ReplicaSet::EMPTY,
+
             longest_message,
             messages: Messages { received: none.clone(), sent: none },
             bytes_received: 0,
@@ -56,7 +55,7 @@ impl Peers {
         now: Moment,
     ) -> (Vec<Delivery>, Option<ReplicaId>) {
         let mut delivered = Vec::new();
-        let header = Header::read(datagram, VERSION).ok();
+        let header = Header::read(datagram).ok();
         let before = header.and_then(|header| self.wire.boot_of(header.from));
         // Errors are counted where they are found. A sender without authentication gets no answer.
         let is_opened = self.wire.open(datagram, now, &mut delivered).is_ok();
@@ -66,21 +65,6 @@ impl Peers {
         }
         self.bytes_received += delivered.iter().map(|(_, it)| it.len() as u64).sum::<u64>();
         (delivered, (before.is_some() && before != self.wire.boot_of(from)).then_some(from))
-    }
-
-    /// Holds back the datagrams to the `unconnected` peers. If this replica `has_flush`, it also
-    /// sends nothing to a peer that would skip that entry.
-    pub(super) fn hold(&mut self, unconnected: ReplicaSet, has_flush: bool) {
-        let outdated =
-            if has_flush { self.wire.heard_with(..WITH_FLUSHES) } else { ReplicaSet::EMPTY };
-        for replica in outdated.difference(self.outdated).iter() {
-            tracing::error!(
-                replica = replica.0,
-                "this replica runs a release before 0.5.0, which would skip a FLUSHDB in the log. It gets no messages until it is upgraded"
-            );
-        }
-        self.outdated = outdated;
-        self.wire.hold(unconnected.union(outdated));
     }
 
     /// Counts an encoded message, and gives it to the wire. Returns whether it was queued.

@@ -21,7 +21,7 @@ use crate::moment::Moment;
 use crate::socket_buffer::make_room;
 use crate::submission::{Submitted, Submitter};
 use crate::time;
-use crate::udp::{Udp, is_resolved};
+use crate::udp::Udp;
 
 /// Why a node stopped.
 #[derive(Debug)]
@@ -68,8 +68,8 @@ const HEARD_WITHIN: Duration = Duration::from_secs(5);
 pub struct Sockets {
     poll: Poll,
     peers: Udp,
-    /// The addresses of all replicas, from replica 0.
-    addresses: Arc<Mutex<Vec<SocketAddr>>>,
+    /// The addresses of all replicas, from replica 0. A host name may have none yet.
+    addresses: Arc<Mutex<Vec<Option<SocketAddr>>>>,
     waker: Arc<Waker>,
     /// Whether another thread has woken the driver since it last looked.
     is_woken: Arc<AtomicBool>,
@@ -86,7 +86,7 @@ impl Sockets {
     ///
     /// # Errors
     /// If it cannot be bound.
-    pub fn bind(own: SocketAddr, addresses: Vec<SocketAddr>) -> io::Result<Self> {
+    pub fn bind(own: SocketAddr, addresses: Vec<Option<SocketAddr>>) -> io::Result<Self> {
         let poll = Poll::new()?;
         let mut peers = UdpSocket::bind(own)?;
         make_room(&peers);
@@ -116,7 +116,7 @@ impl Sockets {
         move |replica, address| {
             let mut addresses = addresses.lock().unwrap_or_else(PoisonError::into_inner);
             if let Some(known) = addresses.get_mut(usize::from(replica.0)) {
-                *known = address;
+                *known = Some(address);
             }
         }
     }
@@ -124,7 +124,9 @@ impl Sockets {
     fn warn_of(&self, is_silent: impl Fn(ReplicaId) -> bool) {
         let addresses = self.addresses.lock().unwrap_or_else(PoisonError::into_inner);
         for (replica, address) in (0..).zip(&*addresses) {
-            if is_resolved(address) && is_silent(ReplicaId(replica)) {
+            if let Some(address) = address
+                && is_silent(ReplicaId(replica))
+            {
                 tracing::warn!(
                     replica, %address,
                     "this replica has not been heard yet. If it runs, check its address, and that the firewalls of both machines pass UDP to the `peers` ports"
@@ -252,7 +254,7 @@ impl Host for RealHost<'_> {
     fn send(&mut self, to: ReplicaId, datagram: &[u8]) {
         let Sockets { peers, addresses, unsent, failed, .. } = &mut self.sockets;
         let addresses = addresses.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(address) = addresses.get(usize::from(to.0)).filter(|it| is_resolved(it)) else {
+        let Some(Some(address)) = addresses.get(usize::from(to.0)) else {
             return;
         };
         let Err(error) = peers.send(datagram, *address) else { return };

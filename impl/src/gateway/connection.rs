@@ -109,11 +109,10 @@ impl<S: Read + Write> Connection<S> {
             session: Session::new(id, peer),
             asked,
             access: Access::new(config.users.as_ref()),
-            planner: Planner::new(config.transacts)
+            planner: Planner::new(config.transacts, scripts.clone())
                 .expiring(config.expiry)
                 .limited(config.longest_value)
-                .with_siblings(has_siblings)
-                .at_node(scripts.clone()),
+                .with_siblings(has_siblings),
             pipeline: Pipeline::default(),
             is_active: false,
             penalty: 0,

@@ -98,7 +98,7 @@ pub struct Config {
     /// well, unless very many leave responses unread.
     pub unread: usize,
     /// Limits on the size of a command.
-    pub limits: Limits,
+    pub(crate) limits: Limits,
 }
 
 impl Config {

@@ -141,7 +141,7 @@ impl Native {
             }
             // A node is known by its key, and may send from another IP address than it listens at.
             // Another port at the same address is one that its operator has changed.
-            let known = sender.and_then(|it| self.submitter.redirect(it)?.client);
+            let known = sender.and_then(|it| self.submitter.redirect(it)?.client());
             let from = known.filter(|known| known.ip() != from.ip()).unwrap_or(from);
             let bodies = self.parcels.borrow_mut().take_in((from, sender), body, time::now());
             for body in bodies {
@@ -155,7 +155,7 @@ impl Native {
     fn refusal(&self, from: SocketAddr) -> Option<&'static str> {
         self.guard.refuses_native(|| {
             let bound = self.socket.as_ref().and_then(|it| it.local_addr().ok());
-            let named = self.submitter.redirect(self.me).and_then(|it| it.client);
+            let named = self.submitter.redirect(self.me).and_then(|it| it.client());
             [bound, named].iter().any(|own| is_near(from.ip(), own.map(|it| it.ip())))
         })
     }
@@ -252,7 +252,7 @@ impl Native {
         }
         let all = (0..self.submitter.replicas() as u8).map(ReplicaId);
         for to in all.filter(|to| *to != self.me) {
-            let address = self.submitter.redirect(to).and_then(|addresses| addresses.client);
+            let address = self.submitter.redirect(to).and_then(|addresses| addresses.client());
             if let Some(address) = address {
                 let answer = Body::Answer { from: self.me, client, reply: reply.clone() };
                 self.send(address, Some(to), &answer);

@@ -377,7 +377,7 @@ impl Pipeline {
     /// client to read.
     pub(super) fn since(&mut self, place: Place, has_waited: bool, now: Instant) -> Instant {
         let Some(Stage::Running(running)) = self.stage(place) else { return now };
-        if has_waited || running.task.keys() > MOST_COMMANDS || running.task.flushes().is_some() {
+        if has_waited || running.task.keys() > MOST_COMMANDS {
             running.since = now;
         }
         running.since

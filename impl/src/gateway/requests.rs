@@ -282,7 +282,7 @@ impl Requests {
         let Some(pending) = &mut slot.pending else { return };
         let whom = pending.attempts.whom();
         let address = (whom != self.me).then(|| self.submitter.redirect(whom)).flatten();
-        if let Some(address) = address.and_then(|addresses| addresses.client) {
+        if let Some(address) = address.and_then(|addresses| addresses.client()) {
             self.counters.count(Counter::AskedElsewhere);
             pending.attempts.on_asked(Way::Network, now);
             let ask = Body::Ask { client, request: pending.request.clone() };

@@ -1,4 +1,4 @@
-//! Commands that read the local store: `SCAN`, `DBSIZE` and `FLUSHDB`.
+//! Commands that read the local store: `SCAN` and `DBSIZE`.
 //!
 //! A follower applies a write slightly after the leader has acknowledged it. So `SCAN` and `DBSIZE`
 //! wait until the local store has every write that this node has acknowledged. This includes the
@@ -136,7 +136,7 @@ impl Looks {
         }
         Some(match store.filter(|_| !lags) {
             Some(_) if now > looking.deadline => Plan::Answer(failed(Failure::Unanswered)),
-            Some(store) => looking.look.plan(store, &mut self.cursors),
+            Some(store) => Plan::Answer(looking.look.respond(store, &mut self.cursors)),
             None => Plan::Answer(failed(Failure::Refused(Refusal::Behind))),
         })
     }

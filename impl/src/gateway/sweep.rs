@@ -127,9 +127,7 @@ impl Sweep {
         let Phase::Scanning { .. } = self.phase else { return None };
         let (mut reads, mut writes) = (Vec::new(), Vec::new());
         if self.needs_stamp(&scan, leads, now) {
-            // A leader logs its time whatever the value is, and a full store accepts a deletion. A
-            // leader of release 0.2.0 really deletes the timestamp. That is right, too, because it
-            // measures TTLs by the time of day.
+            // A leader logs its time whatever the value is, and a full store accepts a deletion.
             writes.push((Key::cluster_time(), None));
         } else {
             (reads, self.cursor) = (scan.expired, scan.cursor);

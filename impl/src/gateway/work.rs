@@ -265,8 +265,8 @@ impl Work {
         let address = |Addresses { client, resp }| {
             // A node may listen on all its addresses. Then the one for other nodes is the best
             // guess.
-            let mut known = resp.into_iter().chain(client).map(|it| it.ip());
-            Some(SocketAddr::new(known.find(|ip| !ip.is_unspecified())?, resp?.port()))
+            let mut known = resp.into_iter().chain(client).filter_map(|it| it.ip);
+            Some(SocketAddr::new(known.find(|ip| !ip.is_unspecified())?, resp?.port))
         };
         let me = self.status.replica;
         let other = |id| self.submitter.redirect(id).filter(|_| id != me).and_then(address);

@@ -1,17 +1,15 @@
 //! Runs convergent multi-leader replication (CRDTs) on a node.
 
 use holdfast_models::multi_leader::convergent::{
-    self, Convergent, Durable, Fork, Message, Propagation, Repetitions, Replica, Timer, Told,
-    bytes_of,
+    Baseline, Convergent, Durable, Fork, Message, Propagation, Repetitions, Replica, SavedWrite,
+    Timer, Told, bytes_of,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{ClientId, Context, Refusal, ReplicaId, Request, RequestId};
 
 use super::cells::CellObserver;
 use super::plausible::Plausible;
-use super::{
-    Baseline, CellFacts, Contents, Coordination, Facts, Hosted, Observation, SavedWrite, Service,
-};
+use super::{CellFacts, Contents, Coordination, Facts, Hosted, Observation, Service};
 use crate::config::{Patience, Timers};
 
 /// Updates longer than this are sent one message at a time: a replica that misses others asks for
@@ -62,21 +60,16 @@ impl Hosted for Convergent {
         durable: &Durable,
         fork: Fork,
         baseline: Option<&Baseline>,
-    ) -> Vec<convergent::SavedWrite> {
+    ) -> Vec<SavedWrite> {
         if self.propagation == Propagation::States {
             tracing::warn!(
                 "with propagation = \"states\", removals from sets on the old copy cannot be repeated or listed"
             );
         }
-        self.save(me, durable, fork, baseline.map(|it| &it.0))
+        self.save(me, durable, fork, baseline)
     }
 
-    fn repetitions(
-        &self,
-        me: ReplicaId,
-        replica: &Replica,
-        saved: Vec<convergent::SavedWrite>,
-    ) -> Repetitions {
+    fn repetitions(&self, me: ReplicaId, replica: &Replica, saved: Vec<SavedWrite>) -> Repetitions {
         self.repeat(me, replica, saved)
     }
 
@@ -95,24 +88,6 @@ impl Hosted for Convergent {
         Self::reconciles(self, replica, peer, state)
     }
 
-    fn unreplicated(
-        durable: &Durable,
-        me: ReplicaId,
-        recent: RequestId,
-        baseline: Option<&Baseline>,
-    ) -> Vec<SavedWrite> {
-        let first = durable
-            .events
-            .iter()
-            .find(|(dot, it)| dot.replica == me && it.author.request >= recent);
-        let fork = Fork::new(0, first.map_or(durable.taken, |(dot, _)| dot.counter - 1), false);
-        Self::keeping_all(2)
-            .saved_writes(me, durable, fork, baseline)
-            .into_iter()
-            .map(SavedWrite)
-            .collect()
-    }
-
     fn mark_fork(blank: &mut Durable, me: ReplicaId, fork: Fork) {
         fork.mark(me, blank);
     }
@@ -126,16 +101,8 @@ impl Hosted for Convergent {
         me: ReplicaId,
         stored: Option<&Baseline>,
     ) -> Option<Baseline> {
-        let is_valid = stored.is_some_and(|it| it.0.reaches(durable, me));
-        (!is_valid).then(|| Baseline(convergent::Baseline::of(durable, me)))
-    }
-
-    fn repetition(replica: &Replica, write: &SavedWrite) -> Option<(ClientId, Request)> {
-        write.0.repetition(&replica.durable, &replica.durable)
-    }
-
-    fn lacks(&self, replica: &Replica, write: &SavedWrite) -> bool {
-        write.0.is_missing(self.register, &replica.durable)
+        let is_valid = stored.is_some_and(|it| it.reaches(durable, me));
+        (!is_valid).then(|| Baseline::of(durable, me))
     }
 
     fn is_bulky(message: &Message) -> bool {

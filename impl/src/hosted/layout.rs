@@ -71,7 +71,7 @@ fn messages() -> Vec<Message> {
 }
 
 /// If a digest changes, replicas of the previous release cannot read these messages: raise
-/// `VERSION`, and keep writing the old layout to old replicas.
+/// `VERSION`.
 #[test]
 fn messages_are_laid_out_as_the_version_says() {
     let written = |message: &Message| {

@@ -12,18 +12,18 @@ mod locking;
 mod observer;
 mod plausible;
 mod printed;
-mod saved_write;
+
 mod single_leader;
 mod variants;
 
 #[cfg(test)]
 mod layout;
 
-use holdfast_models::multi_leader::convergent::{self as crdt, Fork, Repetitions};
+use holdfast_models::multi_leader::convergent::{Baseline, Fork, Repetitions, SavedWrite, Told};
 use holdfast_models::protocol::Protocol;
 use holdfast_models::vocabulary::{
-    Author, ClientId, Epoch, Key, LogEntry, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet,
-    Request, RequestId, Sequence, StateMachine, Timestamp,
+    Author, ClientId, Epoch, Key, LogEntry, LogPosition, Refusal, ReplicaId, ReplicaSet, Request,
+    RequestId, Sequence, StateMachine, Timestamp,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -34,7 +34,7 @@ pub use facts::{
     RegisterFacts,
 };
 pub use printed::Printed;
-pub use saved_write::{Baseline, SavedWrite};
+
 pub use variants::{variant, variants};
 
 pub use guarantee::guaranteed_followers;
@@ -168,11 +168,6 @@ pub trait Hosted:
         Vec::new()
     }
 
-    /// The replicas that a leader replicates to before they become members.
-    fn learners(_replica: &Self::Replica) -> ReplicaSet {
-        ReplicaSet::EMPTY
-    }
-
     /// The last update of a client in the replica's client table, if the protocol has such a table.
     fn last_request(_replica: &Self::Replica, _client: ClientId) -> Option<RequestId> {
         None
@@ -186,7 +181,7 @@ pub trait Hosted:
         _durable: &Self::Durable,
         _fork: Fork,
         _baseline: Option<&Baseline>,
-    ) -> Vec<crdt::SavedWrite> {
+    ) -> Vec<SavedWrite> {
         Vec::new()
     }
 
@@ -200,13 +195,13 @@ pub trait Hosted:
     }
 
     /// The sender's whole state, if the message answers a [`Self::state_request`].
-    fn state_in(_message: &Self::Message) -> Option<&crdt::Told> {
+    fn state_in(_message: &Self::Message) -> Option<&Told> {
         None
     }
 
     /// Whether a peer that had this state holds the same data as the replica. Only readiness
     /// depends on it.
-    fn reconciles(&self, _replica: &Self::Replica, _peer: ReplicaId, _state: &crdt::Told) -> bool {
+    fn reconciles(&self, _replica: &Self::Replica, _peer: ReplicaId, _state: &Told) -> bool {
         false
     }
 
@@ -215,20 +210,9 @@ pub trait Hosted:
         &self,
         _me: ReplicaId,
         _replica: &Self::Replica,
-        _saved: Vec<crdt::SavedWrite>,
+        _saved: Vec<SavedWrite>,
     ) -> Repetitions {
         Repetitions::default()
-    }
-
-    /// The acknowledged writes that other replicas may lack, if the requests on an old copy of the
-    /// disk were numbered from `recent` on. Nodes call [`Self::saved_writes`] instead.
-    fn unreplicated(
-        _durable: &Self::Durable,
-        _me: ReplicaId,
-        _recent: RequestId,
-        _baseline: Option<&Baseline>,
-    ) -> Vec<SavedWrite> {
-        Vec::new()
     }
 
     /// The number of updates of replica `author` that the state has applied. Returns `None` during
@@ -259,30 +243,6 @@ pub trait Hosted:
         _stored: Option<&Baseline>,
     ) -> Option<Baseline> {
         None
-    }
-
-    /// Whether a replica that has recovered lacks a saved write. Nodes call [`Self::repetitions`]
-    /// instead.
-    fn lacks(&self, _replica: &Self::Replica, _write: &SavedWrite) -> bool {
-        false
-    }
-
-    /// The client request that repeats a saved write, unless it would change nothing. Nodes do not
-    /// call this method.
-    fn repetition(_replica: &Self::Replica, _write: &SavedWrite) -> Option<(ClientId, Request)> {
-        None
-    }
-
-    /// Returns `operation` unchanged. Nodes do not call this method.
-    #[deprecated = "a rule that decides about an input belongs in `Protocol::step`, where `check` explores it"]
-    fn simplified(&self, _replica: &Self::Replica, operation: Operation) -> Operation {
-        operation
-    }
-
-    /// Returns true. Nodes do not call this method.
-    #[deprecated = "a rule that decides about an input belongs in `Protocol::step`, where `check` explores it"]
-    fn is_heard(_replica: &Self::Replica, _from: ReplicaId, _message: &Self::Message) -> bool {
-        true
     }
 
     /// The duration of `timer`.

@@ -103,12 +103,6 @@ impl Hosted for SingleLeader {
         lagging.map(|(id, _)| *id).collect()
     }
 
-    fn learners(participant: &Participant) -> ReplicaSet {
-        let Participant::Replica(replica) = participant else { return ReplicaSet::EMPTY };
-        let Role::Leader(leader) = &replica.role else { return ReplicaSet::EMPTY };
-        leader.learners.difference(replica.members)
-    }
-
     fn last_request(participant: &Participant, client: ClientId) -> Option<RequestId> {
         let Participant::Replica(replica) = participant else { return None };
         replica.exposed.answered(client).map(|last| last.request)
@@ -125,6 +119,7 @@ impl Hosted for SingleLeader {
             // A leader gives up no earlier than a follower would suspect it.
             Timer::CheckQuorum => Patience::exactly(timers.suspect_at_most),
             Timer::HandOver(_) => Patience::exactly(NEVER),
+            Timer::CatchUp => Patience::exactly(timers.suspect),
             Timer::Evict(_) => Patience::exactly(timers.evict),
             // Randomised, so that the controller does not appoint several replicas at once.
             Timer::Appoint(_) => Patience { at_least: timers.appoint, at_most: timers.appoint * 2 },

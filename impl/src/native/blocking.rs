@@ -11,7 +11,6 @@ use holdfast_models::vocabulary::{
 };
 
 use crate::hosted::Coordination;
-use crate::udp::is_resolved;
 
 use super::turn::Turn;
 use super::{
@@ -61,7 +60,7 @@ pub struct Heard {
 pub struct Client {
     socket: UdpSocket,
     key: ClientKey,
-    replicas: Vec<SocketAddr>,
+    replicas: Vec<Option<SocketAddr>>,
     /// The replica to ask first: the last that answered.
     at: ReplicaId,
     /// The address to which the last request was sent.
@@ -83,12 +82,10 @@ impl Client {
     /// # Errors
     /// If there are no addresses or more than 16, if IPv4 and IPv6 are mixed, or if no socket can
     /// be opened.
-    pub fn new(replicas: Vec<SocketAddr>, key: ClientKey) -> Result<Self, ClientError> {
-        if replicas.is_empty() || replicas.len() > 16 {
-            return Err(ClientError::Addresses(replicas.len()));
-        }
-        let mut resolved = replicas.iter().copied().filter(is_resolved);
-        let first = resolved.next().unwrap_or(replicas[0]);
+    pub fn new(replicas: Vec<Option<SocketAddr>>, key: ClientKey) -> Result<Self, ClientError> {
+        let mut resolved = replicas.iter().copied().flatten();
+        let first = resolved.next().filter(|_| replicas.len() <= 16);
+        let first = first.ok_or(ClientError::Addresses(replicas.iter().flatten().count()))?;
         if resolved.any(|address| address.is_ipv4() != first.is_ipv4()) {
             return Err(ClientError::Families);
         }
@@ -375,7 +372,7 @@ impl Client {
     /// Sends a datagram. Errors are ignored, as a lost datagram is.
     fn send(&mut self, body: &Body, to: ReplicaId) {
         let Self { socket, key, parcels, replicas, .. } = self;
-        if let Some(address) = replicas.get(usize::from(to.0)).filter(|it| is_resolved(it)) {
+        if let Some(Some(address)) = replicas.get(usize::from(to.0)) {
             self.asked = *address;
             parcels.send(
                 (*address, None),
@@ -398,7 +395,7 @@ impl Client {
         let (length, from) = self.socket.recv_from(&mut self.buffer).ok()?;
         let body = self.key.open(&self.buffer[..length]).ok()?;
         // A machine with several addresses may answer from another one.
-        let from = if self.replicas.contains(&from) { from } else { self.asked };
+        let from = if self.replicas.contains(&Some(from)) { from } else { self.asked };
         // The client waits for one answer at a time.
         self.parcels.take_in((from, None), body, Instant::now()).pop()
     }

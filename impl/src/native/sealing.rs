@@ -60,6 +60,8 @@ pub struct ClientKey {
     /// Derives the keys of encrypted bodies.
     ciphers: hmac::Key,
     encrypts: bool,
+    /// Whether datagrams that are not encrypted are opened, too.
+    opens_plain: bool,
 }
 
 impl fmt::Debug for ClientKey {
@@ -76,11 +78,13 @@ impl ClientKey {
         Self::of(secret.unwrap_or_default(), b"holdfast client protocol 1\0", cluster)
     }
 
-    /// The key of two replicas that share `secret`: each is a client of the other.
+    /// The key of two replicas that share `secret`: each is a client of the other. All their
+    /// datagrams are encrypted.
     #[must_use]
     pub fn between(cluster: &str, secret: &[u8], one: ReplicaId, other: ReplicaId) -> Self {
         let pair = [one.min(other).0, one.max(other).0];
-        Self::of(secret, &[b"holdfast gateways 1\0", &pair[..]].concat(), cluster)
+        let key = Self::of(secret, &[b"holdfast gateways 1\0", &pair[..]].concat(), cluster);
+        Self { encrypts: true, opens_plain: false, ..key }
     }
 
     fn of(secret: &[u8], purpose: &[u8], cluster: &str) -> Self {
@@ -93,11 +97,12 @@ impl ClientKey {
             tags: derived(&[purpose, cluster.as_bytes()]),
             ciphers: derived(&[b"encrypted ", purpose, cluster.as_bytes()]),
             encrypts: false,
+            opens_plain: true,
         }
     }
 
-    /// Sets whether the key encrypts the bodies that it seals. It always opens both encrypted and
-    /// plain datagrams.
+    /// Sets whether the key encrypts the bodies that it seals. A client key opens both
+    /// encrypted and plain datagrams.
     #[must_use]
     pub fn encrypting(self, encrypts: bool) -> Self {
         Self { encrypts, ..self }
@@ -157,8 +162,10 @@ impl ClientKey {
             let (cipher, nonce) = self.cipher(tag);
             let body = cipher.open_in_place(nonce, Aad::empty(), &mut opened);
             &*body.map_err(|_| DatagramError::Tag)?
-        } else {
+        } else if self.opens_plain {
             body
+        } else {
+            return Err(DatagramError::Tag);
         };
         if !bool::from(tag.ct_eq(&self.tag(*version, body))) {
             return Err(DatagramError::Tag);
@@ -185,6 +192,14 @@ mod tests {
 
     fn key() -> ClientKey {
         ClientKey::derive("test", Some(b"secret"))
+    }
+
+    #[test]
+    fn replicas_accept_only_encrypted_datagrams_of_each_other() {
+        let key = ClientKey::between("test", b"secret", ReplicaId(0), ReplicaId(1));
+        let body = Body::Open { nonce: 1 };
+        assert_eq!(key.open(&key.clone().encrypting(false).seal(&body)), Err(DatagramError::Tag));
+        assert_eq!(key.open(&key.seal(&body)), Ok(body));
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Starts the part of a node that serves clients (the *gateway*), if the cluster file lists
 //! addresses for clients.
 
-use std::net::{SocketAddr, TcpListener, UdpSocket};
+use std::net::{TcpListener, UdpSocket};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,10 +9,8 @@ use holdfast_models::vocabulary::ReplicaId;
 
 use super::StartError;
 use crate::access::{Exposure, Guard};
-use crate::config::{
-    Chosen, Clients, Cluster, ConfigError, Configuration, Keys, Member, Secret, Users, deadline,
-};
-use crate::disk::Label;
+use crate::config::{Chosen, Clients, Cluster, ConfigError, Keys, Listening, Secret, Users};
+
 use crate::gateway::{Config, Gateway, Seals, Sockets};
 use crate::hosted::Hosted;
 use crate::native::ClientKey;
@@ -24,27 +22,24 @@ use crate::tls::{self, Certificates};
 /// The number of files and sockets that a node may need besides connections of clients.
 const RESERVED: usize = 96;
 
-/// The credentials and the deadline for a node's clients.
+/// The credentials of a node's clients.
 pub(super) struct Welcome {
     users: Option<Users>,
     /// The secret of native clients, if they need one.
     secret: Option<Secret>,
     certificates: Option<Arc<Certificates>>,
-    /// The deadline of commands.
-    deadline: Duration,
 }
 
 impl Welcome {
     /// Reads the access settings of the cluster file, and the files that it names.
-    pub(super) fn load<F>(configuration: &Configuration<F>) -> Result<Self, ConfigError> {
-        let Configuration { ref cluster, deadline } = *configuration;
+    pub(super) fn load<F>(cluster: &Cluster<F>) -> Result<Self, ConfigError> {
         let Clients { users, key, .. } = &cluster.clients;
         let users = users.as_deref().map(Users::load).transpose()?;
         let secret = key.as_deref().map(Keys::load_one).transpose()?;
         let certificates = cluster.tls.as_ref();
         let certificates =
             certificates.map(|files| Certificates::load(files, tls::Clients::Identified));
-        Ok(Self { users, secret, certificates: certificates.transpose()?.map(Arc::new), deadline })
+        Ok(Self { users, secret, certificates: certificates.transpose()?.map(Arc::new) })
     }
 }
 
@@ -61,30 +56,28 @@ pub fn gateway_config<P: Hosted>(
         (false, _) => Expiry::NoLog,
     };
     let usual = Config::new(seals(cluster, keys, me), protocol.service());
-    let (longest_value, deadline) =
-        (cluster.longest_value(), deadline::by_default(&cluster.timers));
+    let (longest_value, deadline) = (cluster.longest_value(), cluster.deadline());
     Config { transacts: P::TRANSACTS, expiry, longest_value, deadline, ..usual }
 }
 
 pub(super) fn serve_clients(
     cluster: &Cluster<impl Chosen>,
-    (member, label): (&Member, Label),
+    own: Listening,
     (mut config, welcome): (Config, Welcome),
     submitter: Submitter,
 ) -> Result<Option<Gateway>, StartError> {
-    if member.resp.is_none() && member.client.is_none() {
+    if own.resp.is_none() && own.client.is_none() {
         return Ok(None);
     }
     let bound = |what, address| move |error| StartError::Bind { what, address, error };
-    let own = |at: Option<SocketAddr>| at.map(|at| member.own(at));
-    let resp = own(member.resp).map(|at| TcpListener::bind(at).map_err(bound("resp", at)));
-    let client = own(member.client).map(|at| UdpSocket::bind(at).map_err(bound("client", at)));
+
+    let resp = own.resp.map(|at| TcpListener::bind(at).map_err(bound("resp", at)));
+    let client = own.client.map(|at| UdpSocket::bind(at).map_err(bound("client", at)));
     client.iter().flatten().for_each(make_room);
     let sockets = Sockets { resp: resp.transpose()?, client: client.transpose()? };
-    let Welcome { users, secret, certificates, deadline } = welcome;
-    config.deadline = deadline;
+    let Welcome { users, secret, certificates } = welcome;
     config.seals.clients = client_key(cluster, secret.as_ref());
-    let Guard { is_guarded, takes_native_clients } = Exposure::of(cluster, member).guard(label);
+    let Guard { is_guarded, takes_native_clients } = Exposure::of(cluster, own).guard();
     (config.is_guarded, config.takes_native_clients) = (is_guarded, takes_native_clients);
     config.certificates = certificates;
     config.users_file.clone_from(&cluster.clients.users);
@@ -108,8 +101,7 @@ fn seals<F>(cluster: &Cluster<F>, keys: &Keys, me: ReplicaId) -> Seals {
     let others = (0..cluster.members.len() as u8).map(ReplicaId).filter(|other| *other != me);
     let key = |other| {
         let secret = keys.shared_with(other)?;
-        let key = ClientKey::between(&cluster.name, &secret.0, me, other);
-        Some((other, key.encrypting(true)))
+        Some((other, ClientKey::between(&cluster.name, &secret.0, me, other)))
     };
     Seals { clients: client_key(cluster, None), replicas: others.filter_map(key).collect() }
 }

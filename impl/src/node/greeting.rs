@@ -21,13 +21,13 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
 use super::StartError;
 use crate::moment::Moment;
-use crate::wire::{Header, VERSION, Wire};
+use crate::wire::{Header, Wire};
 
 /// The maximum number of greetings to silent peers, which may be starting too.
 const GREETINGS: usize = 20;
 
 /// The maximum number of greetings while a peer sends messages but has not answered, and so is
-/// probably busy. Earlier releases do not answer a replica that they do not know.
+/// probably busy.
 const GREETINGS_TO_BUSY: usize = 100;
 
 /// The divisor of both limits for an ordinary restart, which should be quick even while a peer is
@@ -77,7 +77,7 @@ impl Greeting {
             let is_new = self.question == Question::IsNew;
             return if is_new { Err(StartError::Disagreement { with }) } else { Ok(()) };
         }
-        let from = Header::read(datagram, VERSION).map(|header| header.from);
+        let from = Header::read(datagram).map(|header| header.from);
         if let (Ok(from), Ok(())) = (from, self.wire.open(datagram, now, &mut Vec::new())) {
             self.heard = self.heard.with(from);
         }

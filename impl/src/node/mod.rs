@@ -11,7 +11,7 @@ mod rejoin;
 pub mod restoring;
 mod starting;
 
-use std::net::{TcpListener, UdpSocket};
+use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -29,8 +29,7 @@ pub use starting::{Origin, Started, Starting};
 
 use crate::admin::{Board, serve_encrypted};
 use crate::config::{
-    Chosen, Cluster, Configuration, Keys, LONGEST_DATAGRAM, Member, Secret, unreachable,
-    with_protocol,
+    Chosen, Cluster, Keys, LONGEST_DATAGRAM, Listening, Secret, unreachable, with_protocol,
 };
 use crate::disk::{
     Directory, DiskError, DiskIdentity, Store, Writing, is_unused, label, label_members,
@@ -42,8 +41,7 @@ use crate::private;
 use crate::submission::{Status, Submitted, Submitter};
 use crate::tls::{self, Certificates};
 use crate::trace::Tracer;
-use crate::udp::is_resolved;
-use crate::wire::{Boot, VERSION, WITH_BINDING};
+use crate::wire::Boot;
 
 /// The settings of a node besides its cluster file.
 #[derive(Clone, Debug)]
@@ -82,7 +80,7 @@ pub struct Options {
 /// };
 /// // Another thread can set this flag to stop the node.
 /// let stop = AtomicBool::new(false);
-/// Node::open(&cluster, &options)?.run(&stop)?;
+/// Node::open(&cluster, &options, None)?.run(&stop)?;
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub struct Node {
@@ -98,43 +96,41 @@ type Drive = Box<dyn FnOnce(&Submitter, &Board, &AtomicBool) -> Result<(), NodeE
 impl Node {
     /// Opens the disk, the sockets and the trace of a replica, and starts its state machine. With
     /// `names`, its timers are held, and only those fire whose names arrive.
-    pub(crate) fn open_with(
-        configuration: &Configuration,
+    ///
+    /// # Errors
+    /// If one of them cannot be opened. Then no message of the protocol was sent.
+    pub fn open(
+        cluster: &Cluster,
         options: &Options,
         names: Option<Receiver<String>>,
     ) -> Result<Self, StartError> {
-        let cluster = members::as_begun(&configuration.cluster, options)?.into_owned();
-        let begun = &Configuration { cluster, ..*configuration };
-        with_protocol!(begun.cluster.family, protocol => Self::host(protocol, begun, options, names))
+        let begun = members::as_begun(cluster, options)?;
+        with_protocol!(begun.family, protocol => Self::host(protocol, &begun, options, names))
     }
 
-    /// Like [`Self::open_with`], for a user-defined protocol.
-    pub(crate) fn open_own_with<P: Hosted + Chosen>(
-        configuration: &Configuration<P>,
+    /// Like [`Self::open`], for a user-defined protocol.
+    pub(crate) fn open_own<P: Hosted + Chosen>(
+        cluster: &Cluster<P>,
         options: &Options,
         names: Option<Receiver<String>>,
     ) -> Result<Self, StartError> {
-        let cluster = members::as_begun(&configuration.cluster, options)?.into_owned();
-        let begun = &Configuration { cluster, ..*configuration };
-        Self::host(begun.cluster.family.clone(), begun, options, names)
+        let begun = members::as_begun(cluster, options)?;
+        Self::host(begun.family.clone(), &begun, options, names)
     }
 
     fn host<P: Hosted>(
         protocol: P,
-        configuration: &Configuration<impl Chosen>,
+        cluster: &Cluster<impl Chosen>,
         options: &Options,
         names: Option<Receiver<String>>,
     ) -> Result<Self, StartError> {
-        let cluster = &configuration.cluster;
         let me = options.me;
         let count = cluster.members.len();
         let member = cluster.member(me).ok_or(StartError::NoSuchReplica { me, count })?;
-        if let Some(what) = member.unfound() {
-            return Err(StartError::Unfound { me, what });
-        }
+        let own = member.listening().map_err(|what| StartError::Unfound { me, what })?;
         unreachable(&cluster.members).for_each(|warning| tracing::warn!("{warning}"));
         let keys = Keys::load(&cluster.key_file, me, count)?;
-        let welcome = clients::Welcome::load(configuration)?;
+        let welcome = clients::Welcome::load(cluster)?;
         let certificates = cluster.tls.as_ref();
         let certificates = certificates.map(|files| Certificates::load(files, tls::Clients::Any));
         let certificates = certificates.transpose()?;
@@ -144,7 +140,7 @@ impl Node {
             protocol,
             cluster,
             options,
-            (member, &keys, (welcome, certificates), names),
+            (own, &keys, (welcome, certificates), names),
         );
         if opened.is_err() && options.is_new {
             // Remove the new files, so that the operator can retry with `--new`.
@@ -158,11 +154,10 @@ impl Node {
         protocol: P,
         cluster: &Cluster<impl Chosen>,
         options: &Options,
-        (member, keys, (welcome, certificates), names): Surroundings<'_>,
+        (own, keys, (welcome, certificates), names): Surroundings<'_>,
     ) -> Result<Self, StartError> {
         let me = options.me;
-        let label =
-            label(directory, cluster.family.name(), options.is_new).map_err(disk(options))?;
+        label(directory, cluster.family.name()).map_err(disk(options))?;
         let is_witness = cluster.family.is_witness(me);
         label_members(directory, members::first_of(cluster), is_witness).map_err(disk(options))?;
         let identity = DiskIdentity { cluster: cluster.id(), replica: me.0 };
@@ -177,21 +172,18 @@ impl Node {
                  synced, and has been removed"
             );
         }
-        // `node reenact` delivers only the messages of a trace, so no inquiry would be answered.
-        let version = if names.is_some() { WITH_BINDING - 1 } else { VERSION };
         let Started { store, wire, boot } =
-            Self::announce(&protocol, cluster, options, (member, keys, version), store)?;
-        let addresses = cluster.members.iter().map(|member| member.peers).collect();
+            Self::announce(&protocol, cluster, options, (own.peers, keys, names.is_some()), store)?;
+        let addresses = cluster.members.iter().map(|member| member.peers.resolved()).collect();
         let bound = |what, address| move |error| StartError::Bind { what, address, error };
-        let own = member.own(member.peers);
-        let sockets = Sockets::bind(own, addresses).map_err(bound("peers", own))?;
+        let sockets = Sockets::bind(own.peers, addresses).map_err(bound("peers", own.peers))?;
         let (submitter, submitted) = submitter(cluster, me, boot, &sockets);
         let board = Arc::new(Board::default());
         let others = cluster.names.iter().filter(|name| name.replica != me).cloned().collect();
-        let sources = (own, member.client.map_or(own, |it| member.own(it)));
+        let sources = (own.peers, own.client.unwrap_or(own.peers));
         names::follow(others, sockets.relocator(), submitter.clone(), Arc::clone(&board), sources)
-            .map_err(bound("peers", own))?;
-        if let Some(address) = member.admin.map(|address| member.own(address)) {
+            .map_err(bound("peers", own.peers))?;
+        if let Some(address) = own.admin {
             let listener = TcpListener::bind(address).map_err(bound("admin", address))?;
             serve_encrypted(listener, Arc::clone(&board), submitter.clone(), certificates)
                 .map_err(bound("admin", address))?;
@@ -212,8 +204,7 @@ impl Node {
             driver.hold_timers(names);
         }
         let drive = drive(driver, sockets, submitted);
-        let gateway =
-            clients::serve_clients(cluster, (member, label), (config, welcome), submitter.clone())?;
+        let gateway = clients::serve_clients(cluster, own, (config, welcome), submitter.clone())?;
         if let Some(gateway) = &gateway {
             board.watch(gateway.counters());
         }
@@ -226,22 +217,21 @@ impl Node {
         protocol: &P,
         cluster: &Cluster<impl Chosen>,
         options: &Options,
-        (member, keys, version): (&Member, &Keys, u8),
+        (own, keys, is_directed): (SocketAddr, &Keys, bool),
         store: Store<Directory, P::Durable>,
     ) -> Result<Started<P, Directory>, StartError> {
         let (me, is_new, restored) = (options.me, options.is_new, options.data.join(RESTORED));
         let (met, salt) = (members::met(options), random_word()?);
-        let origin = Origin { me, is_new, is_restored: restored.exists(), met, salt, version };
+        let origin = Origin { me, is_new, is_restored: restored.exists(), met, salt, is_directed };
         let mut starting = Starting::new(cluster, keys, origin, store);
-        let own = member.own(member.peers);
+
         let bound = |error| StartError::Bind { what: "peers", address: own, error };
         let socket = UdpSocket::bind(own).map_err(bound)?;
         let transmit = |to: ReplicaId, datagram: &[u8]| {
             // A failed send counts as a lost datagram.
             let _ = cluster
                 .member(to)
-                .map(|to| to.peers)
-                .filter(is_resolved)
+                .and_then(|to| to.peers.resolved())
                 .map(|to| socket.send_to(datagram, to));
         };
         let (clock, mut datagram) = (Clock::new(), vec![0; LONGEST_DATAGRAM]);
@@ -282,7 +272,7 @@ impl Node {
 
 /// The replica's addresses and keys, its clients, and the names of timers that may fire if timers
 /// are held.
-type Surroundings<'a> = (&'a Member, &'a Keys, Access, Option<Receiver<String>>);
+type Surroundings<'a> = (Listening, &'a Keys, Access, Option<Receiver<String>>);
 
 /// The access of clients, and the certificates for operators.
 type Access = (clients::Welcome, Option<Certificates>);

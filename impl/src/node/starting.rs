@@ -28,8 +28,8 @@ pub struct Origin {
     pub met: ReplicaSet,
     /// A random number that distinguishes this boot from others with the same boot number.
     pub salt: u64,
-    /// The newest wire version that the node supports.
-    pub version: u8,
+    /// Whether `node reenact` chooses the messages that arrive, so that no handshake would end.
+    pub is_directed: bool,
 }
 
 /// A replica that is querying its peers before it starts its state machine.
@@ -66,7 +66,7 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         origin: Origin,
         store: Store<D, P::Durable>,
     ) -> Self {
-        let Origin { me, met, salt, version, .. } = origin;
+        let Origin { me, met, salt, is_directed, .. } = origin;
         let (replicas, limits, keys) = (cluster.members.len(), cluster.limits, keys.clone());
         let (cluster, configuration) = (cluster.id(), cluster.configuration());
         let heard = store.heard().clone();
@@ -76,7 +76,9 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
             let mut wire = Wire::new(identity, &keys, limits.datagram, limits.message);
             wire.remember(met);
             heard.iter().for_each(|(peer, start)| wire.recall(*peer, *start));
-            wire.forget_versions_after(version);
+            if is_directed {
+                wire.unbind();
+            }
             wire
         });
         let mut starting = Self {

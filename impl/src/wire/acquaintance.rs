@@ -38,8 +38,8 @@ pub(super) struct Acquaintance {
 
 /// Counts of updates, in a protocol whose replicas number their own updates. If a peer has more of
 /// them than their author, the author's disk is an old copy. That matters where
-/// [`Acquaintance::heard`] is too low: a peer of release 0.3.0 loses it at a restart, and any peer
-/// may have got the updates from a third replica.
+/// [`Acquaintance::heard`] is too low, because a peer may have got the updates from a third
+/// replica.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Updates {
     /// The number of the peer's updates that this replica has applied.
@@ -108,17 +108,14 @@ impl Acquaintance {
     }
 
     /// The frame of a greeting or an answer, if one is due.
-    pub(super) fn take_note(&mut self, newest: u8, now: Moment) -> Option<Frame<'static>> {
+    pub(super) fn take_note(&mut self, now: Moment) -> Option<Frame<'static>> {
         if let Some(inquiry) = self.inquiry.as_mut().filter(|inquiry| inquiry.due <= now) {
             inquiry.due = now + inquiry.pause;
             inquiry.pause = (inquiry.pause * 2).min(LONGEST_INQUIRY_PAUSE);
             self.show_up();
         }
         let (transfer, mark) = self.note.take()?;
-        Some(Frame::Received {
-            transfer,
-            pieces: [newest.into()].into_iter().chain(mark).collect(),
-        })
+        Some(Frame::handshake(transfer, mark))
     }
 
     pub(super) fn note_synced(&mut self, Boot { count, salt }: Boot, records: u64) {
@@ -150,11 +147,6 @@ impl Acquaintance {
         }
     }
 
-    /// Ends the inquiry without an answer, because the peer runs an earlier release.
-    pub(super) fn stop_inquiring(&mut self) {
-        self.inquiry.take_if(|inquiry| inquiry.lacking.is_none());
-    }
-
     pub(super) const fn answer_inquiry(&mut self, of: Boot, later: Option<u64>) {
         self.inquirer = Some((Salt::of(of), later));
     }
@@ -174,7 +166,7 @@ impl Acquaintance {
         let is_behind = self.updates.own.is_some_and(|own| own < self.updates.own_at_peer);
         let lacking = lacking.or(is_behind.then_some(Start { count: 0, salt: 0, synced: 0 }));
         inquiry.lacking = inquiry.lacking.or(lacking);
-        self.stop_inquiring();
+        self.inquiry.take_if(|inquiry| inquiry.lacking.is_none());
     }
 
     /// A boot of this replica that the peer has heard, and that the disk lacks in whole or in part.

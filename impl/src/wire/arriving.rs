@@ -277,7 +277,7 @@ mod tests {
         assert!(take(10, 1).is_empty());
         assert_eq!(take(8, 2), [[8], [9], [10]]);
         assert!(take(12, 3).is_empty());
-        assert_eq!(take(13, 1_503), [[12], [13]], "an earlier release gives up without a sign");
+        assert_eq!(take(13, 1_503), [[12], [13]], "the wait for a lost message is bounded");
         assert_eq!(take(20 + SPREAD, 1_504), [[20]], "the sender has given up");
     }
 }

@@ -31,8 +31,7 @@ pub enum Dropped {
     Malformed,
     /// The message cannot be from a correct replica with this configuration.
     Implausible,
-    /// Never counted: the protocol decides about messages of replicas that are not members.
-    NoMember,
+
     /// The piece belongs to a message above the limits on length or number.
     TooMuch,
     /// A message of this replica did not fit into the queue; the protocol repeats it.
@@ -58,7 +57,6 @@ impl Dropped {
         Self::TooOld,
         Self::Malformed,
         Self::Implausible,
-        Self::NoMember,
         Self::TooMuch,
         Self::NotSent,
         Self::Oversized,
@@ -82,7 +80,7 @@ impl Dropped {
             Self::TooOld => "too_old",
             Self::Malformed => "malformed",
             Self::Implausible => "implausible",
-            Self::NoMember => "no_member",
+
             Self::TooMuch => "too_much",
             Self::NotSent => "not_sent",
             Self::Oversized => "oversized",
@@ -97,7 +95,9 @@ impl Dropped {
             Self::TooShort | Self::TooLong | Self::Foreign => {
                 Some("a program that is not a replica sends to this address")
             }
-            Self::Version => Some("a replica runs an incompatible release"),
+            Self::Version => Some(
+                "a replica runs a release with another wire version: see the upgrade steps in CHANGELOG.md",
+            ),
             Self::OtherCluster => Some("a replica of another cluster sends to this address"),
             Self::OtherConfiguration => Some(
                 "a replica has other policies, or another number of replicas, in its cluster file",
@@ -111,12 +111,7 @@ impl Dropped {
                 Some("a replica sends invalid messages; it may run another release")
             }
             // The driver reports messages above the limit, with their length.
-            Self::NoMember
-            | Self::Replayed
-            | Self::TooOld
-            | Self::TooMuch
-            | Self::NotSent
-            | Self::Oversized => None,
+            Self::Replayed | Self::TooOld | Self::TooMuch | Self::NotSent | Self::Oversized => None,
         }
     }
 }

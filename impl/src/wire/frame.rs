@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize, Serializer};
 
-use super::header::Boot;
+use super::header::{Boot, VERSION};
 use crate::lineage::Start;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,8 +73,7 @@ impl Salt {
     }
 }
 
-/// A reserved transfer number, with which a replica announces its newest wire version. Older
-/// releases take it for a late acknowledgement.
+/// A reserved transfer number, with which a replica announces its wire version.
 pub(super) const UNDERSTOOD: u64 = 0;
 
 /// The reserved transfer number of a greeting. The answers show the peers' configuration, and what
@@ -82,17 +81,16 @@ pub(super) const UNDERSTOOD: u64 = 0;
 pub(super) const GREETING: u64 = u64::MAX;
 
 /// The reserved transfer number of the answer to a greeting from a replica that has run before. The
-/// highest known boot number follows the version. Earlier releases neither send nor read that
-/// number.
+/// highest known boot number follows the version.
 pub(super) const OUTLIVED: u64 = u64::MAX - 1;
 
 /// A flag next to the version, in the answer to a greeting from a replica that was never heard
 /// before. The version by itself would not identify such an answer, because other datagrams also
-/// carry it. Earlier releases neither send nor read this flag.
+/// carry it.
 pub(super) const NEVER_HEARD: u32 = u32::MAX;
 
 /// A flag next to the version, in every datagram of a replica whose inquiry has not been answered
-/// yet. Earlier releases ignore it.
+/// yet.
 pub(super) const INQUIRING: u32 = u32::MAX - 1;
 
 /// The maximum length of the content of `Known`, together with the frame `Applied` before it.
@@ -111,6 +109,16 @@ fn as_bytes<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::Erro
 }
 
 impl<'a> Frame<'a> {
+    /// A frame of the handshake, which has a reserved `transfer` number.
+    pub(super) fn handshake(transfer: u64, mark: Option<u32>) -> Self {
+        Self::Received { transfer, pieces: [VERSION.into()].into_iter().chain(mark).collect() }
+    }
+
+    /// Whether the frame says that its sender has this node's wire version.
+    pub(super) fn announces_version(&self) -> bool {
+        matches!(self, Self::Received { transfer: UNDERSTOOD, pieces } if pieces.first() == Some(&VERSION.into()))
+    }
+
     pub(super) fn write(&self, body: &mut Vec<u8>) {
         *body = postcard::to_extend(self, std::mem::take(body))
             .expect("a frame is plain data, and memory is all that writing it needs");

@@ -4,42 +4,12 @@ use holdfast_models::vocabulary::ReplicaId;
 
 use super::Dropped;
 
-/// The newest supported version of the layout of datagrams, frames and messages.
+/// The version of the layout of datagrams, frames and messages.
 pub const VERSION: u8 = 7;
 
-/// The first version in which snapshots travel in pieces.
-pub(crate) const WITH_PIECES: u8 = 2;
-
-/// The first wire version in which replicas report to each other how much they have synced.
-pub(super) const WITH_SYNCS: u8 = 2;
-
-/// The first version in which messages that wait for their turn travel together.
-pub(super) const WITH_BUNDLES: u8 = 3;
-
-/// The first version in which messages are bound to a start of their receiver, and replicas answer
-/// inquiries.
-pub(crate) const WITH_BINDING: u8 = 3;
-
-/// The first version in which a store without a common log travels as its differences to the
-/// receiver's store.
-pub(crate) const WITH_DIFFERENCES: u8 = 4;
-
-/// The first version in which a page of a leaderless replica's store is first offered by its
-/// digest.
-pub(crate) const WITH_PAGES: u8 = 5;
-
-/// The first version in which the answer to an inquiry says how many of the inquirer's updates were
-/// applied.
-pub(super) const WITH_APPLIED: u8 = 5;
-
-/// The first version in which a key range or a page that differs travels as a patch.
-pub(crate) const WITH_PATCHES: u8 = 6;
-
-/// The first version whose replicas apply the flush of a database. Its layout is that of version 6.
-pub(crate) const WITH_FLUSHES: u8 = 7;
-
-/// The oldest supported version, for rolling upgrades. Later ones only add to its layout.
-pub const VERSION_OLDEST: u8 = 0;
+/// The version in the headers of release 0.7.0 until it has heard from the receiver. The first
+/// frame of such a datagram announces the version that its sender really has.
+pub(super) const UNANNOUNCED: u8 = 0;
 
 /// The length of a header.
 pub const HEADER_LENGTH: usize = 48;
@@ -102,9 +72,8 @@ impl Header {
     /// Decodes the header of `datagram`.
     ///
     /// # Errors
-    /// If the datagram is of another protocol, or its version is unsupported or later than
-    /// `newest`.
-    pub fn read(datagram: &[u8], newest: u8) -> Result<Self, Dropped> {
+    /// If the datagram is of another protocol or version.
+    pub fn read(datagram: &[u8]) -> Result<Self, Dropped> {
         if datagram.len() < HEADER_LENGTH + TAG_LENGTH {
             return Err(Dropped::TooShort);
         }
@@ -112,7 +81,7 @@ impl Header {
             return Err(Dropped::Foreign);
         }
         let version = datagram[4];
-        if !(VERSION_OLDEST..=newest).contains(&version) {
+        if ![VERSION, UNANNOUNCED].contains(&version) {
             return Err(Dropped::Version);
         }
         let word = |index: usize| {

@@ -10,10 +10,7 @@ use super::frame::{
     FRAME_OVERHEAD, Frame, GREETING, INQUIRING, KNOWN_LENGTH, NEVER_HEARD, OUTLIVED,
     RECEIVED_AT_MOST, Salt, UNDERSTOOD,
 };
-use super::header::{
-    Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, VERSION_OLDEST, WITH_APPLIED,
-    WITH_BINDING, WITH_BUNDLES, WITH_SYNCS,
-};
+use super::header::{Boot, GREETED_AT, HEADER_LENGTH, Header, TAG_LENGTH, UNANNOUNCED};
 use super::keys::Key;
 use super::transfer::Leaving;
 use super::window::ReplayWindow;
@@ -38,6 +35,8 @@ pub(super) struct Link {
     message_limit: usize,
     /// The frames that begin each datagram of this flush.
     preamble: Vec<u8>,
+    /// Whether messages reach only the boot of the peer that this replica knows.
+    pub(super) is_bound: bool,
     pub(super) acquaintance: Acquaintance,
 }
 
@@ -65,8 +64,6 @@ struct Incoming {
     key: Key,
     window: ReplayWindow,
     arriving: Arriving,
-    /// The newest version that the peer is known to support.
-    understands: u8,
 }
 
 impl Link {
@@ -83,10 +80,11 @@ impl Link {
             sequence: 0,
             capacity,
             waiting: VecDeque::new(),
-            leaving: Leaving::new(capacity - FRAME_OVERHEAD),
+            leaving: Leaving::new(capacity - FRAME_OVERHEAD).bundling_within(message_limit),
             incoming: None,
             message_limit,
             preamble: Vec::new(),
+            is_bound: true,
             acquaintance: Acquaintance::default(),
         }
     }
@@ -116,11 +114,6 @@ impl Link {
         has_room
     }
 
-    /// The newest version that both sides support, if this one supports `newest`.
-    pub(super) fn version(&self, newest: u8) -> u8 {
-        self.incoming.as_ref().map_or(VERSION_OLDEST, |known| known.understands.min(newest))
-    }
-
     pub(super) const fn leaving(&self) -> &Leaving {
         &self.leaving
     }
@@ -144,7 +137,7 @@ impl Link {
         was_known: bool,
     ) -> bool {
         let key = Key::derive(&self.secret, header.from, me, header.boot);
-        let Some(mut rest) = key.open(header.sequence, datagram) else { return false };
+        let Ok(mut rest) = unseal(&key, header, datagram) else { return false };
         while let Some((frame, after)) = Frame::read(rest) {
             rest = after;
             let Frame::Received { transfer, pieces } = frame else { continue };
@@ -162,7 +155,7 @@ impl Link {
     pub(super) fn open(
         &mut self,
         header: &Header,
-        (me, boot, newest): (ReplicaId, Boot, u8),
+        (me, boot): (ReplicaId, Boot),
         datagram: &mut [u8],
         now: Moment,
         delivered: &mut Vec<Delivery>,
@@ -170,7 +163,7 @@ impl Link {
         let body = match &mut self.incoming {
             Some(known) if header.boot == known.boot => {
                 known.window.check(header.sequence)?;
-                let body = known.key.open(header.sequence, datagram).ok_or(Dropped::Forged)?;
+                let body = unseal(&known.key, header, datagram)?;
                 known.window.mark(header.sequence);
                 body
             }
@@ -183,7 +176,7 @@ impl Link {
                 let mut window = ReplayWindow::default();
                 window.check(header.sequence)?;
                 let key = Key::derive(&self.secret, header.from, me, header.boot);
-                let body = key.open(header.sequence, datagram).ok_or(Dropped::Forged)?;
+                let body = unseal(&key, header, datagram)?;
                 window.mark(header.sequence);
                 if self.incoming.is_some() {
                     self.leaving.give_up();
@@ -191,20 +184,18 @@ impl Link {
                 }
                 self.acquaintance.hurry();
                 let arriving = Arriving::new(self.message_limit).missing_lost_ones();
-                let (boot, understands) = (header.boot, header.version);
-                self.incoming = Some(Incoming { boot, key, window, arriving, understands });
+                self.incoming = Some(Incoming { boot: header.boot, key, window, arriving });
                 body
             }
         };
-        self.read(header, (boot, newest), body, now, delivered)
+        self.read(header, boot, body, now, delivered)
     }
 
-    /// Handles the frames of an authentic datagram at the boot `me`, which supports the version
-    /// `newest`.
+    /// Handles the frames of an authentic datagram at the boot `me`.
     fn read(
         &mut self,
         header: &Header,
-        (me, newest): (Boot, u8),
+        me: Boot,
         mut rest: &[u8],
         now: Moment,
         delivered: &mut Vec<Delivery>,
@@ -214,18 +205,11 @@ impl Link {
         acquaintance.is_known |= header.boot.count > GREETED_AT;
         leaving.hear_peer(now);
         let Some(known) = incoming else { return Err(Dropped::Forged) };
-        known.understands = known.understands.max(header.version);
+
         let (mut is_for_me, mut is_inquiring, mut knows_me) = (true, false, false);
         while !rest.is_empty() {
             let (frame, after) = Frame::read(rest).ok_or(Dropped::Malformed)?;
             rest = after;
-            if let Frame::Received { transfer: UNDERSTOOD, pieces } = &frame {
-                let versions = pieces.iter().filter_map(|version| u8::try_from(*version).ok());
-                known.understands = versions.fold(known.understands, u8::max);
-            }
-            if known.understands < WITH_BINDING {
-                acquaintance.stop_inquiring();
-            }
             let is_open = is_for_me && !is_inquiring && acquaintance.inquires_at().is_none();
             match frame {
                 Frame::For(salt) if salt == Salt::of(me) => knows_me = true,
@@ -244,7 +228,7 @@ impl Link {
                     if pieces.contains(&NEVER_HEARD) {
                         acquaintance.answered();
                     }
-                    if pieces.contains(&INQUIRING) && newest >= WITH_BINDING {
+                    if pieces.contains(&INQUIRING) {
                         is_inquiring = true;
                         acquaintance.answer_inquiry(header.boot, None);
                     }
@@ -279,13 +263,13 @@ impl Link {
     pub(super) fn flush(
         &mut self,
         template: Header,
-        (newest, synced): (u8, u64),
+        synced: u64,
         now: Moment,
         mut transmit: impl FnMut(&[u8]),
     ) -> u64 {
         let sequence = self.sequence;
         let mut datagram = Vec::new();
-        self.write_preamble(template.version, (newest, synced));
+        self.write_preamble(synced);
         if let Some(known) = &mut self.incoming {
             for (transfer, pieces) in known.arriving.take_confirmations() {
                 for pieces in pieces.chunks(RECEIVED_AT_MOST) {
@@ -296,7 +280,7 @@ impl Link {
         }
         if let Some(known) = self.acquaintance.take_known() {
             let applied = self.acquaintance.updates.of_peer;
-            if applied > 0 && template.version >= WITH_APPLIED {
+            if applied > 0 {
                 // With room for the next frame: an answer arrives whole or not at all.
                 self.pack(
                     &Frame::Applied(applied),
@@ -310,11 +294,11 @@ impl Link {
                 self.pack(&known, KNOWN_LENGTH, template, &mut datagram, &mut transmit);
             }
         }
-        if let Some(note) = self.acquaintance.take_note(newest, now) {
+        if let Some(note) = self.acquaintance.take_note(now) {
             let is_answer = matches!(note, Frame::Received { transfer: OUTLIVED, .. });
             // With room for the next frame: an answer arrives whole or not at all.
             self.pack(&note, 20 + FRAME_OVERHEAD, template, &mut datagram, &mut transmit);
-            if is_answer && template.version >= WITH_SYNCS {
+            if is_answer {
                 let synced = self.acquaintance.heard.map_or(0, |heard| heard.synced);
                 Frame::HeardSynced(synced).write(&mut datagram);
             }
@@ -323,11 +307,6 @@ impl Link {
             let frame = Frame::Message(&message);
             self.pack(&frame, message.len(), template, &mut datagram, &mut transmit);
         }
-        self.leaving.bundle_within(if template.version >= WITH_BUNDLES {
-            self.message_limit
-        } else {
-            0
-        });
         if self.leaving.take_blocked(now) {
             let (replica, datagram) = (template.to.0, self.capacity + HEADER_LENGTH + TAG_LENGTH);
             tracing::warn!(
@@ -351,19 +330,18 @@ impl Link {
         self.sequence - sequence
     }
 
-    /// Writes the frames that begin each datagram: the `newest` version until the peer uses it, the
-    /// peer's boot, and the number of `synced` records.
-    fn write_preamble(&mut self, version: u8, (newest, synced): (u8, u64)) {
+    /// Writes the frames that begin each datagram: the inquiry while it lasts, the peer's boot, and
+    /// the number of `synced` records.
+    fn write_preamble(&mut self, synced: u64) {
         self.preamble.clear();
-        let mark = self.acquaintance.inquires_at().map(|_| INQUIRING);
-        if version < newest || mark.is_some() {
-            let pieces = [newest.into()].into_iter().chain(mark).collect();
-            Frame::Received { transfer: UNDERSTOOD, pieces }.write(&mut self.preamble);
+        let is_inquiring = self.acquaintance.inquires_at().is_some();
+        if is_inquiring {
+            Frame::handshake(UNDERSTOOD, Some(INQUIRING)).write(&mut self.preamble);
         }
-        if let Some(boot) = self.boot().filter(|_| version >= WITH_BINDING) {
+        if let Some(boot) = self.boot().filter(|_| self.is_bound) {
             Frame::For(Salt::of(boot)).write(&mut self.preamble);
         }
-        if version >= WITH_SYNCS && synced > 0 && mark.is_none() {
+        if synced > 0 && !is_inquiring {
             Frame::Synced(synced).write(&mut self.preamble);
         }
     }
@@ -398,4 +376,11 @@ impl Link {
         transmit(datagram);
         datagram.clear();
     }
+}
+
+/// The body of a datagram, if it is authentic and its sender has this node's wire version.
+fn unseal<'a>(key: &Key, header: &Header, datagram: &'a mut [u8]) -> Result<&'a [u8], Dropped> {
+    let body = key.open(header.sequence, datagram).ok_or(Dropped::Forged)?;
+    let announces = || Frame::read(body).is_some_and(|(first, _)| first.announces_version());
+    if header.version == UNANNOUNCED && !announces() { Err(Dropped::Version) } else { Ok(body) }
 }

@@ -12,9 +12,7 @@
 //! So a nonce (the sequence number) is never reused with the same key. Invalid datagrams are
 //! counted and dropped, and only authentic datagrams change any state.
 //!
-//! Replicas of different releases can communicate. Each begins with the oldest wire version and
-//! announces the newest one that it supports. Both then continue with the newest version that they
-//! have in common.
+//! Replicas of different releases communicate if they have the same wire version.
 //!
 //! Each message is addressed to one boot of its receiver: the latest one that the sender knows. As
 //! with a TCP connection, a replica that has restarted therefore never receives the answer to a
@@ -39,17 +37,15 @@ mod window;
 #[cfg(test)]
 mod tests;
 
-use std::ops::{RangeBounds, RangeInclusive};
+use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 
 pub(crate) use arriving::Arriving;
 pub use counters::{Counters, Dropped};
-pub use header::{Boot, HEADER_LENGTH, Header, TAG_LENGTH, VERSION, VERSION_OLDEST};
-pub(crate) use header::{
-    GREETED_AT, WITH_DIFFERENCES, WITH_FLUSHES, WITH_PAGES, WITH_PATCHES, WITH_PIECES,
-};
+pub(crate) use header::GREETED_AT;
+pub use header::{Boot, HEADER_LENGTH, Header, TAG_LENGTH, VERSION};
 pub(crate) use transfer::{Leaving, Ticket};
 pub use window::{REPLAY_WINDOW, ReplayWindow};
 
@@ -60,7 +56,7 @@ use crate::lineage::{Lineage, Start};
 use crate::moment::Moment;
 use acquaintance::{Acquaintance, Answer};
 use frame::FRAME_OVERHEAD;
-pub(crate) use header::WITH_BINDING;
+
 use keys::Key;
 use link::Link;
 pub(crate) use link::Way;
@@ -82,17 +78,16 @@ pub struct Identity {
 
 impl Identity {
     /// The header of datagrams to a peer, without their sequence numbers.
-    const fn header(&self, to: ReplicaId, version: u8) -> Header {
+    const fn header(&self, to: ReplicaId) -> Header {
         let Self { me: from, replicas: _, cluster, configuration, boot } = *self;
-        Header { version, from, to, cluster, configuration, boot, sequence: 0 }
+        Header { version: VERSION, from, to, cluster, configuration, boot, sequence: 0 }
     }
 }
 
 /// The network layer of one replica: a link to each peer.
 pub struct Wire {
     identity: Identity,
-    /// The newest supported version.
-    newest: u8,
+
     /// The number of records that this replica's disk has synced, or 0 until that number is set.
     synced: u64,
     datagram_limit: usize,
@@ -118,7 +113,7 @@ impl Wire {
         let links = (0..identity.replicas).map(|id| others(id).and_then(link)).collect();
         Self {
             identity,
-            newest: VERSION,
+
             synced: 0,
             datagram_limit: datagram,
             links,
@@ -127,10 +122,10 @@ impl Wire {
         }
     }
 
-    /// Supports no version later than `newest` from now on, like a replica that is not upgraded
-    /// yet: for tests.
-    pub fn forget_versions_after(&mut self, newest: u8) {
-        self.newest = newest.clamp(VERSION_OLDEST, VERSION);
+    /// Lets messages reach any boot of their receiver, as in the model's networks, and makes no
+    /// inquiries. `node reenact` needs this, because it delivers only the messages of a trace.
+    pub(crate) fn unbind(&mut self) {
+        self.links.iter_mut().flatten().for_each(|link| link.is_bound = false);
     }
 
     /// The counters of datagrams.
@@ -167,7 +162,7 @@ impl Wire {
         if datagram.len() > LONGEST_DATAGRAM {
             return Err(Dropped::TooLong);
         }
-        let header = Header::read(datagram, self.newest)?;
+        let header = Header::read(datagram)?;
         if let Err(reason) = header.meant_for(me, cluster, configuration) {
             if header.boot.count == GREETED_AT {
                 // The datagram may be a greeting, which gets an answer.
@@ -178,7 +173,7 @@ impl Wire {
         let from = header.from;
         let link = self.links.get_mut(usize::from(from.0)).and_then(Option::as_mut);
         let link = link.ok_or(Dropped::UnknownSender)?;
-        link.open(&header, (me, boot, self.newest), datagram, now, delivered)
+        link.open(&header, (me, boot), datagram, now, delivered)
     }
 
     /// Queues a greeting to every peer for the next [`Self::flush`]. The answers show the peers'
@@ -190,7 +185,7 @@ impl Wire {
     /// Asks each other replica whether it has heard of more than `lineage` has, until it answers.
     /// The two exchange no messages before.
     pub(crate) fn inquire(&mut self, lineage: &Lineage) {
-        let links = self.links.iter_mut().flatten().filter(|_| self.newest >= WITH_BINDING);
+        let links = self.links.iter_mut().flatten().filter(|link| link.is_bound);
         links.for_each(|link| link.acquaintance.inquire(lineage.clone()));
     }
 
@@ -237,18 +232,6 @@ impl Wire {
         self.links.get(usize::from(peer.0))?.as_ref()?.boot()
     }
 
-    /// The replicas that were heard, and do not bind their answers: they are of an earlier release.
-    pub(crate) fn unbound(&self) -> ReplicaSet {
-        self.heard_with(..WITH_BINDING)
-    }
-
-    /// The replicas that were heard in this boot, and with which one of these `versions` is used.
-    pub(crate) fn heard_with(&self, versions: impl RangeBounds<u8>) -> ReplicaSet {
-        let is_one =
-            |id: &ReplicaId| self.boot_of(*id).is_some() && versions.contains(&self.version(*id));
-        (0..self.identity.replicas).map(ReplicaId).filter(is_one).collect()
-    }
-
     /// Sends nothing to these `peers` until the next call. Their messages wait.
     pub(crate) const fn hold(&mut self, peers: ReplicaSet) {
         self.held = peers;
@@ -258,7 +241,7 @@ impl Wire {
     /// authentic.
     pub(crate) fn disagreeing(&mut self, datagram: &mut [u8]) -> Option<ReplicaId> {
         let Identity { me, cluster, configuration, .. } = self.identity;
-        let header = Header::read(datagram, self.newest).ok()?;
+        let header = Header::read(datagram).ok()?;
         let is_other = header.configuration != configuration;
         if header.cluster != cluster || header.to != me || !is_other {
             return None;
@@ -308,12 +291,6 @@ impl Wire {
     /// Sets the number of synced records that this replica's datagrams report.
     pub(crate) const fn report_synced(&mut self, records: u64) {
         self.synced = records;
-    }
-
-    /// The version that is used with `to`, once it was heard.
-    pub(crate) fn version(&self, to: ReplicaId) -> u8 {
-        let link = self.links.get(usize::from(to.0)).and_then(Option::as_ref);
-        link.map_or(VERSION_OLDEST, |link| link.version(self.newest))
     }
 
     /// The replicas that have answered a greeting, or are starting themselves.
@@ -404,14 +381,12 @@ impl Wire {
 
     /// Seals queued messages and pieces that are due, and gives each datagram to `transmit`.
     pub fn flush(&mut self, now: Moment, mut transmit: impl FnMut(ReplicaId, &[u8])) {
-        let (identity, newest) = (self.identity, self.newest);
         for (id, link) in self.links.iter_mut().enumerate() {
             let to = ReplicaId(id as u8);
             let Some(link) = link.as_mut().filter(|_| !self.held.contains(to)) else { continue };
-            let template = identity.header(to, link.version(newest));
-            let sealed =
-                link.flush(template, (newest, self.synced), now, |datagram| transmit(to, datagram));
-            self.counters.sealed += sealed;
+            let template = self.identity.header(to);
+            self.counters.sealed +=
+                link.flush(template, self.synced, now, |datagram| transmit(to, datagram));
         }
     }
 
@@ -433,9 +408,12 @@ pub(crate) fn seal_any(
     sequence: u64,
     body: &[u8],
 ) -> Vec<u8> {
-    let Identity { me, cluster, configuration, boot, .. } = *from;
-    let header = Header { version: VERSION, from: me, to, cluster, configuration, boot, sequence };
+    seal_with(&Header { sequence, ..from.header(to) }, secret, body)
+}
+
+#[cfg(any(test, fuzzing))]
+fn seal_with(header: &Header, secret: &Secret, body: &[u8]) -> Vec<u8> {
     let mut datagram = [&header.bytes()[..], body].concat();
-    Key::derive(secret, me, to, boot).seal(sequence, &mut datagram);
+    Key::derive(secret, header.from, header.to, header.boot).seal(header.sequence, &mut datagram);
     datagram
 }

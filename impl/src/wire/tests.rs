@@ -173,48 +173,48 @@ fn drops_are_logged_with_a_probable_cause_and_decreasing_frequency() {
     assert_eq!(log, "", "duplicates are normal in networks");
 }
 
-/// The versions of the datagrams in an exchange between two replicas.
-fn versions_spoken(zero: &mut Wire, one: &mut Wire, rounds: usize) -> Vec<(u8, u8)> {
-    let said_to = |from: &mut Wire, to: &mut Wire| {
+/// Lets each replica send the other a message, twice.
+fn converse(zero: &mut Wire, one: &mut Wire) {
+    let say = |from: &mut Wire, to: &mut Wire| {
         from.send(to.identity.me, b"hello".to_vec(), false, Moment(0));
-        let datagram = flush(from, 0).remove(0);
-        let delivered = open(to, &datagram).expect("it is understood");
+        let delivered = open(to, &flush(from, 0).remove(0)).expect("it is understood");
         assert_eq!(delivered, [(from.identity.me, b"hello".to_vec())]);
-        datagram[4]
     };
-    (0..rounds).map(|_| (said_to(zero, one), said_to(one, zero))).collect()
-}
-
-#[test]
-fn replicas_use_the_newest_version_that_both_support() {
-    let (mut zero, mut one) = (wire(0), wire(1));
-    assert_eq!(versions_spoken(&mut zero, &mut one, 3), [(0, 7), (7, 7), (7, 7)]);
-    let mut elder = wire(0);
-    elder.forget_versions_after(VERSION_OLDEST);
-    let mut one = wire(1);
-    assert_eq!(versions_spoken(&mut elder, &mut one, 3), [(0, 0), (0, 0), (0, 0)]);
-    let mut upgraded = wire_of(identity(0, Boot { count: 2, salt: 8 }), 1);
-    assert_eq!(versions_spoken(&mut upgraded, &mut one, 2), [(0, 7), (7, 7)]);
-    let mut elder = wire_of(identity(0, Boot { count: 3, salt: 9 }), 1);
-    elder.forget_versions_after(VERSION_OLDEST);
-    assert_eq!(versions_spoken(&mut elder, &mut one, 2), [(0, 0), (0, 0)]);
-}
-
-#[test]
-fn a_replica_that_starts_hears_how_much_it_has_synced_unless_the_other_is_older() {
-    for (newest, heard) in [(VERSION, 17), (1, 0)] {
-        let (mut zero, mut one) = (wire(0), wire(1));
-        one.forget_versions_after(newest);
-        zero.report_synced(17);
-        versions_spoken(&mut zero, &mut one, 2);
-        let mut again = wire_of(identity(0, Boot { count: 2, salt: 8 }), 1);
-        for _ in 0..2 {
-            again.greet();
-            flush(&mut again, 0).iter().for_each(|datagram| drop(open(&mut one, datagram)));
-            flush(&mut one, 0).iter().for_each(|datagram| drop(open(&mut again, datagram)));
-        }
-        assert_eq!(again.heard_synced(), heard);
+    for _ in 0..2 {
+        say(zero, one);
+        say(one, zero);
     }
+}
+
+/// Releases up to 0.7.0 begin with version 0 in the header, and announce their own in a frame.
+#[test]
+fn a_peer_is_heard_only_if_it_has_the_same_version() {
+    const HELLO: &[u8] = &[0, 2, b'h', b'i'];
+    let announcing = |version: u8| [&[2, 0, 1, version], HELLO].concat();
+    for (version, body, expected) in [
+        (VERSION, HELLO.to_vec(), Ok(1)),
+        (0, announcing(VERSION), Ok(1)),
+        (0, announcing(VERSION - 1), Err(Dropped::Version)),
+        (0, HELLO.to_vec(), Err(Dropped::Version)),
+        (VERSION - 1, announcing(VERSION), Err(Dropped::Version)),
+    ] {
+        let header = Header { version, sequence: 1, ..identity(0, BOOT).header(ReplicaId(1)) };
+        let (mut one, datagram) = (wire(1), seal_with(&header, &Secret([1; 32]), &body));
+        assert_eq!(open(&mut one, &datagram).map(|all| all.len()), expected, "{version} {body:?}");
+        assert_eq!(one.boot_of(ReplicaId(0)).is_some(), expected.is_ok());
+    }
+}
+
+#[test]
+fn a_replica_that_starts_hears_how_much_it_has_synced() {
+    let (mut zero, mut one) = (wire(0), wire(1));
+    zero.report_synced(17);
+    converse(&mut zero, &mut one);
+    let mut again = wire_of(identity(0, Boot { count: 2, salt: 8 }), 1);
+    again.greet();
+    flush(&mut again, 0).iter().for_each(|datagram| drop(open(&mut one, datagram)));
+    flush(&mut one, 0).iter().for_each(|datagram| drop(open(&mut again, datagram)));
+    assert_eq!(again.heard_synced(), 17);
 }
 
 #[test]

@@ -69,7 +69,7 @@ pub(crate) struct Leaving {
     messages: VecDeque<Departure>,
     /// The maximum number of messages in flight that have several pieces.
     most_messages: usize,
-    /// The greatest length of a bundle; 0 for a peer that does not support bundles.
+    /// The greatest length of a bundle; 0 in the client protocol, which has no bundles.
     bundle: usize,
     /// The ticket of the last queued message.
     issued: Ticket,
@@ -171,8 +171,8 @@ impl Leaving {
     }
 
     /// Allows bundles, for a peer that has room for `limit` bytes of incomplete messages.
-    pub(super) fn bundle_within(&mut self, limit: usize) {
-        self.bundle = BUNDLE.min(limit / (2 * MESSAGES_AT_MOST));
+    pub(super) fn bundling_within(self, limit: usize) -> Self {
+        Self { bundle: BUNDLE.min(limit / (2 * MESSAGES_AT_MOST)), ..self }
     }
 
     /// Queues a message. Returns whether there was room for it.
@@ -391,20 +391,7 @@ impl Leaving {
     /// Retransmits the last pieces. Their acknowledgements show which others are lost (RFC 8985,
     /// §7). Retransmitting all would flood a link that is merely slow.
     fn probe(&mut self, now: Moment) -> Vec<Due> {
-        let mut last: Vec<_> = self.unacknowledged().rev().take(PROBES).collect();
-        if self.messages.iter().filter(|of| of.count > 1).count() > MESSAGES_AT_MOST {
-            // Earlier releases refuse further messages while that many are incomplete, so one of
-            // those has to be completed.
-            let has_begun = |of: &Departure| of.under_way.len() < of.unsent as usize;
-            let begun = self.unacknowledged().find(|((at, _), _)| has_begun(&self.messages[*at]));
-            // If all their acknowledgements were lost, the pieces are tried in turn. Not at once,
-            // because the acknowledgement of a repeated piece does not measure the round trip.
-            let first =
-                self.unacknowledged().next().filter(|(_, sent)| now < sent.first + UNMEASURED);
-            last.extend(
-                begun.or(first).or_else(|| self.unacknowledged().min_by_key(|(_, sent)| sent.last)),
-            );
-        }
+        let last: Vec<_> = self.unacknowledged().rev().take(PROBES).collect();
         let transmit = |((message, index), _): ((usize, u32), Sent)| {
             self.messages[message].transmit(index, true, now)
         };

@@ -146,7 +146,7 @@ fn a_repeated_answer_is_not_taken_for_the_next_one() {
             }
         }
     });
-    let mut client = Client::new(vec![address], key()).expect("a client");
+    let mut client = Client::new(vec![Some(address)], key()).expect("a client");
     for count in 1..=2 {
         assert_eq!(outcome(&mut client, add("n")), Ok(Outcome::Counted(count)));
     }

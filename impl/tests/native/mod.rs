@@ -191,7 +191,7 @@ fn an_update_without_an_answer_is_indeterminate_for_native_clients() {
 fn without_a_node_a_native_client_gets_no_id() {
     let silent = UdpSocket::bind("127.0.0.1:0").expect("a port is free");
     let address = silent.local_addr().expect("it is bound");
-    let mut client = Client::new(vec![address], key()).expect("a client");
+    let mut client = Client::new(vec![Some(address)], key()).expect("a client");
     let unreachable = client.perform(write("x", "1"), Duration::from_millis(200));
     assert_eq!(unreachable, Err(Failure::Unreachable));
 }

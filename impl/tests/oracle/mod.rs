@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use crate::support::cluster::Cluster;
 use crate::support::{Wire, uninterrupted};
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_node::redis::commands::Expiry;
+use holdfast_node::redis::Expiry;
 
 /// A Redis server without files, at a free port. Dropping it ends the process.
 struct Redis(Child, SocketAddr);

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::process::Command;
 
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_node::redis::commands::{COMMANDS, Expiry};
+use holdfast_node::redis::{COMMANDS, Expiry};
 
 use super::{Random, Redis, answers, encode};
 use crate::processes::cluster::{Processes, node};
@@ -116,8 +116,9 @@ fn random_programs_get_the_responses_of_the_last_release() {
             (0..3).for_each(|replica| processes.start_as(replica, program()));
             processes
         });
-        let followers =
-            clusters.each_ref().map(|it| it.cluster.members[(it.elected(&[0, 1, 2]) + 1) % 3].resp);
+        let followers = clusters
+            .each_ref()
+            .map(|it| it.cluster.members[(it.elected(&[0, 1, 2]) + 1) % 3].resp());
         let codes = |all: &str| {
             Vec::from_iter(all.lines().map(|it| {
                 if it.starts_with('-') { it.split(' ').next().unwrap_or(it) } else { it }

@@ -14,7 +14,7 @@ fn started(protocol: &str, name: &str, policies: &str) -> Processes {
 
 /// The two values that `MGET a b` returns, if it returns any.
 fn both(processes: &Processes, replica: usize) -> Option<[String; 2]> {
-    let mut stream = TcpStream::connect(processes.cluster.members[replica].resp?).ok()?;
+    let mut stream = TcpStream::connect(processes.cluster.members[replica].resp()?).ok()?;
     stream.set_read_timeout(Some(LIMIT)).ok()?;
     stream.write_all((encode(&["MGET", "a", "b"]) + &encode(&["QUIT"])).as_bytes()).ok()?;
     let lines = BufReader::new(stream).lines().map_while(Result::ok);
@@ -77,7 +77,7 @@ fn a_watched_key_that_is_absent_is_not_changed_by_the_deletion_of_another() {
     for protocol in ["single-leader", "multi-leader/certification"] {
         let processes = started(protocol, "watch-absent", "");
         let commits = |meanwhile: &[&[&str]]| {
-            let address = processes.cluster.members[0].resp.expect("it has one");
+            let address = processes.cluster.members[0].resp().expect("it has one");
             let mut stream = TcpStream::connect(address).expect("it runs");
             stream.set_read_timeout(Some(LIMIT)).expect("it is no zero");
             let mut lines = BufReader::new(stream.try_clone().expect("it is open")).lines();

@@ -176,6 +176,12 @@ impl Processes {
         assert!(sent.expect("it is there").success());
     }
 
+    /// Whether a replica that was started has not ended.
+    pub(crate) fn is_running(&mut self, replica: usize) -> bool {
+        let child = self.children[replica].as_mut().expect("it was started");
+        child.try_wait().expect("it is ours").is_none()
+    }
+
     /// Waits until a replica ends. Returns whether it succeeded.
     pub(crate) fn ended_well(&mut self, replica: usize) -> bool {
         let mut child = self.children[replica].take().expect("it runs");
@@ -185,7 +191,7 @@ impl Processes {
     /// Sends a Redis command to a replica. Returns the first line of the response that is not a
     /// length.
     pub(crate) fn ask(&self, replica: usize, words: &[&str]) -> std::io::Result<String> {
-        ask(self.cluster.members[replica].resp.expect("it has one"), words)
+        ask(self.cluster.members[replica].resp().expect("it has one"), words)
     }
 
     /// Repeats an idempotent command until it is answered: a busy machine may exceed the node's
@@ -226,26 +232,26 @@ impl Processes {
 
     /// The addresses for other replicas.
     pub(crate) fn peers(&self) -> Vec<SocketAddr> {
-        self.cluster.members.iter().map(|member| member.peers).collect()
+        self.cluster.members.iter().filter_map(|member| member.peers.resolved()).collect()
     }
 
     /// A native client of all replicas.
     pub(crate) fn client(&self) -> Client {
-        let addresses = self.cluster.members.iter().filter_map(|member| member.client).collect();
+        let addresses = self.cluster.members.iter().map(|member| member.client()).collect();
         let key = ClientKey::derive(&self.cluster.name, None);
         Client::new(addresses, key).expect("there are ports")
     }
 
     /// The page `/state` of a replica, if it answers.
     pub(crate) fn state(&self, replica: usize) -> Option<Value> {
-        let (_, body) = get(self.cluster.members[replica].admin?, "/state").ok()?;
+        let (_, body) = get(self.cluster.members[replica].admin()?, "/state").ok()?;
         serde_json::from_str(&body).ok()
     }
 
     /// The status line and the text of the page `/readyz` of a replica; nothing if it does not
     /// answer.
     pub(crate) fn readiness(&self, replica: usize) -> (String, String) {
-        let admin = self.cluster.members[replica].admin.expect("it has one");
+        let admin = self.cluster.members[replica].admin().expect("it has one");
         get(admin, "/readyz").unwrap_or_default()
     }
 
@@ -260,7 +266,7 @@ impl Processes {
 
     /// The value of a replica's metric with this name and label.
     pub(crate) fn counted(&self, replica: usize, what: &str) -> u64 {
-        let admin = self.cluster.members[replica].admin.expect("it has one");
+        let admin = self.cluster.members[replica].admin().expect("it has one");
         let (_, metrics) = get(admin, "/metrics").expect("it answers");
         let line = metrics.lines().find_map(|line| line.strip_prefix(what));
         line.and_then(|count| count.trim().parse().ok())

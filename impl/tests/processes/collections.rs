@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::thread::scope;
 
 use holdfast_models::vocabulary::{Operation, Outcome};
-use holdfast_node::redis::resp::{Response, Version};
+use holdfast_node::redis::{Response, Version};
 
 use super::scripts::{connect, started};
 

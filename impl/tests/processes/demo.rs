@@ -92,7 +92,7 @@ fn the_commands_of_the_readme_have_the_documented_output() {
     assert!(String::from_utf8_lossy(&help.stdout).contains("[default: 6380]"));
     assert!(rest.iter().any(|(command, _)| command.starts_with("kill -9 ")), "{rest:?}");
     for (command, printed) in rest {
-        let ports = cluster.members.iter().filter_map(|member| member.resp).zip(6380..);
+        let ports = cluster.members.iter().filter_map(|member| member.resp()).zip(6380..);
         let command = ports.fold(command.clone(), |command, (resp, usual)| {
             command.replace(&format!("-p {usual} "), &format!("-p {} ", resp.port()))
         });
@@ -183,7 +183,7 @@ fn a_leaderless_demo_keeps_a_value_after_kill_9_of_a_replica() {
     command.args(["demo", "--protocol", protocol, "--port", "0", "--dir"]).arg(&folder);
     let (demo, instructions, mut told) = Demo::start(&mut command);
     let cluster = Cluster::load(&folder.join("cluster.toml")).expect("it was written");
-    let resp: Vec<_> = cluster.members.iter().filter_map(|member| member.resp).collect();
+    let resp: Vec<_> = cluster.members.iter().filter_map(|member| member.resp()).collect();
     let until_answered = |address, words: &[&str], expected: &str| {
         let started = Instant::now();
         while ask(address, words).ok().as_deref() != Some(expected) {
@@ -243,7 +243,7 @@ fn writes_with_one_replica_down(design: &str, expected: &str) -> &'static str {
     let (demo, _, _output) =
         Demo::start(node().args(["demo", "--design", design, "--port", "0", "--dir"]).arg(&folder));
     let cluster = Cluster::load(&folder.join("cluster.toml")).expect("it was written");
-    let address = cluster.members[1].resp.expect("it has one");
+    let address = cluster.members[1].resp().expect("it has one");
     let attempt = || {
         let write = |key| ask(address, &["SET", key, "1"]).is_ok_and(|it| it == "+OK");
         let writers = std::thread::scope(|scope| {

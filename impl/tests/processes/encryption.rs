@@ -32,7 +32,8 @@ impl Node {
         logged.arg(env!("CARGO_BIN_EXE_node")).arg(log);
         processes.start_as(0, logged);
         let member = processes.cluster.members[0];
-        let (resp, admin) = (member.resp.expect("it has one"), member.admin.expect("it has one"));
+        let (resp, admin) =
+            (member.resp().expect("it has one"), member.admin().expect("it has one"));
         processes.wait("it listens", |_| TcpStream::connect(resp).is_ok());
         Self { processes, resp, admin }
     }
@@ -92,7 +93,7 @@ fn every_encrypted_node_serves_writes_and_followers_forward_them() {
     install("node", &processes.folder);
     processes.start_all();
     for replica in 0..3 {
-        let address = processes.cluster.members[replica].resp.expect("it has one");
+        let address = processes.cluster.members[replica].resp().expect("it has one");
         let mut answer = Ok(String::new());
         processes.wait("a write", |_| {
             let wire = Encrypted::to(address, false);
@@ -107,7 +108,7 @@ fn every_encrypted_node_serves_writes_and_followers_forward_them() {
 #[test]
 fn no_datagram_between_nodes_shows_a_key_or_a_value() {
     let mut processes = Processes::new("captured", 3, "");
-    let clients = processes.cluster.members.iter().filter_map(|member| member.client).collect();
+    let clients = processes.cluster.members.iter().filter_map(|member| member.client()).collect();
     let ports = [("peers", processes.peers()), ("client", clients)].map(|(port, real)| {
         let captured = Arc::new(Mutex::new(Vec::new()));
         let kept = Arc::clone(&captured);

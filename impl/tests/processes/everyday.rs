@@ -31,7 +31,7 @@ fn no_acknowledged_key_is_missing_after_all_nodes_were_killed() {
 #[test]
 fn a_new_replica_stays_new_after_a_failed_first_start() {
     let mut processes = Processes::new("taken", 1, "");
-    let admin = processes.cluster.members[0].admin.expect("it has one");
+    let admin = processes.cluster.members[0].admin().expect("it has one");
     let taken = TcpListener::bind(admin).expect("it is free");
     let refused = processes.refusal(0, &["--new"]);
     assert!(refused.contains("(admin) cannot be bound"), "{refused}");
@@ -100,7 +100,7 @@ fn users_need_passwords_and_have_the_permissions_in_the_file() {
     write("[app]\npassword = \"secret\"\n[reader]\npassword = \"look\"\nrights = \"read\"\n");
     processes.start(0);
     processes.wait("it runs", |of| of.ask(0, &["PING"]).is_ok());
-    let address = processes.cluster.members[0].resp;
+    let address = processes.cluster.members[0].resp();
     let connect = || crate::support::Wire::to(address);
     let mut wire = connect();
     assert!(wire.ask("SET x 1").starts_with("-NOAUTH "));
@@ -128,7 +128,7 @@ fn a_node_has_every_metric_of_the_dashboard() {
     let mut processes = Processes::new("dashboard", 1, "");
     processes.start(0);
     processes.wait("it runs", |of| of.state(0).is_some());
-    let admin = processes.cluster.members[0].admin.expect("it has one");
+    let admin = processes.cluster.members[0].admin().expect("it has one");
     let (_, metrics) = get(admin, "/metrics").expect("it answers");
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/operations/grafana.json");
     let dashboard = std::fs::read_to_string(file).expect("it is there");
@@ -152,7 +152,7 @@ fn a_client_of_a_convergent_node_reads_its_last_write_on_any_connection() {
         assert_eq!(processes.ask_again(0, &["SET", "x", value]), "+OK");
     }
     assert_eq!(processes.ask_again(0, &["GET", "x"]), "3");
-    let mut wire = crate::support::Wire::to(processes.cluster.members[0].resp);
+    let mut wire = crate::support::Wire::to(processes.cluster.members[0].resp());
     for round in 0..2 {
         (0..300).for_each(|key| assert_eq!(wire.ask(&format!("SET k{key} {round}")), "+OK"));
     }

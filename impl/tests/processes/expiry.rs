@@ -1,9 +1,8 @@
 //! Keys with deadlines on three nodes whose leader is killed.
 
-use std::process::Command;
 use std::time::{Duration, Instant};
 
-use crate::processes::cluster::{Processes, node};
+use crate::processes::cluster::Processes;
 use crate::support::Wire;
 
 /// The time to live of `key` in seconds.
@@ -46,7 +45,7 @@ fn holds_across_a_failover(protocol: &str) {
     processes
         .wait("it is renewed", |of| of.ask_again(other, &["EXPIRE", "session", "1000"]) == ":1");
     assert_eq!(processes.ask_again(other, &["SETEX", "unread", "8", "1"]), "+OK");
-    let mut wire = Wire::to(processes.cluster.members[other].resp);
+    let mut wire = Wire::to(processes.cluster.members[other].resp());
     wire.say("MULTI\r\nINCR limit\r\nEXPIRE limit 1000\r\nEXEC\r\n");
     wire.hear("+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n:1\r\n:1\r\n");
 
@@ -80,33 +79,4 @@ fn a_write_of_the_native_protocol_has_no_deadline() {
     assert_eq!(processes.kv(&["put", "x", "3"]).0, Some(0));
     assert_eq!(ttl(&processes, 0, "x"), -1);
     assert_eq!(processes.kv(&["get", "x"]), (Some(0), "3\n".to_owned()));
-}
-
-/// Release 0.2.0 compares every deadline with the time of day.
-#[test]
-#[ignore = "it needs a node of release 0.2.0: `.ci/weekly downgrade`"]
-fn ttls_survive_a_downgrade_and_the_next_upgrade() {
-    let old = std::env::var_os("OLD_NODE").expect("OLD_NODE names a node of release 0.2.0");
-    let mut processes = Processes::new("downgrade", 3, "");
-    processes.is_traced = false;
-    processes.start_all();
-    let roll = |of: &mut Processes, program: &dyn Fn() -> Command| {
-        let leader = of.elected(&[0, 1, 2]);
-        for replica in [1, 2, 3].map(|after| (leader + after) % 3) {
-            assert!(of.stop(replica));
-            of.start_as(replica, program());
-            of.wait("all are ready", |of| (0..3).all(|id| of.readiness(id).1 == "ok\n"));
-        }
-    };
-    assert_eq!(processes.ask_again(0, &["SET", "once", "1", "PX", "100"]), "+OK");
-    let (old, new): (&dyn Fn() -> Command, _) = (&|| Command::new(&old), &node);
-    for (before, after) in [(new as &dyn Fn() -> Command, old), (old, new)] {
-        std::thread::sleep(Duration::from_secs(10));
-        roll(&mut processes, before);
-        let since = Instant::now();
-        assert_eq!(processes.ask_again(0, &["SET", "lock", "1", "EX", "1000"]), "+OK");
-        roll(&mut processes, after);
-        let left = ttl(&processes, 0, "lock");
-        assert!((999 - since.elapsed().as_secs() as i64..=1_000).contains(&left), "{left}");
-    }
 }

@@ -130,7 +130,6 @@ fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers(
         [0, 2].into_iter().for_each(|other| processes.signal(other, "CONT"));
         processes.wait("it recovers", |of| has(of, "copied") && has(of, "forgotten"));
         write(&processes, "new");
-        assert_eq!(processes.state(1).expect("it runs")["answers_are_bound"], true);
     }
 }
 

@@ -208,7 +208,7 @@ pub(crate) struct Connection(BufReader<TcpStream>);
 
 impl Connection {
     pub(crate) fn to(processes: &Processes, replica: usize) -> Self {
-        let address = processes.cluster.members[replica].resp.expect("it has one");
+        let address = processes.cluster.members[replica].resp().expect("it has one");
         let stream = TcpStream::connect(address).expect("it accepts");
         stream.set_read_timeout(Some(LIMIT)).expect("a timeout");
         Self(BufReader::new(stream))

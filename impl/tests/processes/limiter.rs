@@ -78,7 +78,8 @@ fn a_sliding_window_keeps_its_limit_and_its_clients_through_failovers() {
     nodes.reach_through(&relay.addresses);
     nodes.start_all();
     nodes.elected(&[0, 1, 2]);
-    let addresses: Vec<_> = nodes.cluster.members.iter().filter_map(|member| member.resp).collect();
+    let addresses: Vec<_> =
+        nodes.cluster.members.iter().filter_map(|member| member.resp()).collect();
     let answers = Arc::default();
     (0..CLIENTS).for_each(|client| start_client(client, addresses.clone(), &answers));
     let all = || answers.lock().expect("none panics").clone();
@@ -130,10 +131,10 @@ fn a_sliding_window_keeps_its_limit_and_its_clients_through_failovers() {
 #[test]
 fn a_node_without_peers_sends_node_redis_elsewhere_and_closes_idle_connections() {
     let (mut nodes, leader) = started("single-leader", "dismissed", "");
-    let [mut busy, mut idle] = [(); 2].map(|()| Wire::to(nodes.cluster.members[leader].resp));
+    let [mut busy, mut idle] = [(); 2].map(|()| Wire::to(nodes.cluster.members[leader].resp()));
     assert_eq!(busy.ask("CLIENT SETINFO LIB-NAME node-redis"), "+OK");
     [1, 2].into_iter().for_each(|other| nodes.kill((leader + other) % 3));
-    let asking = || Wire::to(nodes.cluster.members[leader].resp).ask("SENTINEL MASTER mymaster");
+    let asking = || Wire::to(nodes.cluster.members[leader].resp()).ask("SENTINEL MASTER mymaster");
     nodes.wait("it is not ready", |_| asking().starts_with("-ERR this node is not ready"));
     assert!(busy.ask("GET x").starts_with("-READONLY"));
     assert_eq!([busy.rest(), idle.rest()], ["", ""]);

@@ -101,7 +101,7 @@ fn a_replica_whose_first_start_failed_is_new() {
     let mut processes = Processes::new("failed-first", 3, "");
     (0..2).for_each(|replica| processes.start(replica));
     processes.elected(&[0, 1]);
-    let admin = processes.cluster.members[2].admin.expect("it has one");
+    let admin = processes.cluster.members[2].admin().expect("it has one");
     let taken = std::net::TcpListener::bind(admin).expect("it is free");
     for _ in 0..2 {
         let said = processes.refusal(2, &["--new"]);

@@ -14,6 +14,7 @@ mod everyday;
 mod expiry;
 mod faults;
 mod forgetful_disk;
+mod frozen;
 mod growth;
 mod home_region;
 mod largest;

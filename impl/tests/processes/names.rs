@@ -13,7 +13,7 @@ const NOWHERE: &str = "no..where";
 /// Replaces the addresses of replica 2 for others by `name`. It listens at `bind`.
 fn call(processes: &mut Processes, name: &str, bind: &str) {
     let member = processes.cluster.members[2];
-    for address in [Some(member.peers), member.client].into_iter().flatten() {
+    for address in [member.peers.resolved(), member.client()].into_iter().flatten() {
         processes.edit(&format!("\"{address}\""), &format!("\"{name}:{}\"", address.port()));
     }
     processes.edit("id = 2\n", &format!("id = 2\nbind = \"{bind}\"\n"));
@@ -92,7 +92,7 @@ fn names_that_get_an_address_late_and_change_it_are_followed() {
     say("127.0.0.2 late.test\n");
     processes.start_as(2, started());
     let moved = processes.cluster.members[2].admin.as_mut().expect("it has one");
-    moved.set_ip([127, 0, 0, 2].into());
+    moved.ip = Some([127, 0, 0, 2].into());
     processes.elected(&[0, 1, 2]);
     assert_eq!(processes.ask_again(0, &["SET", "x", "1"]), "+OK");
 }

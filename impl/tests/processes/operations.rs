@@ -66,7 +66,7 @@ fn admin_pages_report_the_state_of_a_replica() {
     let mut processes = Processes::new("admin", 3, "[timers]\nsuspect = \"5s\"");
     processes.start_all();
     let leader = processes.elected(&[0, 1, 2]);
-    let admin = processes.cluster.members[leader].admin.expect("it has one");
+    let admin = processes.cluster.members[leader].admin().expect("it has one");
     let page = |path: &str| get(admin, path).expect("it answers");
     processes.wait("it is well", |_| page("/healthz").0.contains("200 OK"));
     let (_, metrics) = page("/metrics");
@@ -82,7 +82,7 @@ fn admin_pages_report_the_state_of_a_replica() {
     forged[..4].copy_from_slice(b"HFST");
     let socket = std::net::UdpSocket::bind("127.0.0.1:0").expect("there are free ports");
     for datagram in [&forged[..], b"hello", &[0; 65_200]] {
-        socket.send_to(datagram, processes.cluster.members[leader].peers).expect("it is loopback");
+        socket.send_to(datagram, processes.peers()[leader]).expect("it is loopback");
     }
     processes.wait("the drops are counted", |_| {
         let (_, metrics) = page("/metrics");
@@ -187,7 +187,7 @@ fn a_node_keeps_writing_when_connections_exceed_the_limit_on_open_files() {
     limited.args(["-c", "ulimit -n 128; exec \"$0\" \"$@\"", binary]);
     processes.start_as(0, limited);
     processes.wait("it answers", |all| all.ask(0, &["PING"]).is_ok_and(|said| said == "+PONG"));
-    let address = processes.cluster.members[0].resp.expect("it has one");
+    let address = processes.cluster.members[0].resp().expect("it has one");
     let writer = TcpStream::connect(address).expect("it accepts");
     writer.set_read_timeout(Some(LIMIT)).expect("a timeout");
     let mut answers = BufReader::new(&writer).lines();

@@ -60,7 +60,7 @@ impl Drop for Host {
 fn assert_refuses_others(name: &str, ip: IpAddr, command: &dyn Fn() -> Command) {
     let mut processes = Processes::new(name, 1, "");
     processes.edit("127.0.0.1", &ip.to_string());
-    let resp = processes.cluster.members[0].resp;
+    let resp = processes.cluster.members[0].resp();
     let address = resp.expect("it has one");
     let start = |processes: &mut Processes| {
         processes.start_as(0, command());
@@ -72,6 +72,21 @@ fn assert_refuses_others(name: &str, ip: IpAddr, command: &dyn Fn() -> Command) 
     let (code, printed) = processes.kv(&["get", "x", "--deadline", "500"]);
     assert_ne!(code, Some(0), "{printed}");
     assert!(processes.stop(0));
+
+    // Some of these files are needed to start, and none may decide about access.
+    let copy = processes.folder.join("intact");
+    for file in Vec::from_iter(std::fs::read_dir(processes.data(0)).expect("it has run").flatten())
+    {
+        std::fs::rename(file.path(), &copy).expect("the folder is ours");
+        processes.start_as(0, command());
+        let mut answer = None;
+        while answer.is_none() && processes.is_running(0) {
+            answer = ask(address, &["GET", "x"]).ok().filter(|it| !it.is_empty());
+        }
+        assert!(answer.as_ref().is_none_or(|it| it.starts_with("-DENIED")), "{file:?}: {answer:?}");
+        processes.stop(0);
+        std::fs::rename(&copy, file.path()).expect("the folder is ours");
+    }
 
     let line = format!("resp = \"{address}\"");
     let local = format!("resp = \"127.0.0.1:{}\"", address.port());

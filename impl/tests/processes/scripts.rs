@@ -21,7 +21,7 @@ pub(super) fn started(protocol: &str, name: &str, policies: &str) -> (Processes,
 }
 
 pub(super) fn connect(nodes: &Processes, node: usize) -> Wire {
-    Wire::to(nodes.cluster.members[node].resp)
+    Wire::to(nodes.cluster.members[node].resp())
 }
 
 #[test]
@@ -171,7 +171,7 @@ fn every_node_names_the_new_leader_as_the_master() {
     for node in others {
         nodes.wait("the leader is named", |nodes| {
             let port =
-                nodes.cluster.members[nodes.elected(&others)].resp.expect("it has one").port();
+                nodes.cluster.members[nodes.elected(&others)].resp().expect("it has one").port();
             let mut wire = connect(nodes, node);
             wire.ask("SENTINEL get-master-addr-by-name test") == "*2"
                 && [(); 4].map(|()| wire.line())[3] == port.to_string()

@@ -66,7 +66,7 @@ fn unfinished_requests_are_answered_when_a_node_is_terminated() {
     let others = [(leader + 1) % 3, (leader + 2) % 3];
     // Without followers no update is acknowledged.
     others.iter().for_each(|id| processes.signal(*id, "STOP"));
-    let address = processes.cluster.members[leader].resp.expect("it has one");
+    let address = processes.cluster.members[leader].resp().expect("it has one");
     let mut stream = TcpStream::connect(address).expect("it listens");
     stream.set_read_timeout(Some(LIMIT)).expect("a timeout");
     for index in 0..COMMANDS {
@@ -78,7 +78,7 @@ fn unfinished_requests_are_answered_when_a_node_is_terminated() {
     });
     let terminated = Instant::now();
     processes.signal(leader, "TERM");
-    let admin = processes.cluster.members[leader].admin.expect("it has one");
+    let admin = processes.cluster.members[leader].admin().expect("it has one");
     processes.wait("it drains", |_| {
         get(admin, "/healthz").map_or(true, |(_, body)| body.contains("stopping"))
     });

@@ -1,7 +1,7 @@
 //! Tests of invalid datagrams that a running node receives.
 
 use std::collections::BTreeMap;
-use std::net::UdpSocket;
+use std::net::{SocketAddr, UdpSocket};
 
 use holdfast_models::single_leader::Message;
 use holdfast_models::vocabulary::{Epoch, LogPosition, ReplicaId};
@@ -9,7 +9,8 @@ use holdfast_node::config::Keys;
 use holdfast_node::moment::Moment;
 use holdfast_node::wire::{Boot, Dropped, Identity, REPLAY_WINDOW, Wire};
 
-use crate::processes::cluster::Processes;
+use crate::processes::cluster::{LIMIT, Processes};
+use crate::support::uninterrupted;
 
 const NODE: ReplicaId = ReplicaId(0);
 
@@ -18,10 +19,15 @@ struct Stranger(Wire);
 
 impl Stranger {
     fn new(identity: Identity, keys: &Keys) -> Self {
-        let mut wire = Wire::new(identity, keys, 1_200, 1 << 20);
-        // From version 3 on, it would have to answer the node's inquiry first.
-        wire.forget_versions_after(2);
-        Self(wire)
+        Self(Wire::new(identity, keys, 1_200, 1 << 20))
+    }
+
+    /// Receives the node's inquiry at `address`. The node takes no message before the answer.
+    fn is_asked_at(&mut self, address: SocketAddr) {
+        let (socket, mut datagram) = (UdpSocket::bind(address).expect("it is free"), [0; 1_200]);
+        socket.set_read_timeout(Some(LIMIT)).expect("it is not zero");
+        let length = uninterrupted(|| socket.recv(&mut datagram)).expect("the node keeps asking");
+        self.0.open(&mut datagram[..length], Moment(0), &mut Vec::new()).expect("it is authentic");
     }
 
     fn says(&mut self, message: &[u8]) -> Vec<Vec<u8>> {
@@ -46,6 +52,7 @@ fn datagrams(processes: &Processes) -> Vec<(Vec<u8>, Dropped)> {
     let keys = Keys::load(&cluster.key_file, me, 2).expect("it was made");
     let of = |identity| Stranger::new(identity, &keys).babbles();
     let mut one = Stranger::new(identity, &keys);
+    one.is_asked_at(processes.peers()[1]);
     let first = one.babbles();
     let with = |at: usize, byte: u8| [&first[..at], &[byte], &first[at + 1..]].concat();
     let position = LogPosition(u64::MAX);
@@ -91,7 +98,7 @@ fn invalid_datagrams_are_counted_and_change_nothing() {
             [&["GET", "x"][..], &["DBSIZE"]].map(|words| of.ask(0, words).expect("it answers"));
         (of.state(0).expect("it answers"), asked)
     };
-    let mut before = held(&processes);
+    let before = held(&processes);
     let counted = |of: &Processes, reason: &str| {
         of.counted(0, &format!("holdfast_dropped_total{{reason=\"{reason}\"}}"))
     };
@@ -99,12 +106,10 @@ fn invalid_datagrams_are_counted_and_change_nothing() {
     let socket = UdpSocket::bind("127.0.0.1:0").expect("there are free ports");
     // One at a time: a busy node's socket buffer may overflow.
     for (datagram, reason) in datagrams(&processes) {
-        socket.send_to(&datagram, processes.cluster.members[0].peers).expect("it is loopback");
+        socket.send_to(&datagram, processes.peers()[0]).expect("it is loopback");
         let count = expected.entry(reason.name()).or_insert(0);
         *count += 1;
         processes.wait(reason.name(), |of| counted(of, reason.name()) == *count);
     }
-    // Some were authentic, and of wire version 2.
-    (before.0["answers_are_bound"], before.0["older_replicas"]) = (false.into(), [1].into());
     assert_eq!(held(&processes), before);
 }

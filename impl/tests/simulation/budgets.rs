@@ -8,7 +8,7 @@ use holdfast_node::moment::Moment;
 
 use crate::simulation::cluster::Simulation;
 use crate::simulation::link::Capacity;
-use crate::simulation::site::Site;
+
 use crate::simulation::subject::Subject;
 
 /// The bytes a second that an idle replica may receive from each other one.
@@ -73,17 +73,6 @@ impl Meter {
 /// heartbeats.
 pub(crate) fn idle_is_quiet<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) -> Outcome {
     world.settle(IDLE_AFTER + world.plan.round_trip() * LAST_MESSAGE);
-    let outcome = is_quiet(world, members);
-    // The oldest wire version carries eight long messages in a round trip, so a queue of duplicates
-    // can outlast convergence.
-    if outcome.is_err() && world.sites.iter().any(Site::is_old_release) {
-        world.settle(Duration::from_mins(1));
-        return is_quiet(world, members);
-    }
-    outcome
-}
-
-fn is_quiet<P: Subject>(world: &mut Simulation<P>, members: ReplicaSet) -> Outcome {
     let meter = Meter::start(world);
     world.settle(Duration::from_secs(1));
     members.iter().try_for_each(|id| {

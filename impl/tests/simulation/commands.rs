@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_models::vocabulary::ReplicaId;
 use holdfast_node::bounds::MAX_KEY;
 use holdfast_node::random::Random;
-use holdfast_node::redis::commands::{Command, Kind, Meaning, TimeForm};
+use holdfast_node::redis::{Command, Kind};
 
 use super::chance::any;
 
@@ -104,64 +104,56 @@ pub(crate) fn request(
     if let Some(request) = typed(command, keys, (member, value), random) {
         return lines(&request);
     }
-    let arguments = match command.meaning {
-        Meaning::Get | Meaning::Set if random.per_mille(100) => {
+    let arguments = match name {
+        "get" | "set" if random.per_mille(100) => {
             if name == "get" {
                 CONTENDED.to_owned()
             } else {
                 format!("{CONTENDED} {value}")
             }
         }
-        Meaning::Set if random.per_mille(700) => format!("{key} {value}"),
-        Meaning::Set => format!("{key} {value} {}", any(random, &["nx", "xx", "get", "keepttl"])),
-        Meaning::Append | Meaning::GetSet | Meaning::SetNx => format!("{key} {value}"),
-        Meaning::Get | Meaning::GetDel | Meaning::Persist | Meaning::StrLen | Meaning::Ttl(_) => {
+        "set" if random.per_mille(700) => format!("{key} {value}"),
+        "set" => format!("{key} {value} {}", any(random, &["nx", "xx", "get", "keepttl"])),
+        "append" | "getset" | "setnx" => format!("{key} {value}"),
+        "get" | "getdel" | "persist" | "strlen" | "ttl" | "pttl" | "expiretime" | "pexpiretime" => {
             key.clone()
         }
-        Meaning::Type => key.clone(),
-        Meaning::GetEx => format!("{key} persist"),
-        Meaning::SetEx(form) => format!("{key} {} {value}", time(form, random)),
-        Meaning::Expire(form) => format!("{key} {}", time(form, random)),
-        Meaning::Del | Meaning::Unlink | Meaning::Exists | Meaning::Touch | Meaning::MGet => {
+        "type" => key.clone(),
+        "getex" => format!("{key} persist"),
+        "setex" | "psetex" => format!("{key} {} {value}", time(name, random)),
+        "expire" | "pexpire" | "expireat" | "pexpireat" => format!("{key} {}", time(name, random)),
+        "del" | "unlink" | "exists" | "touch" | "mget" => {
             format!("{key} {other}")
         }
-        Meaning::MSet if random.per_mille(100) => {
+        "mset" if random.per_mille(100) => {
             format!("{key} {value} {} 1", "k".repeat(MAX_KEY + 1))
         }
-        Meaning::MSet => format!("{key} {value} {other} {value}"),
-        Meaning::Incr if random.per_mille(500) => COUNTER.to_owned(),
-        Meaning::Incr | Meaning::Decr => number.clone(),
-        Meaning::IncrBy | Meaning::DecrBy => format!("{number} {member}"),
-        Meaning::SAdd | Meaning::SRem | Meaning::SIsMember => format!("{set} {member}"),
-        Meaning::SCard | Meaning::SMembers => set.clone(),
-        Meaning::Multi | Meaning::Exec => return lines(&format!("{transaction}\nexec")),
-        Meaning::Discard => return lines(&format!("{transaction}\ndiscard")),
-        Meaning::Watch => return lines(&format!("watch {key}\n{transaction}\nexec")),
-        Meaning::Siblings => CONTENDED.to_owned(),
-        Meaning::Resolve => format!("{CONTENDED} {value} {token}"),
-        Meaning::Auth | Meaning::Call | Meaning::Echo => "text".to_owned(),
-        Meaning::Client => "id".to_owned(),
-        Meaning::Command => "count".to_owned(),
-        Meaning::Config => "get save".to_owned(),
-        Meaning::Hello => "2".to_owned(),
-        Meaning::Scan | Meaning::Select => "0".to_owned(),
-        Meaning::Wait => "1 50".to_owned(),
-        Meaning::DbSize
-        | Meaning::FlushAll
-        | Meaning::FlushDb
-        | Meaning::Info
-        | Meaning::Ping
-        | Meaning::Quit
-        | Meaning::Quorum
-        | Meaning::Reset
-        | Meaning::Role
-        | Meaning::Time
-        | Meaning::Unwatch => return lines(name),
+        "mset" => format!("{key} {value} {other} {value}"),
+        "incr" if random.per_mille(500) => COUNTER.to_owned(),
+        "incr" | "decr" => number.clone(),
+        "incrby" | "decrby" => format!("{number} {member}"),
+        "sadd" | "srem" | "sismember" => format!("{set} {member}"),
+        "scard" | "smembers" => set.clone(),
+        "multi" | "exec" => return lines(&format!("{transaction}\nexec")),
+        "discard" => return lines(&format!("{transaction}\ndiscard")),
+        "watch" => return lines(&format!("watch {key}\n{transaction}\nexec")),
+        "siblings" => CONTENDED.to_owned(),
+        "resolve" => format!("{CONTENDED} {value} {token}"),
+        "auth" | "call" | "echo" => "text".to_owned(),
+        "client" => "id".to_owned(),
+        "command" => "count".to_owned(),
+        "config" => "get save".to_owned(),
+        "hello" => "2".to_owned(),
+        "scan" | "select" => "0".to_owned(),
+        "wait" => "1 50".to_owned(),
+        "dbsize" | "flushall" | "flushdb" | "info" | "ping" | "quit" | "quorum" | "reset"
+        | "role" | "time" | "unwatch" => return lines(name),
+        _ => panic!("the simulation has no request for `{name}`"),
     };
     lines(&format!("{name} {arguments}"))
 }
 
-/// The request for a command that shares its [`Meaning`] with another one.
+/// The request for a command about scripts, or for `SENTINEL`.
 fn scripted(name: &str, keys: [&String; 3], value: &str, random: &mut Random) -> Option<Words> {
     let [key, number, other] = keys.map(String::as_str);
     let words: &[&str] = match name {
@@ -179,7 +171,7 @@ fn scripted(name: &str, keys: [&String; 3], value: &str, random: &mut Random) ->
 
 /// Whether the command is a command of hashes or sorted sets, or `RENAME`.
 pub(crate) fn is_typed(command: &Command) -> bool {
-    command.meaning == Meaning::Exec && command.keys.0 > 0
+    command.keys.0 > 0 && ["h", "z", "rename"].iter().any(|it| command.name.starts_with(it))
 }
 
 /// A request for a command that [`is_typed`] accepts. A few commands stand for all: they differ
@@ -226,11 +218,12 @@ fn lines(text: &str) -> Vec<Words> {
 }
 
 /// A deadline long after the run, or now and then within it.
-fn time(form: TimeForm, random: &mut Random) -> &'static str {
-    match form {
-        TimeForm::Milliseconds if random.per_mille(500) => SOON,
-        TimeForm::Seconds | TimeForm::Milliseconds => "90000000",
-        TimeForm::AtSecond => "4000000000",
-        TimeForm::AtMillisecond => "4000000000000",
+fn time(command: &str, random: &mut Random) -> &'static str {
+    match command {
+        "psetex" | "pexpire" if random.per_mille(500) => SOON,
+
+        "expireat" => "4000000000",
+        "pexpireat" => "4000000000000",
+        _ => "90000000",
     }
 }

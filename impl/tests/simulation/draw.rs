@@ -8,7 +8,7 @@ use holdfast_node::config::{Chosen, Family, Limits, Timers};
 use holdfast_node::disk::{CrashDamage, Injected};
 use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
-use holdfast_node::redis::commands::COMMANDS;
+use holdfast_node::redis::COMMANDS;
 
 use super::chance::{any, millis};
 use super::commands::{Habits, is_typed};
@@ -48,12 +48,6 @@ impl<P: Subject> Plan<P> {
         let (policy, lines) = drawn::<P>(nodes, &given[..has_spares.into()], guarantees, random);
         let skew = any(random, &[Duration::from_mins(1), Duration::from_hours(72)]);
         let mut plan = Self { lines, skew, ..Self::running(seed, policy, random) };
-        if plan.is_upgraded() && !plan.procedures.is_empty() {
-            // The oldest wire version carries eight long messages in a round trip, so a far learner
-            // needs slow clients.
-            let pause = plan.round_trip() / 2;
-            plan.sessions.iter_mut().for_each(|habits| habits.pause = habits.pause.max(pause));
-        }
         if random.per_mille(500) {
             plan.overlap_procedures(random);
         }
@@ -132,17 +126,11 @@ impl<P: Subject> Plan<P> {
             // A member misses the changes.
             plan.faults.push((*at, Fault::Outage { replica: any_of(random, policy.members()) }));
         }
-        if (seed / 10).is_multiple_of(2) && !plan.is_upgraded() {
+        if (seed / 10).is_multiple_of(2) {
             plan.hide_a_copy(random);
         }
         plan.faults.sort_by_key(|(at, _)| *at);
         plan
-    }
-
-    /// Whether most nodes begin as an earlier release, which does not report what it has seen from
-    /// a peer.
-    pub(crate) const fn is_upgraded(&self) -> bool {
-        self.seed.is_multiple_of(3)
     }
 
     /// Lets a copy that is put back look whole, so that only the other replicas can detect it.
@@ -184,11 +172,7 @@ impl<P: Subject> Plan<P> {
             self.faults.push((at(random), Fault::SetClock { replica, ahead }));
         }
         self.add_pauses(random);
-        if self.procedures.is_empty()
-            && self.policy.doubts()
-            && !self.is_upgraded()
-            && random.per_mille(400)
-        {
+        if self.procedures.is_empty() && self.policy.doubts() && random.per_mille(400) {
             self.add_old_copy(random);
         }
         let (lost, new) = (any_of(random, members), any_of(random, members));

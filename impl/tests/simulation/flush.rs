@@ -1,13 +1,12 @@
-//! Tests when `FLUSHDB` is one entry of the log, and when it has to delete in batches.
+//! Tests that `FLUSHDB` is one entry of the log.
 
 use std::time::Duration;
 
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_models::vocabulary::Reserved;
+
 use holdfast_node::hosted::Contents;
-use holdfast_node::redis::resp::Response;
-use holdfast_node::wire::VERSION;
+use holdfast_node::redis::Response;
 
 use super::cluster::Simulation;
 use super::commands::words;
@@ -18,14 +17,6 @@ fn cluster<P: Subject>(policies: &[(&'static str, &'static str)]) -> Simulation<
     let mut world = Simulation::new(&calm(0, deployed::<P>(3, policies), Duration::ZERO));
     world.settle(Duration::from_secs(3));
     world
-}
-
-/// Restarts a node with this wire `version`.
-fn restart<P: Subject>(world: &mut Simulation<P>, site: usize, version: u8) {
-    world.keep_down(site);
-    world.sites[site].version = version;
-    world.bring_up(site);
-    world.settle(Duration::from_secs(5));
 }
 
 /// Fills two databases, and flushes one of them at `site`. Returns the number of log entries that
@@ -40,7 +31,6 @@ fn flush<P: Subject>(world: &mut Simulation<P>, site: usize, [flushed, spared]: 
         world.settle(Duration::from_millis(200));
         responses.expect("the node runs").remove(1)
     };
-    // More keys than one batch takes.
     let fill = (0..40).fold("mset a 1 b 2".to_owned(), |all, key| format!("{all} {key:04000} 1"));
     for database in [flushed, spared] {
         assert_eq!(ask(world, 0, database, &fill), Response::OK);
@@ -55,32 +45,18 @@ fn flush<P: Subject>(world: &mut Simulation<P>, site: usize, [flushed, spared]: 
     entries
 }
 
-fn is_atomic_unless_a_member_is_older<P: Subject>() {
+fn is_atomic_without_a_member<P: Subject>() {
     let world = &mut cluster::<P>(&[]);
-    restart(world, 2, VERSION - 1);
-    assert_eq!(flush(world, 1, [0, 1]), 3, "a barrier and two batches");
     world.keep_down(2);
-    restart(world, 1, VERSION);
-    assert_eq!(flush(world, 1, [0, 1]), 3, "the older member is down");
-    restart(world, 2, VERSION);
-    world.keep_down(2);
-    restart(world, 1, VERSION);
-    assert_eq!(flush(world, 1, [0, 1]), 1, "the node remembers that the member was upgraded");
+    world.settle(Duration::from_secs(5));
+    assert_eq!(flush(world, 1, [0, 1]), 1);
     assert_eq!(flush(world, 1, [15, 0]), 1);
-    // The member was downgraded while it was down, so its folder has no flush yet.
-    restart(world, 0, VERSION);
-    let has_caught_up = |world: &Simulation<P>| matches!(world.sites[2].replica().map(P::contents), Some(Contents::Log(store)) if store.read(&Reserved::InDatabase(15, b"last").key()).is_some());
-    world.ask(0, &[words("select 15"), words("set last 1")]);
-    restart(world, 2, VERSION - 1);
-    assert!(!has_caught_up(world), "it would misread the log");
-    restart(world, 2, VERSION);
-    assert!(has_caught_up(world));
 }
 
 #[test]
-fn a_flush_is_one_entry_unless_a_member_runs_an_earlier_release() {
-    is_atomic_unless_a_member_is_older::<SingleLeader>();
-    is_atomic_unless_a_member_is_older::<Certification>();
+fn a_flush_is_one_entry_while_a_member_is_down() {
+    is_atomic_without_a_member::<SingleLeader>();
+    is_atomic_without_a_member::<Certification>();
 }
 
 #[test]

@@ -124,7 +124,7 @@ fn every_design_ends_with_equal_copies_after_repeated_outages() {
 /// is never idle, a far learner of long values, early updates of a lost disk, a restart after a
 /// restore, a burst of long updates for a far convergent replica, a far follower whose link has a
 /// long queue, far learners of many short entries, and a recovery beside a stream of long updates.
-/// Then a backlog that outlasts convergence, and learners with the oldest wire version. A change of
+/// Then a backlog that outlasts convergence, and far learners. A change of
 /// what seeds draw needs new ones.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
@@ -166,12 +166,6 @@ fn a_locking_coordinator_on_an_old_copy_presumes_no_abort() {
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn a_follower_that_has_never_voted_reports_no_divergence() {
     assert_eq!(broken(13_000_124, Policies::Any, Mode::ExtendedRegression), None);
-}
-
-#[test]
-#[cfg_attr(not(feature = "long-tests"), ignore = "long")]
-fn an_earlier_release_joins_after_a_flush_once_it_is_upgraded() {
-    assert_eq!(broken(20_270_102_229, Policies::Any, Mode::ExtendedRegression), None);
 }
 
 #[test]

@@ -15,7 +15,7 @@ use holdfast_node::disk::CrashDamage;
 use holdfast_node::moment::Moment;
 use holdfast_node::native::Procedure;
 use holdfast_node::random::Random;
-use holdfast_node::redis::resp::Response;
+use holdfast_node::redis::Response;
 
 use super::budgets::idle_is_quiet;
 use super::chance::any;
@@ -122,9 +122,6 @@ fn liveness<P: Subject>(
         ));
     }
     let fates = fates.join(", ");
-    // The oldest wire version carries only eight long messages in a round trip, so a replica may
-    // never catch up with the clients.
-    world.clients_pause = world.sites.iter().any(Site::is_old_release);
     trust_disks_if_needed(world, desk.members);
     if !world.run_until(BOUND, |world| world.repair.is_none() || needs_an_operator(world)) {
         world.violate(format!(
@@ -135,7 +132,7 @@ fn liveness<P: Subject>(
         return ControlFlow::Break(());
     }
     finish_procedures(world, desk, &fates)?;
-    world.clients_pause = false;
+
     // A store that may be full takes only deletions.
     let is_limited = world.plan.limits.store < Limits::default().store;
     let policy = world.plan.policy;
@@ -149,13 +146,7 @@ fn liveness<P: Subject>(
     };
     let is_served = |response: &Response| !matches!(response, Response::Error(_));
     for id in core.intersection(desk.members).iter() {
-        let mut served = insist(world, id, &probe(id), is_served);
-        if served.is_err() && world.sites.iter().any(Site::is_old_release) {
-            world.clients_pause = true;
-            served = insist(world, id, &probe(id), is_served);
-            world.clients_pause = false;
-        }
-        if let Err(last) = served {
+        if let Err(last) = insist(world, id, &probe(id), is_served) {
             world.violate(format!("no progress: a write at {id} gets {last}; {fates}"));
         }
     }
@@ -176,19 +167,6 @@ fn trust_disks_if_needed<P: Subject>(world: &mut Simulation<P>, members: Replica
     world.fail(Fault::CrashAll { damage: CrashDamage::Kept, down: RETRIED_AFTER });
 }
 
-/// An earlier release would skip a `FLUSHDB` in the log, so it cannot join after one. The leader's
-/// log tells the operator to upgrade it.
-fn upgrade_if_refused<P: Subject>(world: &mut Simulation<P>, site: usize) {
-    let new = &world.sites[site];
-    if new.is_old_release()
-        && !new.stays_down
-        && world.sites.iter().any(|it| it.differs_in_format(new))
-    {
-        world.keep_down(site);
-        world.bring_up(site);
-    }
-}
-
 /// Repeats the procedures that have failed. Breaks if one cannot replace a lost member, and the
 /// policy needs that member.
 fn finish_procedures<P: Subject>(
@@ -200,9 +178,6 @@ fn finish_procedures<P: Subject>(
     for procedure in desk.pending.into_iter().chain(second.map(Procedure::Join)) {
         desk.joins_meanwhile.take_if(|new| procedure == Procedure::Join(*new));
         let before = desk.members;
-        if let Procedure::Join(new) | Procedure::Replace { new, .. } = procedure {
-            upgrade_if_refused(world, new.0.into());
-        }
         let Some(reason) = desk.execute(world, procedure, BOUND) else { continue };
         let left = world.sites.iter().filter(|site| !site.is_gone).map(|site| site.me).collect();
         if !world.plan.policy.serves(left, desk.members) {

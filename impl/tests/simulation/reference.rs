@@ -9,7 +9,7 @@ use std::ops::Range;
 
 use holdfast_node::bounds::MAX_KEY;
 use holdfast_node::moment::Moment;
-use holdfast_node::redis::resp::Response;
+use holdfast_node::redis::Response;
 
 use super::commands::{COUNTER, SOON, Words};
 
@@ -338,7 +338,7 @@ fn on_key(item: &mut Option<Item>, name: &str, arguments: &[&str]) -> Response {
     let (new, response) = match (name, arguments) {
         ("get", []) => return found,
         ("strlen", []) => return Response::Integer(old.len() as i64),
-        ("type", []) => return Response::Simple(if exists { "string" } else { "none" }),
+        ("type", []) => return Response::simple(if exists { "string" } else { "none" }),
         ("ttl" | "pttl" | "expiretime" | "pexpiretime", []) => {
             return Response::Integer(i64::from(exists) + i64::from(expires_soon.is_some()) - 2);
         }

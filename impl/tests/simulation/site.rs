@@ -11,7 +11,7 @@ use std::time::Duration;
 use holdfast_models::vocabulary::{Epoch, ReplicaId, ReplicaSet};
 use holdfast_node::config::{Cluster, Keys, Secret};
 use holdfast_node::disk::{
-    CrashDamage, Disk, DiskError, DiskIdentity, Evidence, FaultyDisk, Injected, Store, Writing,
+    CrashDamage, DiskError, DiskIdentity, Evidence, FaultyDisk, Injected, Store, Writing,
 };
 use holdfast_node::driver::{Clock, Driver, EventLoop, Settings};
 use holdfast_node::gateway::{Ready, Server, Surroundings};
@@ -20,7 +20,6 @@ use holdfast_node::node::{Origin, Started, Starting, gateway_config};
 use holdfast_node::random::Random;
 use holdfast_node::submission::{Status, Submission, Submitted, Submitter};
 use holdfast_node::trace::Tracer;
-use holdfast_node::wire::{VERSION, VERSION_OLDEST};
 
 use super::chance::millis;
 use super::host::{Pause, Round};
@@ -73,10 +72,6 @@ pub(crate) struct Site<P: Subject> {
     may_refuse: bool,
     pub(crate) has_refused: bool,
     is_traced: bool,
-    /// Whether its first boot uses the previous wire version, and later ones this one.
-    is_upgraded: bool,
-    /// The newest wire version of its later boots.
-    pub(crate) version: u8,
     /// The step traces of all boots.
     pub(crate) traces: Vec<Trace>,
     /// Datagrams of other replicas that the node has not read yet.
@@ -188,8 +183,7 @@ impl<P: Subject> Site<P> {
             has_refused: false,
             // Digests of every state take longer than the rest of the run.
             is_traced: plan.seed.is_multiple_of(16) && plan.sessions.is_empty(),
-            is_upgraded: plan.is_upgraded() && id != 0,
-            version: VERSION,
+
             traces: Vec::new(),
             arrived: VecDeque::new(),
             woken: Alarm::default(),
@@ -224,9 +218,7 @@ impl<P: Subject> Site<P> {
             Ok(store) => {
                 let Self { me, is_new, is_restored, .. } = *self;
                 let met = *self.met.lock().expect("there is one thread");
-                let version =
-                    if self.is_upgraded && is_new { VERSION_OLDEST } else { self.version };
-                let origin = Origin { me, is_new, is_restored, met, salt, version };
+                let origin = Origin { me, is_new, is_restored, met, salt, is_directed: false };
                 let starting =
                     Starting::new(&self.cluster, &KEYS, origin, store.limited(limits.store));
                 self.process = Process::Greeting(Box::new(starting));
@@ -517,18 +509,6 @@ impl<P: Subject> Site<P> {
     /// The node's epoch, if it runs.
     pub(crate) fn epoch(&self) -> Option<Epoch> {
         self.node().map(|node| node.submitter.status().facts().epoch())
-    }
-
-    /// Whether the node speaks only the oldest wire version.
-    pub(crate) const fn is_old_release(&self) -> bool {
-        self.is_upgraded && self.runs == 1
-    }
-
-    /// Whether the folder of `other` has a different disk format, as after a `FLUSHDB`. The format
-    /// follows the 32 bytes of a record's header, and is scrambled alike in all folders.
-    pub(crate) fn differs_in_format(&self, other: &Self) -> bool {
-        let format = |site: &Self| site.disk.read("identity").ok()?.get(32).copied();
-        format(self).zip(format(other)).is_some_and(|(own, other)| own != other)
     }
 
     /// Whether `/readyz` answers 200.

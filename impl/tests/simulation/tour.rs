@@ -10,7 +10,7 @@ use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::random::Random;
-use holdfast_node::redis::commands::{COMMANDS, Meaning};
+use holdfast_node::redis::COMMANDS;
 
 use super::cluster::Simulation;
 use super::commands::{Keys, request, words};
@@ -30,7 +30,7 @@ fn tour<P: Subject>() -> Option<String> {
     {
         let mut keys = Keys::new(site as u64);
         keys.names.fill(key.to_owned());
-        for command in COMMANDS.iter().filter(|it| !matches!(it.meaning, Meaning::Quit)) {
+        for command in COMMANDS.iter().filter(|it| it.name != "quit") {
             let requests = (0..3).flat_map(|_| request(command, &keys, (value, "none"), random));
             world.ask(
                 site,

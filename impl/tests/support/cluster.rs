@@ -2,7 +2,7 @@
 //! delivery.
 
 use std::collections::{HashMap, VecDeque};
-use std::net::{SocketAddr, TcpListener, UdpSocket};
+use std::net::{TcpListener, UdpSocket};
 use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
 use std::thread::JoinHandle;
 use std::time::Duration;
@@ -13,7 +13,7 @@ use holdfast_models::vocabulary::{ClientId, ReplicaId, Reply, Request, RequestId
 use holdfast_node::gateway::{Config, Gateway, Seals, Sockets};
 use holdfast_node::hosted::Hosted;
 use holdfast_node::native::{Client, ClientKey};
-use holdfast_node::redis::commands::present_time;
+use holdfast_node::redis::present_time;
 use holdfast_node::submission::{Addresses, Answer, Status, Submission, Submitted, Submitter};
 
 /// The interval of heartbeats.
@@ -55,7 +55,7 @@ impl Cluster {
             let resp = TcpListener::bind("127.0.0.1:0").expect("a port is free");
             let client = UdpSocket::bind("127.0.0.1:0").expect("a port is free");
             let (at, of) = (resp.local_addr().ok(), client.local_addr().ok());
-            addresses.push(Addresses { resp: at, client: of });
+            addresses.push(Addresses { resp: at.map(Into::into), client: of.map(Into::into) });
             sockets.push(Some(Sockets { resp: Some(resp), client: Some(client) }));
         }
         let mut submitters = Vec::new();
@@ -92,9 +92,8 @@ impl Cluster {
 
     /// A native client of all replicas.
     pub(crate) fn client(&self) -> Client {
-        let addresses: Option<Vec<SocketAddr>> =
-            self.addresses.iter().map(|of| of.client).collect();
-        Client::new(addresses.expect("all have one"), key()).expect("a client")
+        Client::new(self.addresses.iter().map(Addresses::client).collect(), key())
+            .expect("a client")
     }
 
     pub(crate) fn silence(&self, replica: u8) {

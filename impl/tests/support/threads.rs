@@ -128,7 +128,7 @@ impl Drop for Threads {
 fn open(cluster: &Cluster, options: &Options) -> Node {
     let started = Instant::now();
     loop {
-        match Node::open(cluster, options) {
+        match Node::open(cluster, options, None) {
             Err(StartError::Disk { error: DiskError::InUse, .. } | StartError::Bind { .. })
                 if started.elapsed() < Duration::from_secs(10) =>
             {

@@ -143,6 +143,7 @@ fn timers() -> impl Strategy<Value = Timer> {
         replicas().prop_map(Timer::Evict),
         replicas().prop_map(Timer::Appoint),
         Just(Timer::CheckQuorum),
+        Just(Timer::CatchUp),
         replicas().prop_map(Timer::HandOver),
     ]
 }

@@ -21,6 +21,7 @@ fn teaching() -> Bench {
     let expected = Effects {
         send: vec![to(2, append(1, mark(1, 1), &[], 1))],
         reply: vec![refused(2, Refusal::ChangeUnderWay)],
+        arm: vec![Timer::CatchUp],
         ..Effects::none()
     };
     assert_eq!(effects, expected);
@@ -36,6 +37,25 @@ fn a_learner_receives_entries_and_its_acknowledgement_counts_for_nothing() {
     assert_eq!(bench.receive(2, appended(1, 2)).reply, []);
     assert_eq!(bench.replica().commit_position, at(1));
     assert_eq!(bench.receive(1, appended(1, 2)).reply, [done(3, 2)]);
+}
+
+#[test]
+fn a_learner_is_added_only_with_what_was_committed_an_election_timeout_ago() {
+    let mut bench = teaching();
+    for request in 3..=21 {
+        bench.write(request);
+    }
+    bench.receive(1, appended(1, 20));
+    bench.receive(2, appended(1, 19));
+    let is_added = |mut bench: Bench| {
+        bench.ask(1, 22, ADD);
+        bench.replica().members.contains(ReplicaId(2))
+    };
+    assert!(is_added(bench.clone()), "the last entry is less than a timeout old");
+    assert_eq!(bench.fire(Timer::CatchUp).arm, [Timer::CatchUp]);
+    assert!(!is_added(bench.clone()));
+    bench.receive(2, appended(1, 20));
+    assert!(is_added(bench));
 }
 
 /// Whether the leader of five members begins to remove replica `removed` while only the `answering`

@@ -4,9 +4,8 @@
 use std::net::{SocketAddr, ToSocketAddrs};
 use std::path::PathBuf;
 
-use crate::config::{Cluster, Keys, Named, Port};
+use crate::config::{Address, Cluster, Keys, Named, Port};
 use crate::native::{Client, ClientError, ClientKey};
-use crate::udp::is_resolved;
 use clap::Args;
 
 /// Options that name the cluster.
@@ -36,7 +35,7 @@ pub(crate) struct Whom {
 /// The addresses and the client key of a cluster.
 #[derive(Clone, Debug)]
 pub(crate) struct Replicas {
-    addresses: Vec<SocketAddr>,
+    addresses: Vec<Option<SocketAddr>>,
     key: ClientKey,
     /// The cluster file, unless the addresses are from the command line.
     pub(super) file: Option<Cluster>,
@@ -58,7 +57,8 @@ impl Whom {
     fn find(&self) -> Result<Replicas, String> {
         match (&self.name, &self.cluster) {
             (Some(name), _) => {
-                let addresses: Result<_, _> = self.nodes.iter().map(|node| address(node)).collect();
+                let addresses: Result<_, _> =
+                    self.nodes.iter().map(|node| address(node).map(Some)).collect();
                 Ok(Replicas {
                     addresses: addresses?,
                     key: ClientKey::derive(name, None),
@@ -69,7 +69,8 @@ impl Whom {
                 let cluster = Cluster::load(file).map_err(|error| error.to_string())?;
                 // A controller has no clients, and is the last.
                 let members = cluster.members.iter().map(|member| member.client);
-                let addresses: Vec<_> = members.map_while(|address| address).collect();
+                let addresses: Vec<_> =
+                    members.map_while(|address| address).map(Address::resolved).collect();
                 if addresses.is_empty() {
                     let file = file.display();
                     return Err(format!(
@@ -102,7 +103,7 @@ impl Whom {
 impl Replicas {
     /// The likely reason why the nodes do not answer.
     pub(super) fn advice(&self) -> String {
-        let is_remote = self.addresses.iter().any(|it| !it.ip().is_loopback());
+        let is_remote = self.addresses.iter().flatten().any(|it| !it.ip().is_loopback());
         let access = self.file.as_ref().and_then(|Cluster { clients, tls, .. }| {
             let has_accounts = clients.users.is_some() || tls.as_ref().is_some_and(|it| it.client_ca.is_some());
             if has_accounts {
@@ -111,8 +112,8 @@ impl Replicas {
                 (is_remote && !clients.are_all_welcome).then_some("a node ignores clients on other machines until access is configured under [clients] of the cluster file")
             }
         });
-        let shown = |it: &SocketAddr| {
-            if is_resolved(it) { it.to_string() } else { "a name that does not resolve".to_owned() }
+        let shown = |it: &Option<SocketAddr>| {
+            it.map_or_else(|| "a name that does not resolve".to_owned(), |it| it.to_string())
         };
         let addresses = Vec::from_iter(self.addresses.iter().map(shown)).join(", ");
         access.map_or(format!("check that the nodes are ready, and that UDP reaches their `client` ports: {addresses}"), str::to_owned)

@@ -146,7 +146,7 @@ fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
     let replicas = (plan.load)(&file).map_err(Failure::of)?;
     refuse_another_demo(plan, &file)?;
     let members = &replicas.members;
-    for address in members.iter().filter_map(|member| member.resp) {
+    for address in members.iter().filter_map(|member| member.resp()) {
         listen(address)?;
     }
     let stop = Arc::new(AtomicBool::new(false));
@@ -163,7 +163,7 @@ fn in_folder(plan: &Plan<'_>, port: u16, dir: &Path) -> Result<(), Failure> {
     for (id, member) in members.iter().enumerate() {
         // With TLS, `/healthz` cannot be requested in plain text. A node opens its Redis port last,
         // so wait for that port instead.
-        let asked = if replicas.are_encrypted { member.resp } else { member.admin };
+        let asked = if replicas.are_encrypted { member.resp() } else { member.admin() };
         await_health(id, asked, replicas.are_encrypted, &stop)?;
     }
     if let Some(play) = plan.play {
@@ -362,10 +362,10 @@ fn instructions(
     for (id, (member, replica)) in members.iter().zip(&children.0).enumerate() {
         let title = (plan.title)(id as u8);
         let _ = write!(text, "\n{title}   kill -9 {}", replica.child.id());
-        if let Some(resp) = member.resp {
+        if let Some(resp) = member.resp() {
             let _ = write!(text, "   redis-cli{tls} -p {}", resp.port());
         }
-        if let Some(admin) = member.admin {
+        if let Some(admin) = member.admin() {
             let _ = write!(text, "   {scheme}://{admin}/state");
         }
     }
@@ -375,7 +375,7 @@ fn instructions(
 }
 
 fn failover(members: &[Member], dir: &Path) -> String {
-    let ports: Vec<_> = members.iter().filter_map(|member| member.resp).collect();
+    let ports: Vec<_> = members.iter().filter_map(|member| member.resp()).collect();
     let [first, second, _, ..] = ports[..] else { return String::new() };
     format!(
         "\n\nSee whether a value outlives replica 0, which leads first if any does:\n\n\

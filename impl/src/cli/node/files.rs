@@ -8,9 +8,7 @@ use std::path::{Path, PathBuf};
 use serde_json::json;
 
 use super::Failure;
-use crate::config::{
-    Cluster, Configuration, HostNames, Keys, unreachable, warnings, with_protocol,
-};
+use crate::config::{Cluster, Keys, unreachable, warnings, with_protocol};
 use crate::disk::Directory;
 use crate::hosted::Hosted;
 use crate::trace;
@@ -25,11 +23,11 @@ pub(super) fn say(text: &str) -> Result<(), Failure> {
 
 /// Checks a cluster file, and prints it with all defaults filled in.
 pub(super) fn check_config(file: &Path) -> Result<(), Failure> {
-    let read = Configuration::load(file, HostNames::Resolved).map_err(Failure::of)?;
+    let read = Cluster::load_with_all_names(file).map_err(Failure::of)?;
     // Warnings are printed as comments, so that the output is a valid cluster file.
-    let warnings = warnings(&read.cluster.family)
+    let warnings = warnings(&read.family)
         .into_iter()
-        .chain(unreachable(&read.cluster.members))
+        .chain(unreachable(&read.members))
         .map(|it| format!("\n# warning: {it}\n"));
     say(&(read.written() + &warnings.collect::<String>()))
 }

@@ -9,7 +9,7 @@ use clap::{ArgMatches, Args, CommandFactory, FromArgMatches, Parser, Subcommand}
 
 use super::demo::{self, Plan, Play};
 use super::{Failure, Serve, files, reenact, serve};
-use crate::config::{Chosen, ConfigError, Configuration, Member, Policies, WrongPolicy};
+use crate::config::{Chosen, Cluster, ConfigError, Member, Policies, WrongPolicy};
 use crate::hosted::Hosted;
 use crate::node::Node;
 
@@ -157,7 +157,7 @@ pub fn run<P: OwnNode>(program: &'static str, words: &[OsString]) -> Result<(), 
             let play = clients.as_ref().map(|clients| {
                 |members: &[Member]| {
                     let gateways: Vec<_> =
-                        members.iter().filter_map(|member| member.resp).collect();
+                        members.iter().filter_map(Member::resp).collect();
                     clients(&protocol, &gateways, history.as_deref()).map_err(Failure)
                 }
             });
@@ -167,7 +167,7 @@ pub fn run<P: OwnNode>(program: &'static str, words: &[OsString]) -> Result<(), 
         Command::Node(One { tool: Some(tool), .. }) => tool.run::<P>(),
         Command::Node(One { serve: Some(said), .. }) => serve::run(&said, |options, names| {
             let read = load::<P>(&said.cluster).map_err(Failure::of)?;
-            Node::open_own_with(&read, options, names).map_err(Failure::of)
+            Node::open_own(&read, options, names).map_err(Failure::of)
         }),
         Command::Node(One { tool: None, serve: None }) => Err(Failure(
             "to run a replica, give --cluster FILE --replica N --data DIR; for the other commands, see --help".to_owned(),
@@ -179,8 +179,7 @@ impl Tool {
     fn run<P: OwnNode>(self) -> Result<(), Failure> {
         match self {
             Self::CheckConfig { file } => {
-                let read = load::<P>(&file).map_err(Failure::of)?;
-                let cluster = &read.cluster;
+                let cluster = load::<P>(&file).map_err(Failure::of)?;
                 if let Some(name) = cluster.names.iter().find(|name| !name.is_found()) {
                     return Err(Failure(format!(
                         "the host name {} cannot be found: correct it in the cluster file",
@@ -190,12 +189,12 @@ impl Tool {
                 let policies = cluster.family.policies().into_iter();
                 let line = |(name, value)| format!("{name} = {}\n", toml::Value::String(value));
                 let policies: String = policies.map(line).collect();
-                files::say(&read.written_with(&format!("[policies]\n{policies}")))
+                files::say(&cluster.written_with(&format!("[policies]\n{policies}")))
             }
             Self::Keygen { path } => files::keygen(&path, None),
             Self::Inspect { dir } => files::inspect(&dir),
             Self::Replay { cluster, traces } => {
-                let cluster = load::<P>(&cluster).map_err(Failure::of)?.cluster;
+                let cluster = load::<P>(&cluster).map_err(Failure::of)?;
                 files::replay_of(&cluster.family, cluster.configuration(), &traces, false)
             }
             Self::Reenact { file, history, by_hand } => {
@@ -207,8 +206,8 @@ impl Tool {
     }
 }
 
-fn load<P: OwnNode>(file: &Path) -> Result<Configuration<P>, ConfigError> {
-    Configuration::load_own(file, P::NAME, P::configured)
+fn load<P: OwnNode>(file: &Path) -> Result<Cluster<P>, ConfigError> {
+    Cluster::load_own(file, P::NAME, P::configured)
 }
 
 fn start<P: OwnNode>(
@@ -230,7 +229,7 @@ fn start<P: OwnNode>(
         protocol: lines,
         demanded: &[],
         way: WAY,
-        load: &|file| load::<P>(file).map(|read| read.cluster.into()),
+        load: &|file| load::<P>(file).map(Into::into),
         title: &|replica| protocol.title(replica),
         play,
         advice: &|members, _| advice(&protocol.examples(), members),
@@ -242,7 +241,7 @@ fn advice(examples: &[(u8, String)], members: &[Member]) -> String {
     let mut text = String::new();
     for (replica, command) in examples {
         let member = members.get(usize::from(*replica));
-        if let Some(resp) = member.and_then(|member| member.resp) {
+        if let Some(resp) = member.and_then(Member::resp) {
             let gap =
                 if text.is_empty() { "\n\nThe clients of the first scenario ask:\n" } else { "" };
             let _ = write!(text, "{gap}\nredis-cli -p {} {command}", resp.port());

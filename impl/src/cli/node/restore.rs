@@ -134,7 +134,7 @@ fn beginning(
              change its `name` in the cluster file. To repair the existing cluster, do not use `node restore`: {FORGOTTEN}"
         )));
     }
-    label(&directory, protocol, false).map_err(failed)?;
+    label(&directory, protocol).map_err(failed)?;
     let store: Store<_, Remembered> =
         Store::open(directory, other, u64::MAX, Writing::AtOnce).map_err(failed)?;
     match store.durable() {
@@ -241,9 +241,7 @@ fn make<J: Journal>(
             unfinished.display()
         )));
     }
-    // As in the folder of a new replica, so that clients of other machines need a password here,
-    // too.
-    label(&directory, protocol, true).map_err(failed)?;
+    label(&directory, protocol).map_err(failed)?;
     private::new_file().open(unfinished.join(RESTORED)).map_err(Failure::of)?;
     fill(directory, lost, durable, started).map_err(failed)?;
     rename_folder(&unfinished, to).map_err(Failure::of)

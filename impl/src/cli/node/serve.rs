@@ -11,7 +11,7 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
 
 use super::{Failure, Serve};
-use crate::config::{Configuration, HostNames, warnings};
+use crate::config::{Cluster, warnings};
 use crate::driver::NodeError;
 use crate::logging::Log;
 use crate::node::{Node, Options};
@@ -19,9 +19,9 @@ use crate::submission::Status;
 
 pub(super) fn serve(said: &Serve) -> Result<(), Failure> {
     run(said, |options, names| {
-        let read = Configuration::load(&said.cluster, HostNames::Awaited).map_err(Failure::of)?;
-        warnings(&read.cluster.family).iter().for_each(|warning| tracing::warn!("{warning}"));
-        Node::open_with(&read, options, names).map_err(Failure::of)
+        let read = Cluster::load(&said.cluster).map_err(Failure::of)?;
+        warnings(&read.family).iter().for_each(|warning| tracing::warn!("{warning}"));
+        Node::open(&read, options, names).map_err(Failure::of)
     })
 }
 

@@ -25,7 +25,7 @@ pub struct RegionChange {
 }
 
 /// The difference between two records of a key. The first two variants are encoded like the
-/// `Option` that 0.6.0 wrote. That release fails to decode the third, instead of ignoring it.
+/// `Option` that 0.6.0 wrote.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 enum RecordChange {
     Removed,

@@ -29,17 +29,6 @@ pub trait Journal:
     /// The difference from this state to `later`.
     fn change(&self, later: &Self) -> Self::Change;
 
-    /// Whether `later` is known to equal this state. Nodes no longer call this method.
-    fn is_same(&self, _later: &Self) -> bool {
-        false
-    }
-
-    /// Whether `record` has a log entry that flushes a database.
-    #[doc(hidden)]
-    fn has_flush(_record: Change<&Self, &Self::Change>) -> bool {
-        false
-    }
-
     /// The state after `change`.
     ///
     /// # Errors
@@ -54,13 +43,4 @@ pub enum Change<Whole, Part> {
     Whole(Whole),
     /// The difference from the previous state.
     Part(Part),
-}
-
-impl<Whole, Part> Change<Whole, Part> {
-    pub(super) const fn as_ref(&self) -> Change<&Whole, &Part> {
-        match self {
-            Self::Whole(whole) => Change::Whole(whole),
-            Self::Part(part) => Change::Part(part),
-        }
-    }
 }

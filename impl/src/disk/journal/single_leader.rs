@@ -8,7 +8,7 @@ use holdfast_models::vocabulary::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Change, Journal};
+use super::Journal;
 
 /// The difference between two durable states of a participant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,26 +55,6 @@ impl Journal for Remembered {
             (Some(_), Self::Controller(_)) | (None, Self::Replica(_) | Self::InDoubt { .. }) => {
                 RememberedChange::Other(later.clone())
             }
-        }
-    }
-
-    fn has_flush(record: Change<&Self, &RememberedChange>) -> bool {
-        let flushes = |entry: &LogEntry| match &entry.command {
-            Command::Update { operation, .. } => {
-                operation.keys().any(|key| key.flushes().is_some())
-            }
-            Command::NewEpoch => false,
-        };
-        match record {
-            Change::Whole(whole) | Change::Part(RememberedChange::Other(whole)) => {
-                whole.durable().is_some_and(|it| it.log.iter().any(|(_, entry)| flushes(entry)))
-            }
-            Change::Part(
-                RememberedChange::Replica(part)
-                | RememberedChange::InDoubt(part, _)
-                | RememberedChange::Compacted(part),
-            ) => part.log.as_ref().is_some_and(|it| it.appended.iter().any(flushes)),
-            Change::Part(RememberedChange::Controller(_)) => false,
         }
     }
 
@@ -192,14 +172,9 @@ fn durable_changed(before: Durable, change: DurableChange) -> Result<Durable, St
 
 #[cfg(test)]
 mod tests {
-    use holdfast_models::vocabulary::{
-        ClientId, Key, ReplicaSet, RequestId, Reserved, StateMachine, Value,
-    };
+    use holdfast_models::vocabulary::{ClientId, Key, ReplicaSet, RequestId, StateMachine, Value};
 
     use super::*;
-    use crate::disk::files::{IDENTITY, read_head, replace};
-    use crate::disk::recovery::read;
-    use crate::disk::{DiskError, DiskIdentity, FaultyDisk, Store, Writing};
 
     /// The state of a replica before and after a compaction.
     fn compacted() -> (Durable, Durable) {
@@ -233,30 +208,6 @@ mod tests {
         let length = postcard::to_stdvec(&change).expect("plain data").len();
         assert!(length < 50, "{length} bytes");
         assert_eq!(before.changed(change), Ok(after));
-    }
-
-    #[test]
-    fn earlier_releases_refuse_a_folder_exactly_if_it_has_had_a_flush() -> Result<(), DiskError> {
-        let (disk, identity) = (FaultyDisk::default(), DiskIdentity { cluster: 1, replica: 0 });
-        let open = || Store::open(disk.clone(), identity, 1 << 20, Writing::AtOnce);
-        let format = || read_head(&read(&disk, IDENTITY)?, IDENTITY).map(|it| it.0.format);
-        let (mut durable, mut store) = (compacted().0, open()?);
-        store.write(&Remembered::Replica(durable.clone()))?;
-        assert_eq!(format()?, 2);
-        let (unmarked, writes) = (read(&disk, IDENTITY)?, vec![(Reserved::Flush(0).key(), None)]);
-        let operation = Operation::Transact { reads: Vec::new(), writes, unchanged: Vec::new() };
-        let command = Command::Update { client: ClientId(9), request: RequestId(1), operation };
-        durable.log.append(LogEntry { epoch: Epoch(1), command });
-        store.write(&Remembered::Replica(durable.clone()))?;
-        assert_eq!(format()?, 4);
-        store.close()?;
-        // Release 0.5.0 leaves such a folder.
-        replace(&disk, IDENTITY, &unmarked)?;
-        assert_eq!(open()?.durable(), Some(&Remembered::Replica(durable)));
-        assert_eq!(format()?, 2);
-        open()?.note_flush(false)?;
-        assert!(format()? == 4 && open()?.has_flush());
-        Ok(())
     }
 
     /// Earlier releases include the changed registers in the record of a compaction.

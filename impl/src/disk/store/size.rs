@@ -55,7 +55,6 @@ impl<D: Disk, J: Journal> Store<D, J> {
     /// is written as the snapshot before the next segment, and a record without changes waits for
     /// that snapshot.
     pub(crate) fn replace(&mut self, durable: &J) -> Result<(), DiskError> {
-        self.note_flush(J::has_flush(super::Change::Whole(durable)))?;
         self.end_sync()?;
         self.begun_at = self.sequence;
         let earlier = self.snapshot.take();

@@ -132,19 +132,6 @@ impl<D: Disk, J: Journal> Store<D, J> {
         self.reached_peers().difference(self.connected)
     }
 
-    /// The peers that applied flushes of a database when they were last heard, in this boot or an
-    /// earlier one.
-    pub(crate) const fn upgraded(&self) -> ReplicaSet {
-        self.starts.upgraded
-    }
-
-    /// Notes which peers have been heard to be `upgraded`, and which to be `older`. It is written
-    /// by the next [connect](Self::connect).
-    pub(crate) fn note_releases(&mut self, upgraded: ReplicaSet, older: ReplicaSet) {
-        let upgraded = self.starts.upgraded.union(upgraded).difference(older);
-        self.has_new_starts |= std::mem::replace(&mut self.starts.upgraded, upgraded) != upgraded;
-    }
-
     /// Notes that the replica cannot recover what its disk has lost. It is written when the boot is
     /// entered.
     pub(crate) const fn diverge(&mut self) {

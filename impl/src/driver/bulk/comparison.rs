@@ -2,7 +2,7 @@
 //!
 //! Each piece lists some ranges with their digests. The receiver computes the digests of the same
 //! ranges in a clone of its own store, and names those that differ. The next piece carries
-//! [patches](super::delta) for them, or their whole contents before wire version 6. The finished
+//! [patches](super::delta) for them, or their whole contents if the receiver has none. The finished
 //! copy shares all unchanged values with the receiver's store, so merging the two takes time only
 //! for the differences.
 
@@ -110,8 +110,8 @@ pub(super) struct Matching {
     /// The sender's keys in the ranges that are done, and the receiver's in the others.
     store: Contents,
     cursor: Cursor,
-    /// The base of signatures, if the sender knows patches.
-    base: Option<u64>,
+    /// The base of signatures.
+    base: u64,
     /// The maximum length of a patched range.
     limit: usize,
     /// The ranges whose keys the next piece brings.
@@ -121,7 +121,7 @@ pub(super) struct Matching {
 }
 
 impl Matching {
-    pub(super) fn new(store: Contents, base: Option<u64>, limit: usize) -> Self {
+    pub(super) fn new(store: Contents, base: u64, limit: usize) -> Self {
         let (cursor, wanted, patched) = Default::default();
         Self { store, cursor, base, limit, wanted, patched }
     }
@@ -150,13 +150,13 @@ impl Matching {
             let own = table.encode(&bounds);
             if digest(&own) != range.digest {
                 differing.push((index, range.digest));
-                signatures.extend(self.base.map(|base| (index, Signature::of(&own, base))));
+                signatures.push((index, Signature::of(&own, self.base)));
                 has_data |= !own.is_empty();
                 self.wanted.push(bounds);
             }
         }
         // A replica that has lost its disk has nothing to patch.
-        if self.base.is_none() || !has_data {
+        if !has_data {
             return Ok(Need::Ranges(differing.iter().map(|(index, _)| *index).collect()));
         }
         self.patched = differing.iter().map(|(_, digest)| *digest).collect();
@@ -261,6 +261,8 @@ mod tests {
 
     use super::*;
 
+    const BASE: u64 = 1 << 40 | 7;
+
     /// Each value repeats its byte 3,000 times, so that a range has a few keys.
     fn cells(values: &BTreeMap<u16, u8>) -> Map<Key, Cell> {
         let cell =
@@ -276,7 +278,7 @@ mod tests {
         sent: &Map<Key, Cell>,
         own: Map<Key, Cell>,
         length: usize,
-        base: Option<u64>,
+        base: u64,
     ) -> (Map<Key, Cell>, usize) {
         let mut source = Listing::new(Contents::Locked(sent.clone()), ());
         let mut target = Matching::new(Contents::Locked(own), base, 1 << 20);
@@ -300,7 +302,7 @@ mod tests {
             (common, only_sent, only_own) in (values(), values(), values()),
             (sent_differs, own_differs) in (0..40_usize, 0..40_usize),
             length in 1..60_000_usize,
-            base in any::<Option<u64>>(),
+            base in any::<u64>(),
         ) {
             let with = |more: BTreeMap<u16, u8>, count| {
                 cells(&common.clone().into_iter().chain(more.into_iter().take(count)).collect())
@@ -314,19 +316,15 @@ mod tests {
     fn the_bytes_follow_the_differences() {
         let mut values: BTreeMap<_, _> = (0..1_000).map(|key| (key, 0)).collect();
         let own = cells(&values);
-        assert!(copied(&own, own.clone(), 1 << 20, None).1 < 3_000_000 / 500);
+        assert!(copied(&own, own.clone(), 1 << 20, BASE).1 < 3_000_000 / 500);
         values.insert(500, 1);
-        assert!(
-            copied(&cells(&values), own.clone(), 1 << 20, None).1 < 3_000_000 / 500 + 2 * RANGE
-        );
-        assert!(
-            copied(&cells(&values), own, 1 << 20, Some(1 << 40 | 7)).1 < 3_000_000 / 500 + 4_000
-        );
+
+        assert!(copied(&cells(&values), own, 1 << 20, BASE).1 < 3_000_000 / 500 + 4_000);
     }
 
     #[test]
     fn pages_that_no_sender_makes_are_refused() {
-        let target = || Matching::new(Contents::Locked(Map::default()), None, 1 << 20);
+        let target = || Matching::new(Contents::Locked(Map::default()), BASE, 1 << 20);
         let range = |last: Option<&str>| KeyRange { last: last.map(Key::from), digest: [0; 16] };
         assert_eq!(target().compare(vec![range(Some("b")), range(Some("a"))]), Err(Malformed));
         assert_eq!(target().compare(vec![range(None), range(None)]), Err(Malformed));

@@ -1,4 +1,4 @@
-//! The envelope, which says what the bytes from a peer are, and its encoding in each wire version.
+//! The envelope, which says what the bytes from a peer are, and its encoding.
 //!
 //! Everything but a plain message begins with a mark, which is the number of a variant that no
 //! protocol's `Message` has.
@@ -248,7 +248,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn envelopes_keep_the_bytes_of_their_wire_versions() {
+    fn envelopes_keep_their_bytes() {
         let place = Place { transfer: 7, index: 9 };
         let patches = Need::Patches(vec![(3, Signature::of(&[], 5))]);
         let cases: [(_, u8, &[u8]); 9] = [

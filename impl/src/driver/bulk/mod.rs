@@ -1,16 +1,16 @@
 //! Bulk transfer: carries messages that hold much data. The receiving state machine gets each
 //! message as it was sent, so to the protocol a transfer is just a slow message.
 //!
-//! | The message holds | It travels | From wire version |
-//! |---|---|--:|
-//! | a large [`snapshot`] of a log | as a [`stream`] of pieces | 2 |
-//! | a large store without a log | as a stream, in which a [`comparison`] finds the ranges that differ | 4 |
-//! | a page of a store | as an [`offer`] of its digest | 5 |
-//! | anything else, or its receiver is older | [`whole`] | 0 |
+//! | The message holds | It travels |
+//! |---|---|
+//! | a large [`snapshot`] of a log | as a [`stream`] of pieces |
+//! | a large store without a log | as a stream, in which a [`comparison`] finds the ranges that differ |
+//! | a page of a store | as an [`offer`] of its digest |
+//! | anything else | [`whole`] |
 //!
-//! From version 6 on, a range or page that differs travels as a [`delta`]. Protocols repeat their
-//! messages until they are acknowledged, so a peer is sent one stream and one whole message at a
-//! time, and further ones are dropped meanwhile.
+//! A range or page that differs travels as a [`delta`]. Protocols repeat their messages until they
+//! are acknowledged, so a peer is sent one stream and one whole message at a time, and further ones
+//! are dropped meanwhile.
 
 mod comparison;
 mod delta;
@@ -39,7 +39,7 @@ use crate::disk::Writing;
 use crate::hosted::Contents;
 use crate::moment::Moment;
 use crate::random::Random;
-use crate::wire::{Dropped, WITH_DIFFERENCES, WITH_PATCHES, WITH_PIECES, Way};
+use crate::wire::{Dropped, Way};
 use comparison::{Listing, Matching};
 use envelope::{Format, Malformed, decode};
 use job::Workers;
@@ -103,7 +103,7 @@ struct Link<'a> {
 enum Route<M> {
     Whole(M),
     Stream(Format, Box<dyn Source>),
-    /// The peer has to be heard first, which also shows its wire version.
+    /// The peer has to be heard first.
     Unknown,
 }
 
@@ -111,17 +111,13 @@ enum Route<M> {
 fn route<P: Divisible>(mut message: P::Message, link: &Link<'_>) -> Route<P::Message> {
     if P::snapshot_in(&mut message).is_some() && !link.peers.is_reachable(link.peer, link.now) {
         Route::Unknown
-    } else if link.version() >= WITH_PIECES
-        && let Some(cutting) = Cutting::of::<P>(&mut message)
-    {
+    } else if let Some(cutting) = Cutting::of::<P>(&mut message) {
         Route::Stream(Format::Snapshot, Box::new(cutting))
-    } else if link.peers.wire.boot_of(link.peer).is_none() && P::take_store(&mut message).is_some()
-    {
-        Route::Unknown
-    } else if link.version() >= WITH_DIFFERENCES
-        && let Some(store) = P::take_store(&mut message)
-    {
-        Route::Stream(Format::Comparison, Box::new(Listing::new(store, message)))
+    } else if let Some(store) = P::take_store(&mut message) {
+        match link.peers.wire.boot_of(link.peer) {
+            Some(_) => Route::Stream(Format::Comparison, Box::new(Listing::new(store, message))),
+            None => Route::Unknown,
+        }
     } else {
         Route::Whole(message)
     }
@@ -132,8 +128,7 @@ fn target<P: Divisible>(format: Format, own: Contents, link: &mut Link<'_>) -> B
     match format {
         Format::Snapshot => Box::new(Joining::onto(own)),
         Format::Comparison => {
-            let base = (link.version() >= WITH_PATCHES).then(|| link.random.next());
-            Box::new(Matching::new(own, base, link.settings.limits.message))
+            Box::new(Matching::new(own, link.random.next(), link.settings.limits.message))
         }
     }
 }
@@ -341,10 +336,6 @@ impl Sending {
 }
 
 impl Link<'_> {
-    fn version(&self) -> u8 {
-        self.peers.wire.version(self.peer)
-    }
-
     /// Whether the wire still holds a piece or a bulky message. It takes only one at a time.
     fn is_busy(&self) -> bool {
         self.peers.wire.is_bulk_under_way(self.peer)

@@ -16,7 +16,7 @@ use super::delta::{self, BLOCK, digest};
 use super::envelope::{Envelope, Malformed, Offer, Signature, decode, encode};
 use super::{Link, PIECE};
 use crate::driver::views::Divisible;
-use crate::wire::{WITH_PAGES, WITH_PATCHES, Way};
+use crate::wire::Way;
 
 /// The longest message that is patched. Computing a patch keeps the event loop busy.
 const LONGEST_PATCHED: usize = 2 * PIECE;
@@ -33,8 +33,7 @@ struct Offered {
 }
 
 impl Offers {
-    /// Offers a message if it does not fit a datagram and the peer knows offers. Returns whether it
-    /// was offered.
+    /// Offers a message if it does not fit a datagram. Returns whether it was offered.
     pub(super) fn offer<P: Divisible>(
         &mut self,
         message: &P::Message,
@@ -42,7 +41,7 @@ impl Offers {
         link: &mut Link<'_>,
     ) -> bool {
         let (kind, whole, rest) = (P::kind(message), encode(message), encode(rest));
-        if link.version() < WITH_PAGES || whole.len() <= link.peers.wire.room() {
+        if whole.len() <= link.peers.wire.room() {
             return false;
         }
         link.send(kind, Envelope::Offer(Offer::Offered(digest(&whole))).wrap(&rest), Way::Usual);
@@ -106,7 +105,7 @@ fn rebuild(
     let patched = patch.and_then(|it| delta::apply(&own, it, expected, LONGEST_PATCHED));
     if patched.is_none() {
         let is_worthwhile = patch.is_none() && (BLOCK..=LONGEST_PATCHED).contains(&own.len());
-        let answer = if is_worthwhile && link.version() >= WITH_PATCHES {
+        let answer = if is_worthwhile {
             Offer::PatchWanted(Signature::of(&own, link.random.next()))
         } else {
             Offer::Wanted

@@ -196,7 +196,7 @@ impl<P: Divisible> Incoming<P> {
             Ok(added) => Ok(Step(target, added)),
         };
         self.job = Some(match self.format {
-            // On a slow link, earlier releases repeat each piece that is not answered at once.
+            // The sender of a snapshot repeats a piece that is not answered soon.
             Format::Snapshot => Job::finished(add()),
             Format::Comparison => link.workers.start(add),
         });

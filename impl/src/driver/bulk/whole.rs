@@ -1,6 +1,5 @@
 //! Limits the rate of large messages that are sent in full, rather than as differences. These are
-//! long updates of convergent (CRDT) replicas, copies of a small data set, and copies of any data
-//! set for a replica that runs an earlier release.
+//! long updates of convergent (CRDT) replicas, and copies of a small data set.
 //!
 //! Encoding a large message takes a long time, so a background job does it. Protocols resend these
 //! messages with every heartbeat until they are acknowledged, and this module drops most of those

@@ -80,7 +80,8 @@ fn heard_during_a_sync() -> Vec<Message> {
     let followers = [bind(), bind()];
     let addresses = followers.each_ref().map(|socket| socket.local_addr().expect("it is bound"));
     let own = SocketAddr::from(([127, 0, 0, 1], 0));
-    let sockets = Sockets::bind(own, [&[own], &addresses[..]].concat()).expect("some port is free");
+    let sockets = Sockets::bind(own, [own].into_iter().chain(addresses).map(Some).collect())
+        .expect("some port is free");
     let status = Status::new("test".to_owned(), ME, 1);
     let (submitter, submitted) = Submitter::new(8, Vec::new(), status, sockets.waker());
     let disk = SlowDisk { disk: FaultyDisk::default(), during_sync: Arc::default() };

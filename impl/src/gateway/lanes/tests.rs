@@ -39,10 +39,8 @@ impl Gateway {
 
     /// Submits the transaction with which these commands end. Its response may take 10,000 bytes.
     fn submit(&mut self, connection: u64, commands: &str) {
-        let mut planner = Planner::new(true).expiring(self.expiry);
-        if commands.starts_with("EVAL") {
-            planner = planner.at_node(Scripts::default());
-        }
+        let mut planner = Planner::new(true, Scripts::default()).expiring(self.expiry);
+
         let plan = |_, words: &str| Some(planner.plan(words.split(' ').map(Vec::from).collect()));
         let Some(Plan::Transaction(transaction)) = commands.split("; ").fold(None, plan) else {
             panic!("{commands}")

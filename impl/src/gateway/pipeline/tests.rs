@@ -4,12 +4,13 @@ use holdfast_models::vocabulary::{Key, Outcome, Value};
 
 use super::*;
 use crate::native::Failure;
-use crate::redis::command::{Expiry, Planner};
+use crate::redis::command::{Expiry, Planner, Scripts};
 
 fn push(pipeline: &mut Pipeline, words: &str) {
     pipeline.push(
         "",
-        Planner::new(false).plan(words.split(' ').map(|word| word.as_bytes().to_vec()).collect()),
+        Planner::new(false, Scripts::default())
+            .plan(words.split(' ').map(|word| word.as_bytes().to_vec()).collect()),
         0,
     );
 }
@@ -46,7 +47,8 @@ fn responses_are_in_the_order_of_commands() {
 fn a_response_waits_for_room_only_for_the_values_that_it_contains() {
     let long = Some(Value::from(&[7; 20_000][..]));
     let room_for = |transacts: bool, commands: &[&str], outcome: Outcome| {
-        let (mut pipeline, mut planner) = (Pipeline::default(), Planner::new(transacts));
+        let (mut pipeline, mut planner) =
+            (Pipeline::default(), Planner::new(transacts, Scripts::default()));
         let words = |command: &&str| command.split(' ').map(|it| it.as_bytes().to_vec()).collect();
         let last = commands.iter().map(|command| planner.plan(words(command))).last();
         pipeline.push("", last.expect("there are commands"), 0);
@@ -97,7 +99,7 @@ fn a_read_modify_write_command_has_two_rounds() {
 #[test]
 fn keys_are_watched_until_the_next_transaction() {
     let mut pipeline = Pipeline::default();
-    let mut planner = Planner::new(true).expiring(Expiry::Possible);
+    let mut planner = Planner::new(true, Scripts::default()).expiring(Expiry::Possible);
     for words in ["WATCH x", "GET y", "MULTI", "SET x 1", "EXEC", "UNWATCH", "GET y"] {
         let arguments = words.split(' ').map(|word| word.as_bytes().to_vec()).collect();
         pipeline.push("", planner.plan(arguments), 0);
@@ -155,7 +157,7 @@ fn a_late_answer_is_ignored() {
 
 #[test]
 fn transactions_start_together_unless_one_waits_for_room() {
-    let (mut pipeline, mut planner) = (Pipeline::default(), Planner::new(true));
+    let (mut pipeline, mut planner) = (Pipeline::default(), Planner::new(true, Scripts::default()));
     for words in ["GETSET x 1", "APPEND x 2", "SET y 1", "SET x 3"] {
         pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
     }
@@ -180,8 +182,7 @@ fn transactions_start_together_unless_one_waits_for_room() {
 
 #[test]
 fn an_update_waits_for_an_earlier_read_of_a_collection() {
-    let (mut pipeline, mut planner) =
-        (Pipeline::default(), Planner::new(true).at_node(Default::default()));
+    let (mut pipeline, mut planner) = (Pipeline::default(), Planner::new(true, Scripts::default()));
     for words in ["HGETALL data", "DEL lock"] {
         pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
     }
@@ -266,7 +267,7 @@ fn only_values_that_a_client_is_shown_count_as_seen() {
         ("APPEND x !", siblings(), false),
     ] {
         let mut pipeline = Pipeline::default();
-        let mut planner = Planner::new(false).with_siblings(true);
+        let mut planner = Planner::new(false, Scripts::default()).with_siblings(true);
         pipeline.push("", planner.plan(words.split(' ').map(Vec::from).collect()), 0);
         let Some(Start::Ask(place, asked)) = pipeline.start(Instant::now()) else { panic!() };
         assert_eq!(asked, [Operation::Read { key: "x".into() }], "{words}");
@@ -279,7 +280,7 @@ fn only_values_that_a_client_is_shown_count_as_seen() {
 #[test]
 fn getdel_deletes_no_sibling_that_arrives_after_it_has_found_nothing() {
     let (mut pipeline, mut planner) =
-        (Pipeline::default(), Planner::new(false).with_siblings(true));
+        (Pipeline::default(), Planner::new(false, Scripts::default()).with_siblings(true));
     pipeline.push("", planner.plan(vec![b"GETDEL".into(), b"x".into()]), 0);
     assert_eq!(started(&mut pipeline), [Place(0)]);
     assert_eq!(pipeline.answer(Place(0), 0, Ok(Outcome::Found(None))), None);

@@ -1,14 +1,12 @@
 //! Splits long client messages into pieces, each of which is acknowledged separately. This avoids
 //! IP fragmentation, since many networks drop IP fragments.
 //!
-//! A peer that runs an earlier release may not understand messages that are split into pieces.
-//! Until a peer has sent or acknowledged a piece, a long message to it is therefore first sent as
-//! one datagram, if it fits.
+//! A client need not understand pieces. Until a peer has sent or acknowledged a piece, a long
+//! message to it is therefore first sent as one datagram, if it fits.
 //!
 //! Pieces of different messages must never be joined, even if their sender has restarted at the
 //! same address. So a sender numbers its messages starting from its clock in nanoseconds, and each
-//! message ends with its CRC-32C. Earlier releases number from 1, send no checksum, and ignore a
-//! checksum that they receive.
+//! message ends with its CRC-32C.
 
 mod backlog;
 
@@ -284,7 +282,7 @@ fn encode(body: &Body) -> Vec<u8> {
 fn decode(message: &[u8]) -> Option<Body> {
     let (body, checksum) = postcard::take_from_bytes(message).ok()?;
     let content = &message[..message.len() - checksum.len()];
-    (checksum.is_empty() || checksum == crc32c::crc32c(content).to_le_bytes()).then_some(body)
+    (checksum == crc32c::crc32c(content).to_le_bytes()).then_some(body)
 }
 
 /// A datagram to send.

@@ -139,37 +139,34 @@ fn a_message_that_is_joined_from_two_is_dropped() {
 }
 
 #[test]
-fn earlier_releases_read_these_messages_and_their_own_are_read() {
+fn a_message_without_its_checksum_is_dropped() {
     let body = filled(b'A');
-    assert_eq!(postcard::from_bytes(&encode(&body)), Ok(body.clone()));
-    assert_eq!(decode(&postcard::to_stdvec(&body).expect("plain data")), Some(body));
+    assert_eq!(decode(&postcard::to_stdvec(&body).expect("plain data")), None);
+    assert_eq!(decode(&encode(&body)), Some(body));
 }
 
-/// Earlier releases hold only eight incomplete messages of a node, as this one does for a client.
 #[test]
-fn a_burst_with_losses_reaches_a_node_of_this_or_an_earlier_release() {
+fn a_burst_with_losses_reaches_another_node() {
     let node = (whom(1).0, Some(ReplicaId(1)));
-    for seen_as in [node, whom(1)] {
-        let (mut sender, mut receiver, began) = (Parcels::new(), Parcels::new(), Instant::now());
-        sender.take_in(node, Body::UNDERSTOOD, began);
-        let body_of = |sending: Sending<'_>| match sending {
-            Sending::Datagram(_) => panic!("it is too long"),
-            Sending::Body(body) => body.clone(),
-        };
-        let (sent, mut pieces): (Vec<_>, _) = ((1_300..1_312).map(body).collect(), Vec::new());
-        for body in &sent {
-            sender.send(node, body, || None, began, |_, it| pieces.push(body_of(it)));
-        }
-        pieces.retain(|piece| matches!(piece, Body::Piece { index: 0, .. }));
-        assert_eq!(pieces.len(), sent.len(), "all are in flight at once");
-        let mut arrived = Vec::new();
-        for now in (1..20).map(|round| began + Duration::from_millis(10) * round) {
-            arrived.extend(pieces.drain(..).flat_map(|it| receiver.take_in(seen_as, it, now)));
-            receiver.flush(now, |_, it| drop(sender.take_in(node, body_of(it), now)));
-            sender.flush(now, |_, it| pieces.push(body_of(it)));
-        }
-        assert!(sent.iter().all(|body| arrived.contains(body)), "{} arrived", arrived.len());
+    let (mut sender, mut receiver, began) = (Parcels::new(), Parcels::new(), Instant::now());
+    sender.take_in(node, Body::UNDERSTOOD, began);
+    let body_of = |sending: Sending<'_>| match sending {
+        Sending::Datagram(_) => panic!("it is too long"),
+        Sending::Body(body) => body.clone(),
+    };
+    let (sent, mut pieces): (Vec<_>, _) = ((1_300..1_312).map(body).collect(), Vec::new());
+    for body in &sent {
+        sender.send(node, body, || None, began, |_, it| pieces.push(body_of(it)));
     }
+    pieces.retain(|piece| matches!(piece, Body::Piece { index: 0, .. }));
+    assert_eq!(pieces.len(), sent.len(), "all are in flight at once");
+    let mut arrived = Vec::new();
+    for now in (1..20).map(|round| began + Duration::from_millis(10) * round) {
+        arrived.extend(pieces.drain(..).flat_map(|it| receiver.take_in(node, it, now)));
+        receiver.flush(now, |_, it| drop(sender.take_in(node, body_of(it), now)));
+        sender.flush(now, |_, it| pieces.push(body_of(it)));
+    }
+    assert!(sent.iter().all(|body| arrived.contains(body)), "{} arrived", arrived.len());
 }
 
 #[test]

@@ -16,18 +16,22 @@ pub enum Version {
 
 /// The response to a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Response {
+pub enum Response {
+    /// A status, such as `OK`.
     Simple(Cow<'static, str>),
     /// An error. By convention its first word, in capitals, is the error code.
     Error(String),
+    /// A number.
     Integer(i64),
     /// A bulk string of any bytes.
     Bulk(Vec<u8>),
     /// A text for people. In RESP2 a bulk string.
     Text(String),
+    /// A missing value, as `GET` returns for an absent key.
     Nil,
     /// Nil in place of an array.
     NoArray,
+    /// An array of responses.
     Array(Vec<Self>),
     /// A map. In RESP2 an array of keys and values.
     Map(Vec<(Self, Self)>),
@@ -44,15 +48,18 @@ pub(crate) enum Response {
 }
 
 impl Response {
-    pub(crate) const OK: Self = Self::simple("OK");
+    /// The response `OK`.
+    pub const OK: Self = Self::simple("OK");
 
-    pub(crate) const fn simple(text: &'static str) -> Self {
+    /// A status with this text.
+    #[must_use]
+    pub const fn simple(text: &'static str) -> Self {
         Self::Simple(Cow::Borrowed(text))
     }
 
     /// An error with the general code `ERR`.
     #[must_use]
-    pub(crate) fn error(text: impl Into<String>) -> Self {
+    pub fn error(text: impl Into<String>) -> Self {
         Self::Error(format!("ERR {}", text.into()))
     }
 
@@ -72,7 +79,7 @@ impl Response {
 
     /// A bulk string of text.
     #[must_use]
-    pub(crate) fn bulk(text: impl AsRef<[u8]>) -> Self {
+    pub fn bulk(text: impl AsRef<[u8]>) -> Self {
         Self::Bulk(text.as_ref().to_vec())
     }
 
@@ -95,7 +102,7 @@ impl Response {
     }
 
     /// Appends the encoded response.
-    pub(crate) fn encode(&self, version: Version, out: &mut Vec<u8>) {
+    pub fn encode(&self, version: Version, out: &mut Vec<u8>) {
         match self {
             Self::Simple(word) => line(b'+', word, out),
             // A line break would end the error and begin another response.

@@ -17,9 +17,10 @@ mod output;
 #[cfg(test)]
 mod tests;
 
+#[cfg(any(test, fuzzing))]
+pub(crate) use decode::ProtocolError;
 pub(crate) use decode::memory_of;
-pub use decode::{Arguments, Decoder, Limits, ProtocolError};
-pub(crate) use encode::Response;
-pub use encode::Version;
+pub(crate) use decode::{Arguments, Decoder, Limits};
+pub use encode::{Response, Version};
 pub(crate) use float::{float, printed};
 pub(crate) use output::Output;

@@ -6,7 +6,7 @@ use crate::redis::codec::{Arguments, Response};
 
 /// The permissions of a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Access {
+pub(crate) struct Access {
     /// The authenticated user.
     user: Option<String>,
     rights: Option<Rights>,
@@ -18,13 +18,13 @@ impl Access {
     /// The permissions of an unauthenticated connection. Without users, any client may do
     /// everything.
     #[must_use]
-    pub fn new(users: Option<&Users>) -> Self {
+    pub(crate) fn new(users: Option<&Users>) -> Self {
         Self { user: None, rights: rights_of(None, users), former: Vec::new() }
     }
 
     /// Whether the connection may do anything but authenticate.
     #[must_use]
-    pub const fn is_known(&self) -> bool {
+    pub(crate) const fn is_known(&self) -> bool {
         self.rights.is_some()
     }
 
@@ -65,7 +65,7 @@ impl Access {
 
     /// Applies changed users. Returns whether the connection may stay: its user was not removed.
     #[must_use]
-    pub fn renew(&mut self, users: &Users) -> bool {
+    pub(crate) fn renew(&mut self, users: &Users) -> bool {
         self.rights = rights_of(self.user.as_deref(), Some(users));
         self.user.is_none() || self.rights.is_some()
     }

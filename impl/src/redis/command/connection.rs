@@ -17,7 +17,7 @@ use crate::time;
 
 /// What happens to the connection after a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
+pub(crate) enum Ending {
     /// The connection stays open.
     Open,
     /// The connection is closed when the response has been sent.
@@ -27,7 +27,7 @@ pub enum Ending {
 impl Session {
     /// Creates the session of a new connection from `peer`.
     #[must_use]
-    pub fn new(id: u64, peer: SocketAddr) -> Self {
+    pub(crate) fn new(id: u64, peer: SocketAddr) -> Self {
         Self {
             id,
             peer,
@@ -85,7 +85,7 @@ impl Session {
     /// shows, as in Redis: a new connection has no context, and otherwise its writes would leave
     /// siblings for ever.
     #[must_use]
-    pub fn terms(
+    pub(crate) fn terms(
         &self,
         operation: &Operation,
         known: Option<&Context>,

@@ -35,7 +35,7 @@ impl Expiry {
 
 /// The form in which a deadline is given or returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum TimeForm {
+pub(crate) enum TimeForm {
     /// Seconds from now.
     Seconds,
     /// Milliseconds from now.
@@ -105,8 +105,8 @@ impl TimeForm {
     }
 }
 
-/// This node's time of day, and the cluster time that was read from its register. A leader of an
-/// earlier release has none.
+/// This node's time of day, and the cluster time that was read from its register. A store that has
+/// never had a TTL has none.
 pub(crate) fn clocks(cluster_time: Option<&Value>) -> Clocks {
     let wall = present_time();
     Clocks::new(wall, cluster_time.and_then(Deadline::of).map_or(wall, Deadline::reading))

@@ -15,7 +15,7 @@ use crate::redis::codec::Response;
 
 /// A command that reads the local store.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Look {
+pub(super) enum Look {
     /// `DBSIZE`, which counts the keys.
     Count,
     /// `SCAN`, which returns one page of keys.
@@ -24,7 +24,7 @@ pub enum Look {
 
 /// `SCAN cursor [MATCH pattern] [COUNT count] [TYPE type]`
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Scan {
+pub(super) struct Scan {
     cursor: u64,
     pattern: Option<Vec<u8>>,
     /// The number of keys to look at.
@@ -41,7 +41,7 @@ const MOST_AT_ONCE: usize = 10_000;
 /// The positions of unfinished scans. Keys are scanned in order, so a key that stays is returned in
 /// spite of other changes.
 #[derive(Debug)]
-pub struct Cursors {
+pub(crate) struct Cursors {
     last: u64,
     places: BTreeMap<u64, Key>,
 }
@@ -53,7 +53,7 @@ impl Cursors {
     /// Creates a table whose cursors are numbered after `first`, which has to be unique among nodes
     /// and boots.
     #[must_use]
-    pub const fn new(first: u64) -> Self {
+    pub(crate) const fn new(first: u64) -> Self {
         Self { last: first, places: BTreeMap::new() }
     }
 
@@ -67,7 +67,7 @@ impl Cursors {
     }
 }
 
-pub(super) fn no_contents() -> Response {
+fn no_contents() -> Response {
     let text =
         "NOTSUPPORTED this node keeps no data, or its protocol does not tell which keys it has";
     Response::Error(text.to_owned())

@@ -12,7 +12,7 @@ mod arguments;
 mod client;
 mod collection;
 mod database;
-mod flush;
+
 mod queue;
 mod scope;
 mod tag;
@@ -42,29 +42,31 @@ mod view;
 mod wait;
 
 #[cfg(test)]
+mod execution;
+#[cfg(test)]
 mod tests;
 
-pub use access::Access;
-pub use connection::Ending;
+pub(crate) use access::Access;
+pub(crate) use connection::Ending;
 pub(crate) use database::Database;
 pub(crate) use deadline::clocks;
-pub use deadline::{Expiry, TimeForm, present_time};
+pub use deadline::{Expiry, present_time};
 pub(crate) use failure::failed;
 pub(crate) use gather::longest_in;
-pub use look::{Cursors, Look, Scan};
+pub(crate) use look::Cursors;
 pub(crate) use plan::{Inspection, Plan};
 pub(crate) use planner::Planner;
 pub(crate) use scripts::Scripts;
 pub(crate) use sentinel::Topology;
-pub use session::{Facts, Session};
-pub use shown::Shown;
-pub use step::Answered;
+pub(crate) use session::{Facts, Session};
+pub(crate) use shown::Shown;
+pub(crate) use step::Answered;
 pub(crate) use step::Step;
-pub use table::Kind;
-pub(crate) use table::{COMMANDS, Command, Local, Meaning};
+pub(crate) use table::Local;
+pub use table::{COMMANDS, Command, Kind};
 pub(crate) use task::{Footprint, Task};
-pub use transaction::Watched;
+pub(crate) use transaction::Watched;
 pub(crate) use transaction::{
     Ended, Job, Lane, Manner, Next, Ran, Room, Snapshot, Ticket, Transaction,
 };
-pub use wait::{Held, Updated, Wait};
+pub(crate) use wait::{Updated, Wait};

@@ -12,9 +12,9 @@ use super::deadline::{Expiry, TimeForm};
 use super::edit::{Edit as Change, Only};
 use super::expiry;
 use super::failure::failed;
-use super::flush::Flush;
+
 use super::gather::{Gather, unexpected};
-use super::look::{Cursors, Look, Scan, no_contents};
+use super::look::{Cursors, Look, Scan};
 use super::scope::Scope;
 use super::table::{Command, Kind, Local, Meaning, find, wrong_number};
 use super::task::Task;
@@ -44,12 +44,11 @@ pub(crate) enum Plan {
 impl Plan {
     /// How a task goes on after [`Step::Replan`](super::Step::Replan).
     pub(crate) fn after(task: &Task) -> Self {
-        match (task.flushes(), task.scope()) {
-            (Some(database), _) => Self::Look(Inspection::Flush(database)),
-            (None, Some(scope)) => {
+        match task.scope() {
+            Some(scope) => {
                 Self::Transaction(Transaction::single(Queued::Task(task.clone()), scope))
             }
-            (None, None) => Self::Answer(unexpected()),
+            None => Self::Answer(unexpected()),
         }
     }
 
@@ -61,8 +60,7 @@ impl Plan {
             }
             Self::Transaction(it) => it.may_write(),
             Self::Task(task) => task.is_update(),
-            Self::Look(look) => matches!(look, Inspection::Flush(_)),
-            Self::Answer(_) | Self::Connection(..) | Self::Wait(_) => false,
+            Self::Answer(_) | Self::Connection(..) | Self::Look(_) | Self::Wait(_) => false,
         };
         may_write.then(|| Self::Answer(error.clone()))
     }
@@ -79,22 +77,12 @@ impl Plan {
 
 /// What a command wants of the local store.
 #[derive(Debug)]
-pub(crate) enum Inspection {
-    Look(Look, Database),
-    /// The keys that `FLUSHDB` has to delete.
-    Flush(Database),
-}
+pub(crate) struct Inspection(Look, Database);
 
 impl Inspection {
-    /// How the command goes on, given the local store.
-    pub(crate) fn plan(&self, held: &Contents, cursors: &mut Cursors) -> Plan {
-        match (self, held) {
-            (Self::Look(look, database), _) => Plan::Answer(look.respond(held, *database, cursors)),
-            (Self::Flush(database), Contents::Log(store)) => {
-                Plan::Task(Task::flush(Flush::new(*database, Some(store.clone()))))
-            }
-            (Self::Flush(_), _) => Plan::Answer(no_contents()),
-        }
+    /// The response, given the local store.
+    pub(crate) fn respond(&self, held: &Contents, cursors: &mut Cursors) -> Response {
+        self.0.respond(held, self.1, cursors)
     }
 }
 
@@ -160,7 +148,7 @@ fn planned(
     scope: Scope,
 ) -> Result<Planned, Response> {
     let Scope { expiry, database, .. } = scope;
-    let look = |look| Planned::Plan(Plan::Look(Inspection::Look(look, database)));
+    let look = |look| Planned::Plan(Plan::Look(Inspection(look, database)));
     let key = || Key::from(arguments[1].as_slice());
     let keys = || arguments[1..].iter().map(|key| Key::from(key.as_slice()));
     let read = |gather| Task::each(vec![Operation::Read { key: key() }], gather);
@@ -340,7 +328,11 @@ fn flush(options: &[Vec<u8>], database: Option<Database>) -> Result<Task, Respon
         |word: &Vec<u8>| word.eq_ignore_ascii_case(b"ASYNC") || word.eq_ignore_ascii_case(b"SYNC");
     match database {
         _ if options.len() > 1 || !options.iter().all(is_mode) => Err(syntax_error()),
-        Some(database) => Ok(Task::flush(Flush::new(database, None))),
+        Some(Database(number)) => {
+            let writes = vec![(Reserved::Flush(number).key(), None)];
+            let flush = Operation::Transact { reads: Vec::new(), writes, unchanged: Vec::new() };
+            Ok(Task::each(vec![flush], Gather::Done))
+        }
         None => Ok(Task::each(vec![Operation::Clear], Gather::Done)),
     }
 }

@@ -29,8 +29,8 @@ pub(crate) struct Planner {
     /// Whether `MULTI` was refused, and neither `EXEC` nor `DISCARD` has followed. Libraries send a
     /// whole transaction before they read any response, so its commands must not run.
     is_refusing: bool,
-    /// The node's cache. Without one, there are no scripts.
-    scripts: Option<Scripts>,
+    /// The node's cache.
+    scripts: Scripts,
     /// Whether the connection's scripts may write.
     pub(crate) may_write: bool,
     /// The name of the last command, if it is in the table.
@@ -40,13 +40,14 @@ pub(crate) struct Planner {
 }
 
 impl Planner {
-    /// A planner for a store with or without transactions.
+    /// A planner for a store with or without transactions, which scripts, collections and
+    /// databases all require.
     #[must_use]
-    pub(crate) const fn new(transacts: bool) -> Self {
+    pub(crate) const fn new(transacts: bool, scripts: Scripts) -> Self {
         let scope = Scope {
             expiry: Expiry::NoLog,
             longest: MAX_VALUE,
-            has_collections: false,
+            has_collections: transacts,
             has_siblings: false,
             database: Database::FIRST,
         };
@@ -57,7 +58,7 @@ impl Planner {
             is_elsewhere: false,
             is_watching: false,
             is_refusing: false,
-            scripts: None,
+            scripts,
             may_write: true,
             name: "",
             watches: false,
@@ -78,16 +79,6 @@ impl Planner {
     /// Sets the maximum length of values.
     pub(crate) fn limited(self, longest: usize) -> Self {
         Self { scope: Scope { longest, ..self.scope }, ..self }
-    }
-
-    /// Enables a node's features. Scripts, collections and databases all require a store with
-    /// transactions.
-    pub(crate) fn at_node(self, scripts: Scripts) -> Self {
-        Self {
-            scripts: Some(scripts),
-            scope: Scope { has_collections: self.transacts, ..self.scope },
-            ..self
-        }
     }
 
     pub(crate) const fn database(&self) -> Database {
@@ -247,7 +238,6 @@ impl Planner {
     fn plan_script(&mut self, command: &'static Command, words: Arguments, bytes: usize) -> Plan {
         let is_flush = !command.runs_script() && words[1].eq_ignore_ascii_case(b"flush");
         match &mut self.queue {
-            Some(queue) if self.scripts.is_none() => queue.refuse(no_scripts()),
             Some(queue) if is_flush && self.is_watching => {
                 queue.refuse(not_after_watch("SCRIPT FLUSH"))
             }
@@ -270,7 +260,7 @@ impl Planner {
         (words, database): (Arguments, Database),
         timer: &Timer,
     ) -> Queued {
-        let Some(cache) = &self.scripts else { return Queued::Answer(no_scripts()) };
+        let cache = &self.scripts;
         if let Meaning::Eval(eval) = command.meaning {
             Invocation::of(eval, (words, database), (cache, timer), self.may_write)
                 .map_or_else(Queued::Answer, Queued::Script)
@@ -294,10 +284,6 @@ fn without_a_log(name: &str) -> Response {
 fn in_refused_transaction() -> Response {
     let text = "NOTSUPPORTED MULTI was refused, so commands are refused until EXEC or DISCARD";
     Response::Error(text.to_owned())
-}
-
-fn no_scripts() -> Response {
-    Response::Error("NOTSUPPORTED only a node runs scripts".to_owned())
 }
 
 fn refused(text: &str) -> Plan {

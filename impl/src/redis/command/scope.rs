@@ -8,8 +8,8 @@ pub(super) struct Scope {
     pub(super) expiry: Expiry,
     /// The longest value that may be written.
     pub(super) longest: usize,
-    /// Whether there are hashes, sorted sets and numbered databases. They need a node whose store
-    /// has transactions.
+    /// Whether there are hashes, sorted sets and numbered databases. They need a store with
+    /// transactions.
     pub(super) has_collections: bool,
     /// Whether leaderless replicas keep concurrent values.
     pub(super) has_siblings: bool,

@@ -12,7 +12,7 @@ use crate::submission::Status;
 
 /// The state of one connection.
 #[derive(Clone, Debug)]
-pub struct Session {
+pub(crate) struct Session {
     /// The number of the connection at its node.
     pub id: u64,
     /// The client's address.
@@ -42,7 +42,7 @@ impl Session {
 
 /// The state of a node, for commands that describe it.
 #[derive(Clone, Copy, Debug)]
-pub struct Facts<'a> {
+pub(crate) struct Facts<'a> {
     /// The status of its replica.
     pub status: &'a Status,
     /// The number of connections.

@@ -19,7 +19,7 @@ const LONGEST_RUN: u64 = 32;
 
 /// The causal contexts of the keys that a connection used last.
 #[derive(Clone, Debug, Default)]
-pub struct Shown {
+pub(crate) struct Shown {
     contexts: BTreeMap<Key, Context>,
     /// The keys, oldest first.
     order: VecDeque<Key>,
@@ -27,7 +27,7 @@ pub struct Shown {
 
 impl Shown {
     /// Notes that the connection has read `key` with `context`.
-    pub fn note(&mut self, key: Key, context: Context) {
+    pub(crate) fn note(&mut self, key: Key, context: Context) {
         if let Some(known) = self.contexts.get_mut(&key) {
             let recovered = Convergent::has_recovered_between;
             let is_ambiguous = recovered(known, &context) || recovered(&context, known);
@@ -67,13 +67,12 @@ impl Shown {
 
     /// The context of `key`.
     #[must_use]
-    pub fn of(&self, key: &Key) -> Context {
+    pub(crate) fn of(&self, key: &Key) -> Context {
         self.contexts.get(key).cloned().unwrap_or_default()
     }
 }
 
-/// Whether a context has many gaps, or a long run of dots behind one. Release 0.6.0 cannot
-/// decode a very long run.
+/// Whether a context has many gaps, or a long run of dots behind one.
 fn is_long(context: &Context) -> bool {
     let has_long_run = context.replicas().any(|replica| {
         let counter = context.latest(replica).saturating_sub(LONGEST_RUN);

@@ -11,7 +11,7 @@ use crate::redis::codec::Response;
 pub(super) const MOST_OVERTAKEN: u16 = 1_000;
 
 /// The result of one operation.
-pub type Answered = Result<Outcome, Failure>;
+pub(crate) type Answered = Result<Outcome, Failure>;
 
 /// The next step of a task.
 #[derive(Clone, Debug, PartialEq, Eq)]

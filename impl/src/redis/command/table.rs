@@ -110,20 +110,21 @@ const fn zset(command: OnSortedSet) -> Meaning {
 
 /// A row of the table.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Command {
+pub struct Command {
     /// The command's name, in lower case.
-    pub(crate) name: &'static str,
+    pub name: &'static str,
     pub(crate) meaning: Meaning,
     /// The number of arguments, including the name. As in Redis, `-n` means at least `n`.
     pub(crate) arity: i64,
-    pub(crate) kind: Kind,
+    /// Whether the command reads or updates keys.
+    pub kind: Kind,
     /// The index of the first key, that of the last one (from the end if negative), and the step.
     /// All 0 without keys.
-    pub(crate) keys: (i64, i64, i64),
+    pub keys: (i64, i64, i64),
     /// The syntax of the arguments, as the manual shows it.
-    pub(crate) usage: &'static str,
+    pub usage: &'static str,
     /// The command's description in the manual.
-    pub(crate) summary: &'static str,
+    pub summary: &'static str,
 }
 
 impl Command {
@@ -180,7 +181,7 @@ const fn command(
 
 /// All commands, by name.
 #[rustfmt::skip]
-pub(crate) const COMMANDS: &[Command] = {
+pub const COMMANDS: &[Command] = {
     use Kind::{Connection, Read, Update};
     use Meaning as M;
     use OnHash as H;

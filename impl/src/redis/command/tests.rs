@@ -5,16 +5,24 @@ use holdfast_models::vocabulary::{
     StateMachine, Timed, Value,
 };
 
+use super::execution::Execution;
+use super::table::find;
+use super::{Answered, COMMANDS, Expiry, Plan, Planner, Scripts, Step, Task, Watched};
 use crate::native::Failure;
-use crate::redis::commands::{Answered, COMMANDS, Plan, Planner, Step, Task, find, plan};
-use crate::redis::resp::{Arguments, Response};
+use crate::redis::codec::{Arguments, Response};
+
+/// The plan of a command for a store with transactions and TTLs.
+pub(super) fn plan(arguments: Arguments) -> Plan {
+    Planner::new(true, Scripts::default()).expiring(Expiry::Possible).plan(arguments)
+}
 
 fn arguments(words: &str) -> Arguments {
     words.split(' ').map(|word| word.as_bytes().to_vec()).collect()
 }
 
+/// The task of a command for a store without transactions.
 pub(super) fn task(words: &str) -> Task {
-    match plan(arguments(words)) {
+    match Planner::new(false, Scripts::default()).plan(arguments(words)) {
         Plan::Task(task) => task,
         other => panic!("{words} is {other:?}"),
     }
@@ -29,7 +37,10 @@ fn refused(words: &str) -> String {
 
 /// A store that answers at once.
 #[derive(Default)]
-struct Store(StateMachine);
+struct Store {
+    state: StateMachine,
+    transacts: bool,
+}
 
 impl Store {
     fn ask(&mut self, operation: &Operation) -> Answered {
@@ -38,8 +49,8 @@ impl Store {
             request: RequestId(1),
             operation: operation.clone(),
         };
-        self.0.apply(&LogEntry { epoch: Epoch(1), command });
-        let outcome = self.0.answered(ClientId(1)).expect("it was answered").outcome.clone();
+        self.state.apply(&LogEntry { epoch: Epoch(1), command });
+        let outcome = self.state.answered(ClientId(1)).expect("it was answered").outcome.clone();
         match outcome {
             Outcome::Refused(refusal) => Err(Failure::Refused(refusal)),
             outcome => Ok(outcome),
@@ -48,19 +59,13 @@ impl Store {
 
     /// Executes a command. `between` runs after each round.
     fn run_with(&mut self, words: &str, mut between: impl FnMut(&mut Self)) -> Response {
-        let mut task = task(words);
-        let mut step = task.begin();
-        loop {
-            match step {
-                Step::Answer(response) => return response,
-                Step::Ask(operations) => {
-                    let answers = operations.iter().map(|operation| self.ask(operation)).collect();
-                    task.see(self.0.applied.position);
-                    between(self);
-                    step = task.resume(answers);
-                }
-            }
-        }
+        let plan = Planner::new(self.transacts, Scripts::default()).plan(arguments(words));
+        Execution::of(plan, &mut Watched::new()).run(|operations| {
+            let ask = |operation| (self.ask(operation), self.state.applied.position);
+            let answers = operations.iter().map(ask).collect();
+            between(self);
+            answers
+        })
     }
 
     fn run(&mut self, words: &str) -> Response {
@@ -70,8 +75,12 @@ impl Store {
 
 #[test]
 fn commands_behave_as_in_redis() {
-    use Response::{Integer, Nil, Simple};
-    let mut store = Store::default();
+    behaves_as_redis(Store::default());
+    behaves_as_redis(Store { transacts: true, ..Store::default() });
+}
+
+fn behaves_as_redis(mut store: Store) {
+    use Response::{Integer, Nil};
     let bulk = Response::bulk;
     for (words, expected) in [
         ("GET x", Nil),
@@ -103,8 +112,8 @@ fn commands_behave_as_in_redis() {
         ("DECR n", Integer(-3)),
         ("DECRBY n -5", Integer(2)),
         ("INCR text", Response::Error("ERR value is not an integer or out of range".to_owned())),
-        ("TYPE n", Simple("string")),
-        ("TYPE nothing", Simple("none")),
+        ("TYPE n", Response::simple("string")),
+        ("TYPE nothing", Response::simple("none")),
         ("MSET a 1 b 2 a 3", Response::OK),
         ("MGET a b", Response::Array(vec![bulk("3"), bulk("2")])),
         ("FLUSHALL", Response::OK),
@@ -132,14 +141,12 @@ fn invalid_commands_are_refused_without_any_operation() {
         ("FLUSHDB SYNC SYNC", "ERR syntax error"),
         ("EXEC", "ERR EXEC without MULTI"),
         ("DISCARD", "ERR DISCARD without MULTI"),
-        (
-            "rename x y",
-            "NOTSUPPORTED RENAME: it needs a node with protocol = \"single-leader\" or \"multi-leader/certification\"",
-        ),
         ("BOGUS a b", "ERR unknown command 'BOGUS', with args beginning with: 'a' 'b' "),
     ] {
         assert_eq!(refused(words), expected, "{words}");
     }
+    let expected = "NOTSUPPORTED RENAME: it needs a node with protocol = \"single-leader\" or \"multi-leader/certification\"";
+    assert_eq!(Store::default().run("rename x y"), Response::Error(expected.to_owned()));
 }
 
 #[test]
@@ -184,8 +191,7 @@ fn setnx_does_not_overwrite_a_key_that_was_written_concurrently() {
 
 /// The error of a command on a store without transactions.
 fn answered(words: &str, answers: Vec<Answered>) -> String {
-    let plan = Planner::new(false).plan(arguments(words));
-    let Plan::Task(mut task) = plan else { panic!("{words} is {plan:?}") };
+    let mut task = task(words);
     let Step::Ask(_) = task.begin() else { panic!("{words} asks nothing") };
     match task.resume(answers) {
         Step::Answer(Response::Error(text)) => text,
@@ -266,7 +272,8 @@ fn only_independent_commands_are_executed_concurrently() {
         ("GET x", "FLUSHALL", false),
         ("FLUSHALL", "FLUSHALL", false),
     ] {
-        assert_eq!(task(later).may_overlap(&task(earlier)), expected, "{earlier}; {later}");
+        let may_overlap = task(later).footprint().overlapping()(task(earlier).footprint());
+        assert_eq!(may_overlap, expected, "{earlier}; {later}");
     }
 }
 
@@ -293,6 +300,10 @@ fn every_command_can_be_planned_with_any_number_of_arguments() {
                 Plan::Answer(_) | Plan::Task(_) if ["multi", "unwatch"].contains(&command.name) => {
                     assert!(is_taken, "{} with {count}", command.name);
                 }
+                // The planner answers them itself.
+                Plan::Answer(_) if ["select", "script"].contains(&command.name) => {
+                    assert!(is_taken, "{} with {count}", command.name);
+                }
                 Plan::Answer(other) => panic!("{} is {other:?}", command.name),
                 Plan::Task(mut task) => {
                     assert!(is_taken, "{} with {count}", command.name);
@@ -309,7 +320,7 @@ fn every_command_can_be_planned_with_any_number_of_arguments() {
                     assert!(operations.iter().all(|asked| named(asked) == key));
                     assert!(!operations.is_empty());
                 }
-                Plan::Connection(..) | Plan::Look(_) | Plan::Wait(_) => {
+                Plan::Transaction(_) | Plan::Connection(..) | Plan::Look(_) | Plan::Wait(_) => {
                     assert!(is_taken, "{} with {count}", command.name);
                 }
             }

@@ -9,7 +9,7 @@ use crate::submission::Status;
 
 /// `WAIT followers milliseconds`
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Wait {
+pub(crate) struct Wait {
     /// The wanted number of followers.
     pub followers: usize,
     /// The timeout. `None` waits for ever, like a timeout of 0 in Redis.
@@ -18,7 +18,7 @@ pub struct Wait {
 
 /// The last acknowledged update of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Updated {
+pub(crate) struct Updated {
     /// The update's log position.
     pub position: LogPosition,
     /// The epoch of this node when the update was requested, if this node answered.
@@ -27,7 +27,7 @@ pub struct Updated {
 
 /// The number of followers that hold an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Held {
+pub(crate) struct Held {
     /// The number of followers that are known to have the update.
     pub by: usize,
     /// Whether the number may still grow if the client waits.
@@ -54,7 +54,7 @@ impl Wait {
     /// followers that match it up to there. Otherwise only the guarantee of every acknowledgement
     /// is known.
     #[must_use]
-    pub fn held(status: &Status, guaranteed: usize, last: Option<Updated>) -> Held {
+    pub(crate) fn held(status: &Status, guaranteed: usize, last: Option<Updated>) -> Held {
         let Some(log) = status
             .facts()
             .log()

@@ -23,21 +23,23 @@ fn round(zero: &mut Wire, one: &mut Wire, second: u64) -> Vec<Delivery> {
 fn knowing() -> Wire {
     let (mut zero, mut one) = (wire(0), wire(1));
     zero.report_synced(17);
-    versions_spoken(&mut zero, &mut one, 2);
+    converse(&mut zero, &mut one);
     one
 }
 
 #[test]
-fn an_answer_reaches_only_the_start_that_has_asked_unless_its_sender_is_older() {
-    for (newest, arriving) in [(VERSION, 0), (2, 1)] {
+fn an_answer_reaches_only_the_start_that_has_asked_unless_the_wire_is_unbound() {
+    for (is_bound, arriving) in [(true, 0), (false, 1)] {
         let (mut zero, mut one) = (wire(0), wire(1));
-        one.forget_versions_after(newest);
+        if !is_bound {
+            one.unbind();
+        }
         open(&mut one, &said(&mut zero, b"vote for me")).expect("it is authentic");
         one.send(ZERO, b"yes".to_vec(), false, Moment(0));
         let answer = flush(&mut one, 0).remove(0);
         let mut again = restarted(2, 8);
         assert_eq!(open(&mut again, &answer).map(|all| all.len()), Ok(arriving));
-        assert_eq!(again.unbound().len(), arriving);
+
         assert_eq!(open(&mut zero, &answer).map(|all| all.len()), Ok(1));
     }
 }
@@ -92,9 +94,9 @@ fn a_start_whose_datagrams_are_dropped_as_old_is_told_so() {
 }
 
 #[test]
-fn an_earlier_release_need_not_answer_an_inquiry() {
+fn an_unbound_wire_makes_no_inquiry() {
     let (mut zero, mut one) = (wire(0), wire(1));
-    one.forget_versions_after(2);
+    zero.unbind();
     zero.inquire(&Lineage::default());
     zero.send(ONE, vec![0], false, Moment(0));
     one.send(ZERO, vec![1], false, Moment(0));

@@ -42,10 +42,9 @@ fn a_timeout_retransmits_the_last_pieces_and_their_acknowledgement_the_others() 
 }
 
 #[test]
-fn messages_that_wait_leave_together_unless_the_peer_is_of_an_earlier_release() {
+fn messages_that_wait_leave_together_where_bundles_are_allowed() {
     for (limit, settled) in [(0, 10), (1 << 20, 21)] {
-        let mut leaving = Leaving::new(1_000);
-        leaving.bundle_within(limit);
+        let mut leaving = Leaving::new(1_000).bundling_within(limit);
         (0..20).for_each(|_| assert!(leaving.add(vec![0; 2_000], false, at(1))));
         assert!(leaving.add(vec![0; 2_000], true, at(1)));
         for transfer in 1..=9 {

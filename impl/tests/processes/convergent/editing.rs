@@ -62,7 +62,7 @@ fn redis_clients_can_use_sets_and_counters() {
         processes.wait("all hold the same", have_converged);
     }
     assert_eq!(ask(&processes, 0, "DBSIZE"), ":3");
-    let admin = processes.cluster.members[0].admin.expect("it has one");
+    let admin = processes.cluster.members[0].admin().expect("it has one");
     let (_, state) = get(admin, "/state").expect("it answers");
     for name in ["waiting", "early", "untold", "digest"] {
         assert_eq!(state.matches(&format!("\"{name}\"")).count(), 1, "{name}: {state}");
@@ -98,7 +98,7 @@ fn a_counter_with_escrow_can_be_decremented_at_another_node() {
 fn siblings_after_a_partition_are_returned_and_resolved_with_a_token() {
     let (processes, relay) = behind_a_relay("both-sides", "", NO_TROUBLE, 1);
     let at = |replica: usize, arguments: &[&str]| {
-        let address = processes.cluster.members[replica].client.expect("it has one").to_string();
+        let address = processes.cluster.members[replica].client().expect("it has one").to_string();
         let mut kv = Command::new(env!("CARGO_BIN_EXE_kv"));
         let output = kv.args(["--nodes", &address, "--name", "test"]).args(arguments).output();
         let output = output.expect("the binary was built");
@@ -137,7 +137,7 @@ struct Editor(Child, BufReader<ChildStdout>);
 
 impl Editor {
     fn open(processes: &Processes, replica: usize) -> Self {
-        let address = processes.cluster.members[replica].client.expect("it has one").to_string();
+        let address = processes.cluster.members[replica].client().expect("it has one").to_string();
         let mut child = Command::new(env!("CARGO_BIN_EXE_kv"))
             .args(["--nodes", &address, "--name", "test", "--deadline", "100000", "edit", "story"])
             .stdin(Stdio::piped())

@@ -27,8 +27,7 @@ const CLIENTS: usize = 2;
 fn behind_a_relay(name: &str, rules: &str, trouble: Trouble, seed: u64) -> (Processes, Relay) {
     let mut processes = Processes::of("multi-leader/convergent", name, 3, rules);
     processes.state_every = 256;
-    let real: Vec<_> = processes.cluster.members.iter().map(|member| member.peers).collect();
-    let relay = Relay::start(&real, trouble, seed);
+    let relay = Relay::start(&processes.peers(), trouble, seed);
     processes.reach_through(&relay.addresses);
     processes.start_all();
     processes.wait("all run", |of| (0..3).all(|id| of.state(id).is_some()));

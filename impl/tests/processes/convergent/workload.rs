@@ -16,9 +16,9 @@ const REGISTERS: [&str; 4] = ["a", "b", "c", "d"];
 
 /// A client of one node only.
 pub(crate) fn client_of(processes: &Processes, replica: usize) -> Client {
-    let address = processes.cluster.members[replica].client.expect("it has one");
+    let address = processes.cluster.members[replica].client().expect("it has one");
     let key = ClientKey::derive(&processes.cluster.name, None);
-    Client::new(vec![address], key).expect("there are ports")
+    Client::new(vec![Some(address)], key).expect("there are ports")
 }
 
 /// The acknowledged operations of one client.

@@ -169,7 +169,7 @@ impl Load {
     pub(super) fn start(processes: &Processes, seed: u64) -> Self {
         let members = processes.cluster.members.iter();
         let shared = Arc::new(Shared {
-            addresses: members.filter_map(|member| member.resp).collect(),
+            addresses: members.filter_map(|member| member.resp()).collect(),
             history: History::default(),
             round: AtomicU64::new(0),
             is_over: AtomicBool::new(false),

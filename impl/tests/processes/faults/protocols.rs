@@ -183,7 +183,7 @@ impl ProtocolUnderFaults {
         let (is_over, first) = (&AtomicBool::new(false), self.writes.len());
         std::thread::scope(|scope| {
             let clients = self.members.map(|member| {
-                let address = self.processes.cluster.members[member].resp.expect("it has one");
+                let address = self.processes.cluster.members[member].resp().expect("it has one");
                 let mut random = Random::new(self.random.next());
                 scope.spawn(move || {
                     let counts = (0..).take_while(|n| *n == 0 || !is_over.load(Ordering::Acquire));

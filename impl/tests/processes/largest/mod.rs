@@ -4,7 +4,7 @@ mod steps;
 
 use std::net::TcpStream;
 
-use holdfast_node::redis::commands::COMMANDS;
+use holdfast_node::redis::COMMANDS;
 
 use crate::processes::cluster::Processes;
 use steps::{STEPS, encoded, take};
@@ -26,7 +26,7 @@ fn every_command_succeeds_at_its_largest_size() {
         let processes = Processes::started(protocol, "largest", timers);
         let follower = (processes.elected(&[0, 1, 2]) + 1) % 3;
         assert_eq!(processes.ask_again(follower, &["SET", "up", "1"]), "+OK");
-        let address = processes.cluster.members[follower].resp.expect("it has one");
+        let address = processes.cluster.members[follower].resp().expect("it has one");
         let stream = TcpStream::connect(address).expect("it runs");
         let failure = |step| Some((step, take(&stream, &encoded(step, 10)).err()?));
         assert_eq!(Vec::from_iter(STEPS.lines().filter_map(failure)), [], "{protocol}");

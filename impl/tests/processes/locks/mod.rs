@@ -25,7 +25,7 @@ trait Servers {
 
 impl Servers for Processes {
     fn ports(&self) -> Vec<u16> {
-        self.cluster.members.iter().filter_map(|member| Some(member.resp?.port())).collect()
+        self.cluster.members.iter().filter_map(|member| Some(member.resp()?.port())).collect()
     }
 
     fn leader_among(&self, servers: &[usize]) -> usize {

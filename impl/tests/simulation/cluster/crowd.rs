@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use holdfast_node::moment::Moment;
-use holdfast_node::redis::resp::Response;
+use holdfast_node::redis::Response;
 
 use super::Simulation;
 use super::session::Link;

@@ -13,7 +13,7 @@ use holdfast_node::bounds::MAX_KEY;
 use holdfast_node::config::Limits;
 use holdfast_node::moment::Moment;
 use holdfast_node::random::Random;
-use holdfast_node::redis::resp::Response;
+use holdfast_node::redis::Response;
 use holdfast_reference::{Consistency, Freshness, Reference, Verdict};
 
 use super::session::Link;
@@ -147,7 +147,9 @@ impl Lock {
                 }
                 return self.complete(id, &values[0], now);
             }
-            Response::Simple("OK") | Response::Integer(1) if is_timed => Outcome::Swapped(true),
+            it if is_timed && [Response::OK, Response::Integer(1)].contains(it) => {
+                Outcome::Swapped(true)
+            }
             Response::Nil | Response::Integer(0) if is_timed => Outcome::Swapped(false),
             Response::Nil => Outcome::Found(None),
             Response::Bulk(value) => Outcome::Found(Some(value[..].into())),
@@ -285,7 +287,7 @@ impl<P: Subject> Simulation<P> {
         {
             self.violate(reason);
         }
-        if let [Response::Simple("OK") | Response::Integer(1)] = link.responses[..] {
+        if link.responses == [Response::OK] || link.responses == [Response::Integer(1)] {
             self.locks.renewed = Some(lock);
         }
         let pause = millis(&mut self.locks.random, 100);

@@ -58,8 +58,6 @@ pub(crate) struct Simulation<P: Subject> {
     pub(crate) was_misled: bool,
     /// Whether faults have ended.
     pub(crate) is_calm: bool,
-    /// Whether the operator holds back the Redis clients.
-    pub(crate) clients_pause: bool,
     events: BinaryHeap<Reverse<Event>>,
     /// The number of events so far: it orders events at the same time.
     numbered: u64,
@@ -154,7 +152,7 @@ impl<P: Subject> Simulation<P> {
             repair: None,
             was_misled: false,
             is_calm: false,
-            clients_pause: false,
+
             events: BinaryHeap::new(),
             numbered: 0,
             violation: None,

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use holdfast_node::moment::Moment;
 use holdfast_node::random::Random;
-use holdfast_node::redis::commands::Meaning;
-use holdfast_node::redis::resp::{Response, Version};
+
+use holdfast_node::redis::{Response, Version};
 
 use super::faults::Repair;
 use super::{Simulation, What};
@@ -74,10 +74,7 @@ impl Session {
             let value =
                 format!("{}.{}{}", self.habits.id, self.values, "-".repeat(self.habits.padding));
             let request = request(command, &self.keys, (&value, &self.token), &mut self.random);
-            if matches!(
-                command.meaning,
-                Meaning::FlushAll | Meaning::FlushDb | Meaning::Quit | Meaning::Reset
-            ) {
+            if ["flushall", "flushdb", "quit", "reset"].contains(&command.name) {
                 return vec![request];
             }
             requests.push(request);
@@ -122,7 +119,7 @@ fn parse(bytes: &mut &[u8]) -> Response {
     let (kind, line) = (bytes[0], String::from_utf8_lossy(&bytes[1..end]).into_owned());
     *bytes = &bytes[end + 2..];
     match (kind, line.parse::<usize>()) {
-        (b'+', _) => Response::Simple(
+        (b'+', _) => Response::simple(
             ["OK", "string", "none"].into_iter().find(|known| *known == line).unwrap_or("other"),
         ),
         (b':', _) => Response::Integer(line.parse().expect("it is a number")),
@@ -169,8 +166,7 @@ impl<P: Subject> Simulation<P> {
     /// Whether clients have to pause. As the manual says, they do during a restore until the other
     /// replicas agree.
     pub(super) const fn clients_wait(&self) -> bool {
-        self.clients_pause
-            || P::ACKNOWLEDGES_ALONE && matches!(self.repair, Some(Repair::Restore(_)))
+        P::ACKNOWLEDGES_ALONE && matches!(self.repair, Some(Repair::Restore(_)))
     }
 
     /// Lets a client send its next requests.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_models::consistency::History;
 use holdfast_models::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId, Value};
 use holdfast_node::random::Random;
-use holdfast_node::redis::resp::Response;
+use holdfast_node::redis::Response;
 use holdfast_reference::{Reference, Verdict, missing_sibling};
 
 use super::session::Link;
@@ -170,8 +170,8 @@ impl Call {
             // Like a deletion that finds nothing, it is an update that shows the key to be absent.
             (Kind::SetIfPresent, [Response::Nil]) => return Ok(Some((take, absent))),
             (Kind::SetIfAbsent, [response]) => Outcome::Swapped(*response == Response::OK),
-            (Kind::Set | Kind::SetIfPresent, [Response::Simple("OK")]) => Outcome::Done,
-            (Kind::MSet, [Response::Simple("OK")]) => Outcome::Transacted(Vec::new()),
+            (Kind::Set | Kind::SetIfPresent, [it]) if *it == Response::OK => Outcome::Done,
+            (Kind::MSet, [it]) if *it == Response::OK => Outcome::Transacted(Vec::new()),
             (Kind::MGet, [Response::Array(all)]) => {
                 Outcome::Transacted(all.iter().map(found).collect::<Result<_, _>>()?)
             }

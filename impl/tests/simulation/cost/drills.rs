@@ -6,7 +6,7 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_node::bounds::MAX_KEY;
 use holdfast_node::moment::Moment;
 use holdfast_node::native::Procedure;
-use holdfast_node::redis::resp::Response;
+use holdfast_node::redis::Response;
 
 use crate::simulation::budgets::{self, Meter, Outcome, demand};
 use crate::simulation::cluster::Simulation;

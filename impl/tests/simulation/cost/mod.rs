@@ -21,7 +21,7 @@ use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 use holdfast_node::config::Limits;
 use holdfast_node::random::Random;
-use holdfast_node::redis::commands::COMMANDS;
+use holdfast_node::redis::COMMANDS;
 
 use super::chance::any;
 use super::cluster::Simulation;
@@ -124,7 +124,7 @@ pub(crate) fn calm<P: Subject>(seed: u64, policy: P, distance: Duration) -> Plan
         distances: distances.collect(),
         clients: Vec::new(),
         faults: Vec::new(),
-        // With such a seed, no node begins as an earlier release, and none writes a trace.
+        // With such a seed, no node writes a trace.
         ..Plan::random(6 * seed + 1, policy)
     }
 }

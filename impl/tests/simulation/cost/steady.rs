@@ -6,7 +6,7 @@ use std::time::Duration;
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::settings::Deployed;
 use holdfast_models::single_leader::SingleLeader;
-use holdfast_node::redis::resp::Response;
+use holdfast_node::redis::Response;
 
 use super::calm;
 use crate::simulation::assert_each;

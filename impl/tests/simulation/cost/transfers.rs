@@ -1,8 +1,7 @@
 //! Budgets for the recovery of scattered changes, and for long values that a follower forwards.
 
 use holdfast_node::disk::mark_as_copy;
-use holdfast_node::redis::resp::Response;
-use holdfast_node::wire::VERSION;
+use holdfast_node::redis::Response;
 
 use super::drills::METADATA;
 use super::*;
@@ -27,9 +26,8 @@ fn sets(keys: impl Iterator<Item = usize>, length: usize, random: &mut Random) -
     keys.map(|key| words(&format!("set key-{key} {}", value()))).collect()
 }
 
-/// Restores a replica of this wire `version` from a backup, since which one key in a hundred has
-/// changed.
-fn restore<P: Subject>(length: usize, version: u8) -> Outcome {
+/// Restores a replica from a backup, since which one key in a hundred has changed.
+fn restore<P: Subject>(length: usize) -> Outcome {
     let (mut run, random) = (cluster::<P>(Duration::ZERO, length), &mut Random::new(1));
     let write = |run: &mut DrilledCluster<P>, sets: &[Words]| {
         sets.chunks(50).try_for_each(|sets| run.insist(0, sets).map(drop))?;
@@ -42,7 +40,7 @@ fn restore<P: Subject>(length: usize, version: u8) -> Outcome {
     let changes = sets((0..STORE / length).step_by(100), length, random);
     write(&mut run, &changes)?;
     run.world.lose_disk(FAR, backup);
-    run.world.sites[FAR].version = version;
+
     let meter = Meter::start(&run.world);
     run.world.bring_up(FAR);
     run.converge()?;
@@ -60,16 +58,8 @@ fn the_bytes_of_a_recovery_follow_scattered_changes() {
     let restores =
         [restore::<Convergent>, restore::<HomeRegion>, restore::<Locking>, restore::<Leaderless>];
     for length in lengths {
-        let outcomes = restores.map(|restore| restore(*length, VERSION));
+        let outcomes = restores.map(|restore| restore(*length));
         assert!(outcomes.iter().all(Result::is_ok), "values of {length} bytes: {outcomes:?}");
-    }
-}
-
-#[test]
-fn a_replica_of_wire_version_5_recovers_without_patches() {
-    for outcome in [restore::<Convergent>(1_000, 5), restore::<Leaderless>(1_000, 5)] {
-        // Bytes are counted only after the replicas have converged.
-        assert!(outcome.as_ref().is_err_and(|it| it.starts_with("wasted bytes")), "{outcome:?}");
     }
 }
 

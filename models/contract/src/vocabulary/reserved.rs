@@ -30,9 +30,7 @@ pub enum Reserved<'a> {
     /// A transaction that writes a number here makes the leader log its time of day, and at least
     /// that number. Only a leader of release 0.3.0 or earlier stores the request instead.
     TimeRequest,
-    /// It is never written. A transaction that deletes it first empties this Redis database. A
-    /// replica of release 0.4.0 or earlier would keep the keys, so a client may send this only if
-    /// no member runs such a release.
+    /// It is never written. A transaction that deletes it first empties this Redis database.
     Flush(u8),
 }
 

@@ -88,12 +88,11 @@ struct Encoded<V> {
     beyond: BTreeSet<Dot>,
 }
 
-/// Up to this many dots beyond the vector are listed one by one, as in 0.6.0, whose editors could
-/// send as many. Of more, only the ends of each run are listed.
+/// Up to this many dots beyond the vector are listed one by one. Of more, only the ends of each run
+/// are listed.
 const MOST_LISTED: u64 = 4_096;
 
-/// Added to the replica id of a dot that ends a run. No replica has such an id, so 0.6.0 refuses
-/// the context instead of misreading it.
+/// Added to the replica id of a dot that ends a run. No replica has such an id.
 const END_OF_RUN: u8 = 128;
 
 impl Serialize for Context {
@@ -223,14 +222,6 @@ impl Context {
         lengths.fold(0, u64::saturating_add) <= MOST_LISTED
     }
 
-    /// The context, or only its vector if it has so many further dots that release 0.6.0 could not
-    /// decode them.
-    #[must_use]
-    pub fn abridged(&self) -> Self {
-        let beyond = if self.is_short() { self.beyond.clone() } else { Runs::new() };
-        Self { vector: self.vector.clone(), beyond }
-    }
-
     /// The context in two parts. The second has those runs beyond the vector that begin at
     /// `counter` or later, and the first has the rest.
     #[must_use]
@@ -358,13 +349,6 @@ mod tests {
             assert!(of(254).filter(|it| merged.contains(*it)).eq(of(one | other)));
             assert_eq!(merged.is_subset(&of(one).collect()), other & !one == 0);
         }
-    }
-
-    #[test]
-    fn only_a_long_context_is_abridged() {
-        let with_a_gap = |last| Context::from_iter((3..=last).chain([1]).map(|it| dot(0, it)));
-        assert_eq!(with_a_gap(4_098).abridged(), with_a_gap(4_098));
-        assert_eq!(with_a_gap(4_099).abridged(), with_a_gap(0));
     }
 
     #[test]

@@ -204,6 +204,9 @@ pub struct Leader {
     /// The replicas that are copying the log before they become members, or before they return to
     /// the in-sync set. The set is not replicated, so a new leader starts without learners.
     pub learners: ReplicaSet,
+    /// The commit index when `CatchUp` was last armed. A learner needs the log up to here to become
+    /// a member.
+    pub catch_up_to: LogPosition,
     /// Whether the leader has fallen back to asynchronous replication, because acknowledgements
     /// timed out.
     pub degraded: bool,
@@ -376,4 +379,6 @@ pub enum Timer {
     CheckQuorum,
     /// A leader is about to shut down, and transfers leadership to this replica.
     HandOver(ReplicaId),
+    /// Learners have had one election timeout to copy the entries that were committed before.
+    CatchUp,
 }

@@ -25,7 +25,7 @@ impl Protocol for SingleLeader {
 
     fn purpose(&self, timer: Timer) -> Purpose {
         match timer {
-            Timer::Heartbeat => Purpose::Progress,
+            Timer::Heartbeat | Timer::CatchUp => Purpose::Progress,
             Timer::Suspect
             | Timer::Decide
             | Timer::AckTimeout
@@ -202,6 +202,7 @@ impl Turn<'_> {
             Timer::Evict(follower) => self.as_leader(|turn| turn.on_evict(follower)),
             Timer::CheckQuorum => self.as_leader(|turn| turn.on_check_quorum()),
             Timer::HandOver(successor) => self.as_leader(|turn| turn.on_hand_over(successor)),
+            Timer::CatchUp => self.as_leader(|turn| turn.on_catch_up()),
             // ignored: this timer is for the controller.
             Timer::Appoint(_) => {}
         }

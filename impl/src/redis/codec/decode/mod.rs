@@ -9,7 +9,7 @@ use super::inline::split;
 use crate::bounds::MAX_VALUE;
 
 /// A command: its name and its arguments.
-pub type Arguments = Vec<Vec<u8>>;
+pub(crate) type Arguments = Vec<Vec<u8>>;
 
 /// The memory that an argument takes beside its bytes, also as a part of a planned command.
 const OVERHEAD: usize = 128;
@@ -21,7 +21,7 @@ pub(crate) fn memory_of(arguments: &Arguments) -> usize {
 
 /// Limits on the size of a command, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Limits {
+pub(crate) struct Limits {
     /// The maximum number of arguments, the name included.
     pub arguments: usize,
     /// The maximum length of one argument.
@@ -34,7 +34,7 @@ pub struct Limits {
 
 impl Limits {
     /// The limits for clients that have not authenticated, as in Redis.
-    pub const STRANGERS: Self =
+    pub(crate) const STRANGERS: Self =
         Self { arguments: 10, bulk: 16 << 10, command: 64 << 10, line: 16 << 10 };
 }
 
@@ -51,7 +51,7 @@ const LONGEST_BULK: usize = 512 << 20;
 /// Why the data is not a valid command. Except after [`Self::TooLarge`] the connection has to be
 /// closed, since the beginning of the next command is unknown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ProtocolError {
+pub(crate) enum ProtocolError {
     /// The number of arguments is invalid or above the limit.
     ArgumentCount,
     /// The length of an argument is invalid or above the limit.
@@ -90,7 +90,7 @@ impl std::error::Error for ProtocolError {}
 impl ProtocolError {
     /// Whether the connection has to be closed.
     #[must_use]
-    pub const fn is_final(self) -> bool {
+    pub(crate) const fn is_final(self) -> bool {
         match self {
             Self::TooLarge => false,
             Self::ArgumentCount
@@ -107,7 +107,7 @@ impl ProtocolError {
 const KEPT: usize = 16 << 10;
 
 /// The decoder of one connection.
-pub struct Decoder {
+pub(crate) struct Decoder {
     limits: Limits,
     buffer: Vec<u8>,
     /// The length of the decoded part of the buffer.
@@ -135,18 +135,18 @@ struct Partial {
 impl Decoder {
     /// Creates a decoder that enforces `limits`.
     #[must_use]
-    pub fn new(limits: Limits) -> Self {
+    pub(crate) fn new(limits: Limits) -> Self {
         let (buffer, command, skipped) = Default::default();
         Self { limits, buffer, start: 0, searched: 0, command, skipped, failure: None }
     }
 
     /// Changes the limits for what follows.
-    pub const fn limit(&mut self, limits: Limits) {
+    pub(crate) const fn limit(&mut self, limits: Limits) {
         self.limits = limits;
     }
 
     /// Adds received bytes.
-    pub fn push(&mut self, bytes: &[u8]) {
+    pub(crate) fn push(&mut self, bytes: &[u8]) {
         if self.start > 0 {
             self.buffer.drain(..self.start);
             self.start = 0;
@@ -156,7 +156,7 @@ impl Decoder {
 
     /// The number of bytes that are not decoded yet.
     #[must_use]
-    pub fn buffered(&self) -> usize {
+    pub(crate) fn buffered(&self) -> usize {
         self.buffer.len() - self.start
     }
 
@@ -202,7 +202,7 @@ impl Decoder {
     ///
     /// # Errors
     /// If the data is invalid. After a final error, every call returns it.
-    pub fn decode(&mut self) -> Result<Option<Arguments>, ProtocolError> {
+    pub(crate) fn decode(&mut self) -> Result<Option<Arguments>, ProtocolError> {
         if let Some(failure) = self.failure {
             return Err(failure);
         }

@@ -8,9 +8,10 @@ use holdfast_models::vocabulary::{
 
 use super::*;
 use crate::native::Failure;
-use crate::redis::command::Watched;
-use crate::redis::commands::{Answered, Expiry, Plan, Planner, Step, plan, present_time};
-use crate::redis::resp::Response;
+use crate::redis::codec::Response;
+use crate::redis::command::execution::Execution;
+use crate::redis::command::tests::plan;
+use crate::redis::command::{Answered, Expiry, Plan, Planner, Scripts, Watched, present_time};
 
 /// One replica, which answers at once, and a connection.
 struct Store {
@@ -26,7 +27,7 @@ const POLICY: SingleLeader = SingleLeader::majority(1);
 impl Store {
     fn new() -> Self {
         let replica = POLICY.start(ReplicaId(0), None, Timestamp(0), &mut Effects::none());
-        let planner = Planner::new(true).expiring(Expiry::Possible);
+        let planner = Planner::new(true, Scripts::default()).expiring(Expiry::Possible);
         Self { replica, requests: 0, ahead: 0, planner }
     }
 
@@ -52,28 +53,9 @@ impl Store {
     }
 
     fn say(&mut self, words: &str) -> Response {
-        let arguments = words.split(' ').map(|word| word.as_bytes().to_vec()).collect();
-        let mut task = match self.planner.plan(arguments) {
-            Plan::Answer(response) => return response,
-            Plan::Task(task) => task,
-            other => panic!("{words} is {other:?}"),
-        };
-        task.take_watched(&mut Watched::new());
-        let mut step = task.begin();
-        loop {
-            match step {
-                Step::Answer(response) => return response,
-                Step::Ask(operations) => {
-                    let mut answers = Vec::new();
-                    for operation in operations {
-                        let (answered, position) = self.ask(operation);
-                        task.see(position);
-                        answers.push(answered);
-                    }
-                    step = task.resume(answers);
-                }
-            }
-        }
+        let plan = self.planner.plan(words.split(' ').map(Vec::from).collect());
+        Execution::of(plan, &mut Watched::new())
+            .run(|operations| operations.into_iter().map(|it| self.ask(it)).collect())
     }
 
     #[track_caller]
@@ -87,7 +69,7 @@ impl Store {
     fn transact(&mut self, commands: &[&str]) -> Response {
         assert_eq!(self.say("MULTI"), Response::OK);
         for words in commands {
-            assert_eq!(self.say(words), Response::Simple("QUEUED"), "{words}");
+            assert_eq!(self.say(words), Response::simple("QUEUED"), "{words}");
         }
         self.say("EXEC")
     }
@@ -219,7 +201,7 @@ fn invalid_times_and_options_are_refused_as_by_redis() {
 #[test]
 fn other_stores_name_the_reason_why_keys_do_not_expire() {
     for (expiry, reason) in [(Expiry::NoLog, "single-leader"), (Expiry::OtherTicks, "tick")] {
-        let mut planner = Planner::new(true).expiring(expiry);
+        let mut planner = Planner::new(true, Scripts::default()).expiring(expiry);
         for words in ["EXPIRE k 1", "TTL k", "SETEX k 1 v", "SET k v EX 1", "SET k v KEEPTTL"] {
             let arguments = words.split(' ').map(|word| word.as_bytes().to_vec()).collect();
             let Plan::Answer(Response::Error(text)) = planner.plan(arguments) else {

@@ -1,8 +1,8 @@
 use holdfast_models::vocabulary::{Context, Dot, Operation, Outcome, ReplicaId, Value};
 
 use super::super::tests::task;
-use crate::redis::commands::Step;
-use crate::redis::resp::Response;
+use crate::redis::codec::Response;
+use crate::redis::command::Step;
 
 /// Executes a command on a key with the outcome `found`, and answers further operations with
 /// `then`.
@@ -18,6 +18,7 @@ fn carried_out(
     loop {
         match step {
             Step::Answer(response) => return (response, asked),
+            Step::Replan => panic!("only a store with transactions has other plans"),
             Step::Ask(operations) => {
                 let is_update = operations.iter().any(Operation::is_update);
                 asked += if is_update { operations.len() } else { 0 };
@@ -48,12 +49,12 @@ fn set_commands_read_and_change_single_members() {
         ("SISMEMBER s b", &set, &empty, (number(1), 0)),
         ("SISMEMBER s c", &set, &empty, (number(0), 0)),
         ("EXISTS s", &set, &empty, (number(1), 0)),
-        ("SMEMBERS s", &empty, &empty, (Response::Array(Vec::new()), 0)),
-        ("TYPE s", &set, &empty, (Response::Simple("set"), 0)),
+        ("SMEMBERS s", &empty, &empty, (Response::Set(Vec::new()), 0)),
+        ("TYPE s", &set, &empty, (Response::simple("set"), 0)),
     ] {
         assert_eq!(says(words, found, then), expected, "{words}");
     }
-    let members = Response::Array(["a", "b"].map(Response::bulk).to_vec());
+    let members = Response::Set(["a", "b"].map(Response::bulk).to_vec());
     assert_eq!(says("SMEMBERS s", &set, &empty).0, members);
 }
 
@@ -78,7 +79,7 @@ fn a_key_of_another_type_is_an_error_and_a_missing_one_is_not() {
         assert!(said.starts_with("WRONGTYPE") && asked == 0, "{words}: {said}");
     }
     let kind = |found, context| carried_out("TYPE k", found, context, &none).0;
-    assert_eq!(kind(&letters, &text), Response::Simple("text"));
-    assert_eq!(kind(&number, &nothing), Response::Simple("string"));
-    assert_eq!(kind(&none, &nothing), Response::Simple("none"));
+    assert_eq!(kind(&letters, &text), Response::simple("text"));
+    assert_eq!(kind(&number, &nothing), Response::simple("string"));
+    assert_eq!(kind(&none, &nothing), Response::simple("none"));
 }

@@ -15,10 +15,10 @@ use holdfast_models::vocabulary::{
 };
 
 use super::collection::Typed;
-use super::database::Database;
+
 use super::each::Each;
 use super::edit::{Edit, Edited, length};
-use super::flush::Flush;
+
 use super::gather::{
     Gather, MAX_RESPONSE, all, lengths, longest_in, members, unexpected, value, weight,
 };
@@ -52,25 +52,14 @@ enum Form {
     /// The operations on all keys, as one transaction.
     Together(Box<Together>),
     /// `SADD`: read the set, then add the missing members and return their number.
-    Include {
-        members: BTreeSet<Value>,
-        included: Option<i64>,
-    },
+    Include { members: BTreeSet<Value>, included: Option<i64> },
     /// A read-modify-write command: read, then compare-and-set.
-    Change {
-        edit: Edit,
-        tries: u8,
-        pending: Option<Response>,
-        read: Freshness,
-    },
+    Change { edit: Edit, tries: u8, pending: Option<Response>, read: Freshness },
     /// A command of collections, with the arguments after its keys.
     Typed(Typed, Vec<Vec<u8>>),
-    Flush(Box<Flush>),
+
     /// `WATCH`: the log position from which changes count.
-    Watch {
-        at: LogPosition,
-        tries: u8,
-    },
+    Watch { at: LogPosition, tries: u8 },
     /// A command that drops all watched keys, with its response.
     Unwatch(Response),
 }
@@ -155,15 +144,6 @@ impl Task {
         is_update: bool,
     ) -> Self {
         Self { keys, is_update, ..Self::of(Form::Typed(command, words)) }
-    }
-
-    pub(super) fn flush(flush: Flush) -> Self {
-        Self { is_update: true, ..Self::of(Form::Flush(Box::new(flush))) }
-    }
-
-    /// The database that the task empties, if it is `FLUSHDB`.
-    pub(crate) fn flushes(&self) -> Option<Database> {
-        if let Form::Flush(flush) = &self.form { Some(flush.database) } else { None }
     }
 
     pub(super) const fn is_typed(&self) -> bool {
@@ -263,7 +243,6 @@ impl Task {
                 // Each has one update, which is checked when it is known.
                 Form::Together(_)
                 | Form::Typed(..)
-                | Form::Flush(_)
                 | Form::Change { .. }
                 | Form::Watch { .. }
                 | Form::Unwatch(_) => true,
@@ -282,11 +261,7 @@ impl Task {
                 self.keys.iter().filter_map(|key| lengths.get(key)).sum()
             }
             Form::Change { pending, .. } => found() + pending.as_ref().map_or(0, weight),
-            Form::Include { .. }
-            | Form::Watch { .. }
-            | Form::Unwatch(_)
-            | Form::Typed(..)
-            | Form::Flush(_) => 0,
+            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) | Form::Typed(..) => 0,
         };
         weight.min(MAX_RESPONSE)
     }
@@ -297,11 +272,7 @@ impl Task {
             Form::Each(each) => each.gather.returns_values(),
             Form::Together(together) => together.each.gather.returns_values(),
             Form::Change { edit, .. } => matches!(edit, Edit::Replace { tell: true, .. }),
-            Form::Include { .. }
-            | Form::Watch { .. }
-            | Form::Unwatch(_)
-            | Form::Typed(..)
-            | Form::Flush(_) => false,
+            Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) | Form::Typed(..) => false,
         }
     }
 
@@ -312,7 +283,6 @@ impl Task {
             return self.read();
         }
         match &mut self.form {
-            Form::Flush(flush) => flush.ask(),
             Form::Typed(..) => Step::Answer(unexpected()),
             Form::Each(each) => each.missing(),
             Form::Together(together) => together.ask(),
@@ -334,7 +304,6 @@ impl Task {
         }
         let is_refused = answers == [Err(Failure::Refused(Refusal::Conflict))];
         let answers = match &mut self.form {
-            Form::Flush(flush) => return flush.resume(&answers),
             Form::Each(each) => match each.take(answers) {
                 Some(answers) => answers,
                 None => return each.missing(),
@@ -385,9 +354,7 @@ impl Task {
             Form::Include { included: Some(count), .. } => Step::Answer(Response::Integer(*count)),
             Form::Include { .. } => self.include_others(outcomes),
             Form::Watch { .. } => Step::Answer(Response::OK),
-            Form::Together(_) | Form::Unwatch(_) | Form::Typed(..) | Form::Flush(_) => {
-                Step::Answer(unexpected())
-            }
+            Form::Together(_) | Form::Unwatch(_) | Form::Typed(..) => Step::Answer(unexpected()),
             Form::Change { pending: Some(response), .. }
                 if outcomes == [Outcome::Swapped(true)] =>
             {

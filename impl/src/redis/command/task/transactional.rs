@@ -82,11 +82,9 @@ impl Task {
             Form::Each(each) if matches!(each.gather, Gather::Siblings) => false,
             Form::Each(each) => self.known.is_none() && each.operations.iter().all(is_possible),
             Form::Change { .. } | Form::Typed(..) => true,
-            Form::Flush(_)
-            | Form::Together(_)
-            | Form::Include { .. }
-            | Form::Watch { .. }
-            | Form::Unwatch(_) => false,
+            Form::Together(_) | Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_) => {
+                false
+            }
         }
     }
 
@@ -105,7 +103,7 @@ impl Task {
             | Form::Together(_)
             | Form::Include { .. }
             | Form::Change { .. } => &self.keys,
-            Form::Watch { .. } | Form::Unwatch(_) | Form::Flush(_) => &[],
+            Form::Watch { .. } | Form::Unwatch(_) => &[],
         }
     }
 
@@ -177,11 +175,7 @@ impl Task {
             },
             (Form::Change { .. }, None)
             | (
-                Form::Together(_)
-                | Form::Flush(_)
-                | Form::Include { .. }
-                | Form::Watch { .. }
-                | Form::Unwatch(_),
+                Form::Together(_) | Form::Include { .. } | Form::Watch { .. } | Form::Unwatch(_),
                 _,
             ) => unexpected(),
         };

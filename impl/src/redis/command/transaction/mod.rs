@@ -29,7 +29,7 @@ use crate::native::MAX_KEY;
 use crate::redis::codec::Response;
 
 /// Watched keys, each with the log position from which changes count.
-pub type Watched = BTreeMap<Key, LogPosition>;
+pub(crate) type Watched = BTreeMap<Key, LogPosition>;
 
 /// A command of a transaction.
 #[derive(Clone, Debug)]
@@ -169,13 +169,6 @@ impl Transaction {
     fn key_of_single(&self, is_update: bool) -> Option<&Key> {
         let ([Queued::Task(task)], false) = (&self.commands[..], self.is_exec) else { return None };
         task.names().first().filter(|_| task.keys() == 1 && task.is_update() == is_update)
-    }
-
-    /// The equivalent compare-and-set loop, if the transaction is a single command that need not
-    /// end a TTL.
-    pub(crate) fn as_task(&self) -> Option<&Task> {
-        let ([Queued::Task(task)], false) = (&self.commands[..], self.is_exec) else { return None };
-        (!task.replaces() || self.scope.expiry != Expiry::Possible).then_some(task)
     }
 
     /// Whether a conflict can make the transaction start again.

@@ -9,9 +9,10 @@ use holdfast_models::vocabulary::{
 
 use super::Watched;
 use crate::native::Failure;
+use crate::redis::codec::Response;
+use crate::redis::command::execution::Execution;
 use crate::redis::command::step::{Answered, MOST_OVERTAKEN};
-use crate::redis::commands::{Expiry, Plan, Planner, Step};
-use crate::redis::resp::Response;
+use crate::redis::command::{Expiry, Plan, Planner, Scripts, Step};
 
 /// One replica, which answers at once.
 struct Store {
@@ -60,7 +61,10 @@ struct Connection {
 
 impl Connection {
     fn new() -> Self {
-        Self { planner: Planner::new(true).expiring(Expiry::Possible), watched: Watched::new() }
+        Self {
+            planner: Planner::new(true, Scripts::default()).expiring(Expiry::Possible),
+            watched: Watched::new(),
+        }
     }
 
     /// Sends a command. `between` runs after each round of operations.
@@ -70,32 +74,15 @@ impl Connection {
         words: &str,
         mut between: impl FnMut(&mut Store),
     ) -> Response {
-        let arguments = words.split(' ').map(|word| word.as_bytes().to_vec()).collect();
-        let mut task = match self.planner.plan(arguments) {
-            Plan::Answer(response) => return response,
-            Plan::Task(task) => task,
-            other => panic!("{words} is {other:?}"),
-        };
-        task.take_watched(&mut self.watched);
-        let mut step = task.begin();
-        loop {
-            match step {
-                Step::Answer(response) => {
-                    assert!(task.put_watched(&mut self.watched));
-                    return response;
-                }
-                Step::Ask(operations) => {
-                    let mut answers = Vec::new();
-                    for operation in &operations {
-                        let (answered, position) = store.ask(operation);
-                        task.see(position);
-                        answers.push(answered);
-                    }
-                    between(store);
-                    step = task.resume(answers);
-                }
-            }
-        }
+        let plan = self.planner.plan(words.split(' ').map(Vec::from).collect());
+        let mut execution = Execution::of(plan, &mut self.watched);
+        let response = execution.run(|operations| {
+            let answers = operations.iter().map(|operation| store.ask(operation)).collect();
+            between(store);
+            answers
+        });
+        assert!(execution.task().is_none_or(|task| task.put_watched(&mut self.watched)));
+        response
     }
 
     fn say(&mut self, store: &mut Store, words: &str) -> Response {
@@ -105,7 +92,7 @@ impl Connection {
     fn queue(&mut self, store: &mut Store, commands: &[&str]) {
         assert_eq!(self.say(store, "MULTI"), Response::OK);
         for words in commands {
-            assert_eq!(self.say(store, words), Response::Simple("QUEUED"), "{words}");
+            assert_eq!(self.say(store, words), Response::simple("QUEUED"), "{words}");
         }
     }
 }
@@ -116,7 +103,7 @@ fn write(key: &str, value: &str) -> Operation {
 
 #[test]
 fn each_command_sees_the_writes_of_earlier_ones() {
-    use Response::{Array, Integer, Nil, Simple};
+    use Response::{Array, Integer, Nil};
     let (mut store, mut one) = (Store::new(), Connection::new());
     store.ask(&write("old", "7")).0.expect("there is no conflict");
     let commands = [
@@ -134,10 +121,10 @@ fn each_command_sees_the_writes_of_earlier_ones() {
         ("GETDEL b", Response::bulk("2")),
         ("EXISTS a b x", Integer(1)),
         ("STRLEN x", Integer(1)),
-        ("TYPE b", Simple("none")),
+        ("TYPE b", Response::simple("none")),
         ("DECRBY n 3", Integer(-3)),
         ("ECHO hello", Response::bulk("hello")),
-        ("PING", Simple("PONG")),
+        ("PING", Response::simple("PONG")),
     ];
     one.queue(&mut store, &commands.each_ref().map(|(words, _)| *words));
     let expected = commands.map(|(_, response)| response);
@@ -214,15 +201,26 @@ fn a_watched_key_that_changes_during_exec_aborts_it() {
 
 #[test]
 fn a_command_that_is_not_allowed_in_transactions_aborts_one() {
-    for words in
-        ["FLUSHALL", "DBSIZE", "WAIT 1 0", "INFO", "SIBLINGS x", "GET", "BOGUS", "SELECT 1"]
-    {
+    for words in [
+        "FLUSHALL",
+        "FLUSHDB",
+        "DBSIZE",
+        "WAIT 1 0",
+        "INFO",
+        "SIBLINGS x",
+        "GET",
+        "BOGUS",
+        "SELECT 1",
+    ] {
         let (mut store, mut one) = (Store::new(), Connection::new());
         assert_eq!(one.say(&mut store, "WATCH x"), Response::OK);
         one.queue(&mut store, &["SET x 1"]);
         let refused = one.say(&mut store, words);
-        assert!(matches!(refused, Response::Error(_)), "{words}: {refused:?}");
-        assert_eq!(one.say(&mut store, "SET x 2"), Response::Simple("QUEUED"));
+        assert!(
+            matches!(refused, Response::Error(_) | Response::Unknown(_)),
+            "{words}: {refused:?}"
+        );
+        assert_eq!(one.say(&mut store, "SET x 2"), Response::simple("QUEUED"));
         let Response::Error(text) = one.say(&mut store, "EXEC") else { panic!("{words}") };
         assert!(text.starts_with("EXECABORT "), "{text}");
         assert!(one.watched.is_empty());
@@ -268,12 +266,11 @@ fn a_read_without_watched_keys_is_repeated_after_a_conflict() {
     {
         let (mut store, mut one) = (Store::new(), Connection::new());
         before.iter().for_each(|command| drop(one.say(&mut store, command)));
-        let Plan::Task(mut task) = one.planner.plan(last.split(' ').map(Vec::from).collect())
-        else {
-            panic!("{last} needs the store")
-        };
-        let read = task.begin();
-        assert_eq!(task.resume(vec![Err(Failure::Refused(Refusal::Conflict))]), read);
+        let plan = one.planner.plan(last.split(' ').map(Vec::from).collect());
+        let mut execution = Execution::of(plan, &mut one.watched);
+        let (read, conflict) = (execution.begin(), Err(Failure::Refused(Refusal::Conflict)));
+        assert!(matches!(read, Step::Ask(_)), "{last} needs the store");
+        assert_eq!(execution.resume(vec![conflict], LogPosition::ZERO), read);
     }
 }
 

@@ -65,7 +65,7 @@ impl Turn<'_> {
         // After a full batch, ask for more at once. Otherwise a replica that is catching up would
         // get only one batch per timeout.
         if may_be_more {
-            self.send(from, Message::Have(self.replica.durable.delivered.abridged()));
+            self.send(from, Message::Have(self.replica.durable.delivered.clone()));
         }
         for event in applied {
             let to = self.policy.passes_on(self.me, from, event.dot.replica);

@@ -25,7 +25,7 @@ impl Turn<'_> {
         match self.policy.propagation {
             Propagation::Events | Propagation::States if self.replica.is_announcing() => {}
             Propagation::Events => {
-                let have = Message::Have(self.replica.durable.delivered.abridged());
+                let have = Message::Have(self.replica.durable.delivered.clone());
                 for source in self.sources().iter() {
                     self.send(source, have.clone());
                 }

@@ -298,6 +298,7 @@ impl Turn<'_> {
             in_sync,
             heard: ReplicaSet::EMPTY,
             learners: ReplicaSet::EMPTY,
+            catch_up_to: LogPosition::ZERO,
             pending: Vec::new(),
             degraded: false,
             reads: Vec::new(),

@@ -166,7 +166,8 @@ impl Controller {
             | Timer::AckTimeout
             | Timer::Evict(_)
             | Timer::CheckQuorum
-            | Timer::HandOver(_) => {}
+            | Timer::HandOver(_)
+            | Timer::CatchUp => {}
         }
     }
 

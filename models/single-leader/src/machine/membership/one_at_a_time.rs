@@ -1,13 +1,11 @@
 //! Implements membership changes, which are entries of the log. They change one member at a time,
 //! unless the settings choose [joint consensus](super::joint).
 //!
-//! A new replica first catches up as a non-voting learner. The state machine measures its lag in
-//! entries, because measuring it in time would need a new field in the public type `Progress`. A
-//! node additionally refuses to add the learner until it is at most one election timeout behind.
-//! That refusal is temporary, and safety does not depend on it.
+//! A new replica first catches up as a non-voting learner, because a lagging member would stall
+//! every commit that needs it.
 
 use crate::machine::turn::Leading;
-use crate::{AckRule, Election, Joining, Leader, Replica, Safeguard, SingleLeader};
+use crate::{AckRule, Election, Joining, Leader, Replica, Safeguard, SingleLeader, Timer};
 use holdfast_contract::vocabulary::{
     Command, LogPosition, Operation, Refusal, ReplicaId, ReplicaSet, Terms, is_majority,
 };
@@ -40,11 +38,11 @@ impl Leading<'_> {
     /// 1. Refuse with `ChangeImpossible` if the named replica is not in the configuration, if no
     ///    member would be left, or if the settings need more members than would be left. It is not
     ///    an error to add a replica that is already a member, or to remove one that is not.
-    /// 2. If the replica to add is neither a member nor a learner, add it to `learners`,
-    ///    *replicate* to it at once, and refuse with `ChangeUnderWay`. From then on, replicate to
-    ///    it whenever a rule replicates to the other members. Refuse further requests to add it in
-    ///    the same way, until its `matched` is at least nine tenths of `commit_position`, rounded
-    ///    up. A member with an empty log could otherwise stall commits.
+    /// 2. If the replica to add is neither a member nor a learner, add it to `learners`, *begin a
+    ///    round* (rule 5.14), *replicate* to it at once, and refuse with `ChangeUnderWay`. From then
+    ///    on, replicate to it whenever a rule replicates to the other members. Refuse further
+    ///    requests to add it in the same way, until its `matched` is at least `catch_up_to`, and at
+    ///    least nine tenths of `commit_position`, rounded up.
     /// 3. Refuse with `ChangeUnderWay` if the log has an uncommitted membership change, or if this
     ///    leader has not yet committed an entry of its own epoch (`commit_position < epoch_start`).
     /// 4. Refuse with `Unavailable` unless a majority of the resulting members is responsive,
@@ -223,8 +221,8 @@ impl Leading<'_> {
 
     /// Whether the replica that `change` adds must first catch up. If so, this makes it a learner
     /// and starts sending it the log (Ongaro, *Consensus*, 2014, §4.2.1). While clients write, a
-    /// distant learner is always a round trip behind. So, as in etcd, it has caught up once it has
-    /// nine tenths of the committed entries.
+    /// distant learner is always a round trip behind. So it has caught up once it is at most one
+    /// election timeout behind, and has nine tenths of the committed entries, as in etcd.
     ///
     /// # Other settings
     /// - `ack all`: a replica may have missed its removal, or the undoing of its addition. If it
@@ -242,7 +240,8 @@ impl Leading<'_> {
         }
         let (committed, matched) = (self.replica.commit_position, self.leader.matched(added));
         let learns = self.leader.learners.contains(added);
-        let has_copied = !copies_log || learns && matched.0 >= committed.0 - committed.0 / 10;
+        let needed = self.leader.catch_up_to.max(LogPosition(committed.0 - committed.0 / 10));
+        let has_copied = !copies_log || learns && matched >= needed;
         let is_pair = self.policy.commits_by_majority() && self.replica.members.len() == 1;
         let may_usurp = self.policy.has_impostors()
             && (self.policy.waits_for_all() || is_pair)
@@ -252,9 +251,23 @@ impl Leading<'_> {
         }
         self.leader.learners = self.leader.learners.with(added);
         if !learns {
+            self.on_catch_up();
             self.send_entries(added);
         }
         true
+    }
+
+    /// Begins a round in which learners can catch up. One that completes it in time is less than
+    /// an election timeout behind.
+    ///
+    /// # Rule 5.14: On timer `CatchUp`, at a leader
+    /// 1. If some learner is not a member, *begin a round*: set `catch_up_to := commit_position`,
+    ///    and arm `CatchUp`, which lasts one election timeout.
+    pub(crate) fn on_catch_up(&mut self) {
+        if self.policy.checks_changes() && !self.leader.learners.is_subset(self.replica.members) {
+            self.leader.catch_up_to = self.replica.commit_position;
+            self.effects.arm.push(Timer::CatchUp);
+        }
     }
 
     /// Steps down if this leader's own removal is committed (Ongaro, *Consensus*, 2014, §4.2.2). It

@@ -26,6 +26,7 @@ impl Postconditions<'_> {
         let Some(was) = was else { return Ok(()) };
         self.confirms(is)?;
         self.times_acknowledgements((was, is))?;
+        self.times_learners((was, is))?;
         match self.step.input {
             Some(Input::Timeout(Timer::Heartbeat)) => self.beats(was),
             Some(Input::Timeout(Timer::CheckQuorum)) => {
@@ -50,6 +51,23 @@ impl Postconditions<'_> {
         let is_limited = self.policy.ack_timeout != crate::AckTimeout::Block;
         let is_armed = self.step.armed.contains(&Timer::AckTimeout);
         demand(!is_new || !is_limited || is_armed, "restart the timer for acknowledgements")
+    }
+
+    /// A learner is added only with the entries that were committed when its time last began to run.
+    fn times_learners(&self, (was, is): (&Leader, &Leader)) -> Verdict {
+        if !self.policy.checks_changes() {
+            return Ok(());
+        }
+        let joining = is.learners.difference(self.is.members);
+        let has_fired = matches!(self.step.input, Some(Input::Timeout(Timer::CatchUp)));
+        let begins = !joining.is_subset(was.learners) || has_fired && !joining.is_empty();
+        let is_timed =
+            self.step.armed.contains(&Timer::CatchUp) && is.catch_up_to == self.is.commit_position;
+        demand(!begins || is_timed, "time how long its learners take to catch up")?;
+        let added = self.is.members.difference(self.was.members).intersection(was.learners);
+        let has_caught_up =
+            |id| self.policy.arbiters.contains(id) || was.matched(id) >= was.catch_up_to;
+        demand(added.iter().all(has_caught_up), "add no learner that is an election timeout behind")
     }
 
     /// Under steady load, some entries are always on their way to a follower. That must not keep it
