@@ -2,6 +2,7 @@
 //! authors.
 
 mod changes;
+mod frozen;
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -114,7 +115,7 @@ fn assert_as_claimed(package: &Path, features: &str, scenarios: usize) {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn a_new_package_runs_its_scenarios_and_explains_a_counterexample() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let package = folder.path().join("mine");
@@ -201,13 +202,13 @@ fn a_fault_that_no_scenario_detects_is_detected_by_the_suggested_one() {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn the_page_about_changing_a_protocol_can_be_followed() {
     follow("tools/own-protocol.md", "changed", &[], 8);
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn the_page_about_checking_an_implementation_can_be_followed() {
     follow("tools/existing-code.md", "wrapped", &["--wrap"], 4);
 }
@@ -379,7 +380,7 @@ fn a_folder_with_files_is_not_changed() {
 }
 
 #[test]
-#[ignore = "compiles the search for packages outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for packages outside the workspace: minutes. .ci/weekly does"]
 fn the_examples_have_the_claimed_verdicts() {
     let _turn = turn_with_chain();
     for (name, features, scenarios) in
@@ -398,7 +399,7 @@ fn the_examples_have_the_claimed_verdicts() {
 }
 
 #[test]
-#[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/weekly does"]
 fn a_chain_runs_as_nodes_whose_tail_answers_what_the_head_was_asked() {
     let _turn = turn_with_chain();
     let folder = tempfile::tempdir().expect("a temporary folder");
@@ -420,7 +421,7 @@ fn a_chain_runs_as_nodes_whose_tail_answers_what_the_head_was_asked() {
 }
 
 #[test]
-#[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/weekly does"]
 fn a_queue_answers_calls_and_keeps_its_jobs_while_it_is_down() {
     let folder = tempfile::tempdir().expect("a temporary folder");
     let queue = Demo::start("queue", "nodes", folder.path());
@@ -436,7 +437,7 @@ fn a_queue_answers_calls_and_keeps_its_jobs_while_it_is_down() {
 }
 
 #[test]
-#[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles nodes for a package outside the workspace: minutes. .ci/weekly does"]
 fn counterexamples_of_a_package_are_reenacted_on_its_nodes() {
     let _turn = turn_with_chain();
     let reenact = |name: &str, scenario: &str| {
@@ -458,7 +459,7 @@ fn counterexamples_of_a_package_are_reenacted_on_its_nodes() {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn a_package_says_how_to_compile_what_reenacts() {
     let _turn = turn_with_chain();
     let ran = run(&example("chain"), &["reenact", "reads-anywhere"]);
@@ -469,13 +470,17 @@ fn a_package_says_how_to_compile_what_reenacts() {
 /// An example around a library that this project does not use, and so has to fetch.
 fn wrapper(name: &str) -> std::path::PathBuf {
     let package = example(name);
-    let fetched = ran(Command::new(env!("CARGO")).arg("fetch").current_dir(&package));
-    assert_eq!(fetched.code, 0, "{}", fetched.err);
+    fetch(&package);
     package
 }
 
+fn fetch(package: &Path) {
+    let fetched = ran(Command::new(env!("CARGO")).arg("fetch").current_dir(package));
+    assert_eq!(fetched.code, 0, "{}", fetched.err);
+}
+
 #[test]
-#[ignore = "compiles the search for packages outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for packages outside the workspace: minutes. .ci/weekly does"]
 fn the_crate_raft_has_its_violations_and_a_weak_digest_is_rejected() {
     let raft = wrapper("raft");
     assert_as_claimed(&raft, "", 7);
@@ -487,7 +492,7 @@ fn the_crate_raft_has_its_violations_and_a_weak_digest_is_rejected() {
 }
 
 #[test]
-#[ignore = "compiles the search for packages outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for packages outside the workspace: minutes. .ci/weekly does"]
 fn the_map_of_the_crate_crdts_diverges() {
     let crdts = wrapper("crdts");
     assert_as_claimed(&crdts, "", 2);

@@ -9,6 +9,9 @@
 //! To check existing code that was not written for Holdfast, see [`program`], and start with
 //! `holdfast new --wrap DIR`. For an actor that was written for Stateright, see [`actor`].
 //!
+//! Programs can rely on the names on these pages. Those of the other `holdfast-*` packages may
+//! change with any release, unless a page of the manual shows them.
+//!
 //! # Example
 //!
 //! These replicas never exchange their writes. The program therefore reports a counterexample to
@@ -84,16 +87,98 @@ pub mod program;
 
 #[cfg(not(feature = "nodes"))]
 pub use holdfast_check::main;
-pub use holdfast_check::main_of;
 // Used by the instrumented copy of a package that `faults` builds for mutation testing.
 #[doc(hidden)]
 pub use holdfast_check::switch;
-pub use holdfast_cluster as cluster;
-pub use holdfast_contract::{bench, consistency, protocol, vocabulary};
-pub use holdfast_family::{catalog, family, own, trial};
-pub use holdfast_prove as prove;
 #[cfg(feature = "nodes")]
 pub use nodes::main;
+
+/// Unit tests that drive one replica, or all replicas, step by step.
+pub mod bench {
+    pub use holdfast_contract::bench::{Bench, Invariants, Network, outcome, outcomes, receivers};
+}
+
+/// Scenarios: the clients, the faults, the properties, and what a property can see.
+pub mod cluster {
+    pub use holdfast_cluster::{
+        Address, Alone, Ask, At, Body, Client, ClientState, Crash, CrashPoints, Custom,
+        CustomRequest, Description, Designs, Directive, Disk, Envelope, Environment, FaultBudget,
+        Field, Handled, Heard, Item, Judge, Links, Memory, Narrate, Network, NetworkKind, Next,
+        Past, Peers, Place, Process, Property, Role, Scenario, Section, Seen, Session, Shared,
+        Stability, Stage, State, Step, Strictness, Subject, Symmetry, Tier, Verdict, View,
+        Violation, Waiting, Watch, demand, expect_that,
+    };
+
+    /// The steps of a client's script.
+    pub mod script {
+        pub use holdfast_cluster::script::{
+            add, add_anywhere, call, client, client_with_context, client_with_token,
+            compare_and_set, delete, erase, exclude, include, insert, read, read_anywhere, take,
+            transact, write, write_anywhere,
+        };
+    }
+}
+
+/// Consistency guarantees, and the clients' history that they judge.
+pub mod consistency {
+    pub use holdfast_contract::consistency::{
+        AnswerDetails, Details, Guarantee, History, OperationId, Phase, Record, Returned,
+        Specification,
+    };
+}
+
+/// The list of a protocol's scenarios and theorems.
+pub mod own {
+    pub use holdfast_family::own::Own;
+}
+
+/// The interface of a replica's state machine.
+pub mod protocol {
+    pub use holdfast_contract::protocol::{
+        Effects, Input, Persist, Protocol, Purpose, Readings, SyncPolicy,
+    };
+}
+
+/// Theorems, which hold for any number of replicas.
+pub mod prove {
+    pub use holdfast_prove::prelude;
+
+    /// The formulas of first-order logic in which theorems are written.
+    pub mod formula {
+        pub use holdfast_prove::formula::{Arguments, Formula, Sort, Term};
+    }
+
+    /// The abstract protocol that a theorem is about.
+    pub mod protocol {
+        pub use holdfast_prove::protocol::{
+            Action, Protocol, Relation, State, Step, System, never,
+        };
+    }
+
+    /// The mapping from the steps of code to the actions of a theorem.
+    pub mod refinement {
+        pub use holdfast_prove::refinement::{Refinement, Side, Thing};
+    }
+
+    /// A protocol with the statements to prove.
+    pub mod theorem {
+        pub use holdfast_prove::theorem::Theorem;
+    }
+}
+
+/// Tests of a theorem's statements in the states of scenarios.
+pub mod trial {
+    pub use holdfast_family::trial::Shown;
+}
+
+/// Identifiers, keys and values, and the requests and replies of clients.
+pub mod vocabulary {
+    pub use holdfast_contract::vocabulary::{
+        ClientId, Clocks, Context, Deadline, Dot, Edit, Key, LogPosition, Operation, Outcome,
+        Place, Refusal, ReplicaId, ReplicaSet, Reply, Request, RequestId, Terms, Timestamp, Token,
+        Value,
+    };
+}
 
 /// The names that a protocol and its scenarios usually need.
 pub mod prelude {

@@ -13,9 +13,9 @@ use std::collections::BTreeSet;
 use std::sync::Mutex;
 
 use holdfast::actor::{Actors, Clients, NoClients, Register, System};
-use holdfast::catalog::Family;
 use holdfast::prelude::*;
 use holdfast_check::limits::check_own;
+use holdfast_family::catalog::Family;
 use holdfast_family::explore::End;
 use holdfast_family::verdict::{Finding, Judgement, Status};
 use stateright::actor::register::{RegisterActorState, RegisterMsg};

@@ -11,12 +11,12 @@ mod scenarios;
 use std::sync::atomic::{AtomicU8, AtomicUsize, Ordering};
 use std::time::Duration;
 
-use holdfast::catalog::{Entry, Family};
 use holdfast::cluster::{Directive, Judge, Stage, Verdict};
 use holdfast::prelude::*;
 use holdfast::program::{
     BlackBox, Checked, Event, Message, Output, Program, Timer, assert_scenarios, assert_sweep,
 };
+use holdfast_family::catalog::{Entry, Family};
 use holdfast_family::explore::{End, Sought, Supervisor};
 use holdfast_family::generated::random::Options;
 use holdfast_family::runs::RandomRuns;

@@ -74,7 +74,7 @@ impl Chain {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn a_refuted_theorem_fails_the_run_in_every_format() {
     let chain = Chain::called("chain-with-a-weaker-guard");
     chain.edit("src/proof.rs", "when: s.stored(n, e) & is_next(n, m),", "when: is_next(n, m),");
@@ -90,7 +90,7 @@ fn a_refuted_theorem_fails_the_run_in_every_format() {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn a_failed_postcondition_does_not_hide_a_step_outside_the_proof() {
     let chain = Chain::called("chain-with-a-postcondition");
     let is_right = "|step| allows(step).and(step.postconditions(|it| \
@@ -130,7 +130,7 @@ fn a_failed_postcondition_does_not_hide_a_step_outside_the_proof() {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn a_field_that_peers_never_vary_fails_the_run_and_a_panic_has_its_location() {
     let chain = Chain::called("chain-with-a-constant-field");
     chain.edit("src/single_replica.rs", "Entry { number, key", "Entry { number: 0, key");
@@ -149,7 +149,7 @@ fn a_field_that_peers_never_vary_fails_the_run_and_a_panic_has_its_location() {
 }
 
 #[test]
-#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/run does"]
+#[ignore = "compiles the search for a package outside the workspace: minutes. .ci/weekly does"]
 fn weakened_checks_come_first_and_do_not_fail_the_run() {
     let chain = Chain::called("chain-with-weaker-checks");
     for command in ["git init\n", "git add .\n", "git commit -m Begin\n"] {

@@ -4,9 +4,9 @@ use std::borrow::Cow;
 use std::time::Duration;
 
 use holdfast::actor::Actors;
-use holdfast::catalog::Entry;
-use holdfast::cluster::{Verdict, interned};
 use holdfast::prelude::*;
+use holdfast_cluster::{Verdict, interned};
+use holdfast_family::catalog::Entry;
 use holdfast_family::explore::{Reductions, Sought, Supervisor};
 use holdfast_family::verdict::Judgement;
 use stateright::Expectation;
