@@ -190,7 +190,9 @@ mod tests {
             assert_eq!(again.written(), written);
             assert_eq!(again.family, cluster.family, "{written}");
             assert_eq!((again.timers, again.limits), (cluster.timers, cluster.limits));
-            assert_eq!((again.clients, again.tls), (cluster.clients, cluster.tls));
+            let deadline = Some(cluster.deadline());
+            assert_eq!(again.clients, Clients { deadline, ..cluster.clients });
+            assert_eq!(again.tls, cluster.tls);
         }
     }
 

@@ -31,6 +31,7 @@ pub(super) fn task(words: &str) -> Task {
 fn refused(words: &str) -> String {
     match plan(arguments(words)) {
         Plan::Answer(Response::Error(text)) => text,
+        Plan::Answer(Response::Unknown(unknown)) => unknown.1,
         other => panic!("{words} is {other:?}"),
     }
 }

@@ -49,12 +49,12 @@ fn set_commands_read_and_change_single_members() {
         ("SISMEMBER s b", &set, &empty, (number(1), 0)),
         ("SISMEMBER s c", &set, &empty, (number(0), 0)),
         ("EXISTS s", &set, &empty, (number(1), 0)),
-        ("SMEMBERS s", &empty, &empty, (Response::Set(Vec::new()), 0)),
+        ("SMEMBERS s", &empty, &empty, (Response::Array(Vec::new()), 0)),
         ("TYPE s", &set, &empty, (Response::simple("set"), 0)),
     ] {
         assert_eq!(says(words, found, then), expected, "{words}");
     }
-    let members = Response::Set(["a", "b"].map(Response::bulk).to_vec());
+    let members = Response::Array(["a", "b"].map(Response::bulk).to_vec());
     assert_eq!(says("SMEMBERS s", &set, &empty).0, members);
 }
 
