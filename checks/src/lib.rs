@@ -22,9 +22,8 @@ pub mod atlas;
 #[cfg(feature = "documents")]
 pub mod bench;
 pub mod catalog;
-mod change;
+pub mod change;
 pub mod command;
-pub mod decide;
 mod designs;
 pub mod describe;
 mod directions;
@@ -38,39 +37,13 @@ mod partition;
 pub mod report;
 mod resources;
 mod run;
-mod scenarios;
+pub mod scenarios;
 mod since;
 #[cfg(feature = "documents")]
 pub mod staleness;
 mod syntax;
 #[doc(hidden)]
 pub mod vectors;
-
-/// A path of earlier releases, which had no public items.
-pub mod generated {}
-
-/// The lines that differ from a commit.
-pub mod changed {
-    pub use crate::change::Changed;
-}
-
-/// Hand-written mutants, which test whether the scenarios detect a bug.
-pub mod faults {
-    pub use crate::mutation::written::*;
-}
-
-/// Limits on time, memory and threads, and exploring scenarios within them.
-pub mod limits {
-    pub use crate::resources::{Limits, Tiers};
-    #[doc(hidden)]
-    pub use crate::scenarios::check_own;
-    pub use crate::scenarios::explore;
-}
-
-/// The scenarios that a filter selects.
-pub mod meaning {
-    pub use crate::filter::*;
-}
 
 use std::ffi::OsString;
 use std::io::{IsTerminal, Write};
@@ -175,6 +148,3 @@ pub fn run(words: impl IntoIterator<Item = OsString>) -> ExitCode {
         }
     }
 }
-
-// The paths of earlier releases.
-pub use mutation::{edits as mutants, recorded as seeded};

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use clap::ArgMatches;
 use holdfast_ask::Decision;
-use holdfast_check::ask::{Patience, What};
 use holdfast_check::catalog::{Family, families, family};
 use holdfast_check::command::ask::product::flags;
 use holdfast_check::explore::Storage;
@@ -67,25 +66,6 @@ fn what_is_known_of_a_product_is_decided_so() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-#[test]
-#[expect(deprecated, reason = "released programs call it")]
-fn a_search_in_rounds_finds_the_loss_of_an_asynchronous_standby() {
-    let is_it =
-        |known: &&Known| known.product == "postgresql" && known.settings.is_empty() && !known.holds;
-    let known = answers::all().find(is_it).expect("the defaults are known");
-    let families = families();
-    let (family, flags) = translated(&families, known);
-    let workloads = (family.ask)(&flags).expect(known.product);
-    let patience = Patience { time: TIME, once_violated: Duration::ZERO };
-    let mut growth = holdfast_check::ask::Growth::new(&workloads, patience).only([known.property]);
-    let mut violated = Vec::new();
-    growth.run(&RESOURCES, |news| match news.what {
-        What::Violated(property, _) => violated.push(property),
-        What::NothingYet(_) => {}
-    });
-    assert_eq!(violated, [known.property]);
 }
 
 #[test]

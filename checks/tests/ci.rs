@@ -3,14 +3,10 @@
 
 use crate::support::files::{files, name, root, text};
 
-/// The beginnings of the names of ignored tests that no job can check: measurements, tools for
-/// refactorings and releases, and an example of a test that fails.
-const BY_HAND: [&str; 4] = [
-    "measure_",
-    "a_refactoring_changes_no_definition",
-    "the_names_of_this_version_are_released",
-    "the_promises_are_kept",
-];
+/// The beginnings of the names of ignored tests that no job can check: measurements, a tool for
+/// refactorings, and an example of a test that fails.
+const BY_HAND: [&str; 3] =
+    ["measure_", "a_refactoring_changes_no_definition", "the_promises_are_kept"];
 
 fn script(name: &str) -> String {
     text(&root().join(".ci").join(name)).replace("\\\n", "")

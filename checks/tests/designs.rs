@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use holdfast_check::catalog::{entries, families, find};
 use holdfast_check::command::Limits;
-use holdfast_check::command::run::explore;
 use holdfast_check::report::{Outcome, summary};
+use holdfast_check::scenarios::explore;
 use holdfast_models::cluster::Verdict;
 use holdfast_models::cluster::designs::TRIALS;
 use serde_json::{Value, json};

@@ -2,14 +2,15 @@
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
-use std::sync::Arc;
 use std::thread;
 use std::time::Duration;
 
 use holdfast_check::catalog::{Entry, entries, families, find};
 use holdfast_check::report::known_for;
-use holdfast_models::cluster::{Verdict, preparation};
+use holdfast_models::cluster::{Cluster, Verdict, preparation};
+use holdfast_models::single_leader::scenarios::SECTIONS;
 use serde_json::Value;
+use stateright::Model;
 
 use crate::support::binary::{check, command};
 use crate::support::browser::{Browser, Served};
@@ -266,12 +267,12 @@ fn eventually<T>(attempt: impl Fn() -> Option<T>) -> T {
 }
 
 #[test]
-#[expect(deprecated, reason = "released programs call it")]
 fn a_cluster_serves_its_states_and_properties_to_staterights_own_search() {
-    let cluster = Arc::clone(&find(&families(), FAILOVER).expect("a scenario").cluster);
+    let mut scenarios = SECTIONS.iter().flat_map(|section| section.scenarios);
+    let cluster = Cluster::new(scenarios.find(|it| it.name == FAILOVER).expect("a scenario"));
     let free = TcpListener::bind(("127.0.0.1", 0)).and_then(|it| it.local_addr());
     let address = free.expect("some port is free");
-    thread::spawn(move || cluster.serve(address.port()));
+    thread::spawn(move || drop(cluster.checker().serve(address)));
     let ask = |request: &str| {
         let stream = eventually(|| TcpStream::connect(address).ok());
         let (_, body) = exchange(stream, &format!("{request} HTTP/1.0"));

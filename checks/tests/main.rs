@@ -15,6 +15,7 @@ mod catalogue;
 mod checkpoint;
 mod ci;
 mod command_line;
+mod definitions;
 mod designs;
 mod document_command;
 mod documents;
@@ -37,7 +38,6 @@ mod random;
 mod real_servers;
 mod recorded;
 mod reenact;
-mod released;
 mod safeguards;
 mod saved;
 #[cfg(feature = "scale-out")]

@@ -7,9 +7,9 @@ use crate::support::fragile::{Fragile, Where, cluster};
 use crate::support::supervised::supervised;
 use holdfast_check::catalog::{Entry, families, find};
 use holdfast_check::command::Limits;
-use holdfast_check::command::run::explore;
 use holdfast_check::explore::{End, Explorable, Exploration, Sought, Trace};
 use holdfast_check::report::{Format, status, write};
+use holdfast_check::scenarios::explore;
 use holdfast_check::verdict::{Finding, Judgement, Statement, Status};
 use holdfast_models::cluster::{Cluster, Property, Verdict, View, demand};
 

@@ -193,7 +193,7 @@ fn a_run_is_repeated_by_its_name() {
 }
 
 #[test]
-fn the_released_names_of_long_walks_still_work() {
+fn a_long_walk_is_selected_by_its_events() {
     let walked = check(&[
         "simulate",
         "--walks",
@@ -203,6 +203,12 @@ fn the_released_names_of_long_walks_still_work() {
         "single-leader:everything+four+ttl+read=leader",
     ]);
     assert_eq!(walked.code, 0, "{}{}", walked.out, walked.err);
+}
+
+/// A printed seed repeats its run only as long as the generator gives the same numbers.
+#[test]
+fn the_generator_of_walks_keeps_its_numbers() {
+    assert_eq!(holdfast_space::walk::Random(0).next(), 0xe220_a839_7b1d_cdaf);
 }
 
 /// Each of these seeds found a bug or an overstated guarantee, in one of some ten thousand runs.

@@ -1,19 +1,7 @@
 //! The names by which the values of a setting are written on the command line.
 
-use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use holdfast_contract::settings::{Spelt, replica};
 use holdfast_contract::vocabulary::ReplicaSet;
-
-/// Parses the name of one of `choices`.
-pub fn one_of<T: Copy + Send + Sync + 'static>(
-    choices: &'static [(&'static str, T)],
-) -> impl TypedValueParser<Value = T> {
-    let names = choices.iter().map(|(name, _)| PossibleValue::new(*name));
-    PossibleValuesParser::new(names).try_map(|chosen: String| {
-        let named = choices.iter().find(|(name, _)| *name == chosen);
-        named.map(|(_, choice)| *choice).ok_or("not among the choices")
-    })
-}
 
 /// The name of a choice.
 pub fn spelt<T: PartialEq + std::fmt::Debug>(choices: &[(&str, T)], choice: &T) -> String {

@@ -1,7 +1,7 @@
 //! The assertion with which a user's test checks scenarios.
 
-use holdfast_check::limits::check_own;
 use holdfast_check::report::{Format, write};
+use holdfast_check::scenarios::check_own;
 use holdfast_cluster::Tier;
 use holdfast_family::catalog::Family;
 use holdfast_family::verdict::Status;

@@ -14,7 +14,7 @@ use std::sync::Mutex;
 
 use holdfast::actor::{Actors, Clients, NoClients, Register, System};
 use holdfast::prelude::*;
-use holdfast_check::limits::check_own;
+use holdfast_check::scenarios::check_own;
 use holdfast_family::catalog::Family;
 use holdfast_family::explore::End;
 use holdfast_family::verdict::{Finding, Judgement, Status};

@@ -1,9 +1,10 @@
 //! An atlas is a table of the guarantees that hold in every configuration of a protocol. Unlike a
 //! scenario, an atlas states no expected results, and only reports what the search finds.
 //!
-//! Each line or cell of an atlas asks which guarantees one configuration has. [`crate::decide`]
-//! answers in the same way as for `check ask`, and the atlas prints the command line for that
-//! question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies the rules for conflicts.
+//! Each line or cell of an atlas asks which guarantees one configuration has.
+//! [`holdfast_ask::Decision`] answers in the same way as for `check ask`, and the atlas prints the
+//! command line for that question. [`leaderless`] varies n, w and r, and [`multi_leader`] varies
+//! the rules for conflicts.
 //!
 //! Each cell of an atlas is an ordinary `check ask` question, so that command can explain the cell.
 //! An atlas has one grid for each fault, and a cell's question excludes the faults of the other

@@ -153,11 +153,9 @@ impl Locate for Locator<'_> {
         };
         // Postconditions match on messages, too, but neither send nor map them.
         let is_postcondition = |it: &&Function| {
-            it.file.iter().any(|part| {
-                Path::new(part)
-                    .file_stem()
-                    .is_some_and(|it| it == "postconditions" || it == "duties")
-            })
+            it.file
+                .iter()
+                .any(|part| Path::new(part).file_stem().is_some_and(|it| it == "postconditions"))
         };
         syntax.functions.iter().filter(|it| !is_postcondition(it)).filter_map(located).collect()
     }

@@ -143,34 +143,6 @@ impl Explain {
     }
 }
 
-/// Scenarios and properties that a release has checked together, each with today's counterpart.
-const MOVED: [[(&str, &str); 2]; 6] = [
-    [
-        ("design-merging-write", "two-versions-are-kept"),
-        ("design-merging-skew", "two-versions-are-kept"),
-    ],
-    [
-        ("design-partial-quorums-convergence", "homes-converge"),
-        ("design-partial-quorums", "replicas-converge"),
-    ],
-    [
-        ("design-sloppy-quorums-convergence", "homes-converge"),
-        ("design-sloppy-quorums", "replicas-converge"),
-    ],
-    [
-        ("design-strict-quorums-convergence", "homes-converge"),
-        ("design-strict-quorums", "replicas-converge"),
-    ],
-    [
-        ("design-sloppy-quorums-skewed-read", "a-read-finds-a-value"),
-        ("design-sloppy-quorums-skewed-read", "a-read-finds-siblings"),
-    ],
-    [
-        ("silence-is-noticed-each-time", "every-update-is-refused"),
-        ("silence-is-noticed-each-time", "an-update-is-indeterminate"),
-    ],
-];
-
 /// The scenario and the property that a user means, who may have named a cell of the table of
 /// designs.
 pub(super) fn meant<'a>(
@@ -178,8 +150,6 @@ pub(super) fn meant<'a>(
     (scenario, property): (&str, Option<&'a str>),
     limits: &Limits,
 ) -> Result<(String, Option<&'a str>), Failure> {
-    let moved = MOVED.iter().find(|[old, _]| (old.0, Some(old.1)) == (scenario, property));
-    let (scenario, property) = moved.map_or((scenario, property), |[_, new]| (new.0, Some(new.1)));
     Ok(cell(families, (scenario, property), limits)?.map_or_else(
         || (scenario.to_owned(), property),
         |cell| (cell.scenario.to_owned(), Some(cell.property)),

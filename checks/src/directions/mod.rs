@@ -73,18 +73,16 @@ pub(crate) fn directions(
         Act::Crash { replica, crash: Crash::Permanent, .. } => Some(replica.0),
         _ => None,
     }));
-    let mut table = toml! {
+    Ok(toml! {
         protocol = (protocol(entry.family))
         replicas = replicas
         down = down
+        lost = lost
         finally = (looks(entry, &sets))
         policies = (policies(entry))
         timers = (timers(acts))
         steps = steps
-    };
-    // Earlier releases of `node` know no such list.
-    table.extend((!lost.is_empty()).then(|| ("lost".to_owned(), lost.into())));
-    Ok(table)
+    })
 }
 
 /// The command that reproduces `trace`, a violation of `property`, if nodes can take its steps.

@@ -1,42 +1,14 @@
-//! Mutants for a user's own package, represented as edits to its source text. `holdfast-mutants`
-//! derives them.
+//! Finds the source files of a user's package that mutants are put into, and derives the mutants
+//! that delay a sync. `holdfast-mutants` derives all others.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use holdfast_mutants::Seeding;
-
 use crate::mutation::written::{Fault, about};
 
 const SYNCED: &str = "SyncPolicy::BeforeRelease";
-
-/// The mutants in `package` that exchange an operator, leave out a statement, or sync later.
-///
-/// # Errors
-/// If a file cannot be read, or is not valid Rust.
-#[deprecated = "`holdfast_mutants::Seeding` derives more mistakes, for one build"]
-pub fn derived(package: &Path) -> Result<Vec<Fault>, String> {
-    let mut faults = delayed_syncs(package)?;
-    for fault in Seeding::new(package, handlers(package)?, Vec::new()).unbuilt()?.faults.values() {
-        let Some((change, code)) = fault.what.split_once(": ") else { continue };
-        let edited = match change.split('`').collect::<Vec<_>>()[..] {
-            ["left out"] if code.ends_with(';') => String::new(),
-            ["", new, " for ", old, ""] => {
-                code.replacen(&format!(" {old} "), &format!(" {new} "), 1)
-            }
-            _ => continue,
-        };
-        let text = read(package, &fault.file)?;
-        let start = text.split_inclusive('\n').take(fault.lines.start() - 1).map(str::len).sum();
-        let Some(at) = text[start..].find(code).filter(|_| edited != code) else { continue };
-        let place = start + at..start + at + code.len();
-        let edit = edit((&fault.file, &text), place, &edited, fault.what.clone());
-        faults.push(Fault { id: fault.id.clone(), ..edit });
-    }
-    Ok(faults)
-}
 
 /// The mutants that delay a sync. `holdfast-mutants` cannot derive them, because its operators do
 /// not depend on types.
@@ -106,18 +78,16 @@ fn sources(folder: &Path) -> Result<Vec<PathBuf>, String> {
 #[cfg(test)]
 mod tests {
     #[test]
-    #[expect(deprecated, reason = "released programs call it")]
-    fn each_mistake_is_an_edit_of_one_place() {
+    fn each_delayed_sync_is_an_edit_of_one_place() {
         let package = tempfile::tempdir().expect("a temporary folder");
-        let text = "fn a() {\n    if n < m {\n        save(SyncPolicy::BeforeRelease);\n    }\n}\n\
-                    fn b() {\n    if n < m {\n        c();\n    }\n}\n";
+        let body = "() {\n    if n < m {\n        save(SyncPolicy::BeforeRelease);\n    }\n}\n";
+        let text = format!("fn a{body}fn b{body}");
         std::fs::create_dir(package.path().join("src")).expect("a new folder");
-        std::fs::write(package.path().join("src/a.rs"), text).expect("a new file");
-        let faults = super::derived(package.path()).expect("it is Rust");
+        std::fs::write(package.path().join("src/a.rs"), &text).expect("a new file");
+        let faults = super::delayed_syncs(package.path()).expect("it can be read");
         assert!(faults.iter().all(|it| text.matches(&it.find).count() == 1), "{faults:?}");
         let edited: Vec<_> = faults.iter().map(|it| text.replace(&it.find, &it.replace)).collect();
-        for part in ["save(SyncPolicy::Lazy)", "b() {\n    if n <= m", "m {\n        \n"] {
-            assert!(edited.iter().any(|it| it.contains(part)), "{part}: {edited:?}");
-        }
+        let lazy = body.replace("BeforeRelease", "Lazy");
+        assert_eq!(edited, [format!("fn a{lazy}fn b{body}"), format!("fn a{body}fn b{lazy}")]);
     }
 }

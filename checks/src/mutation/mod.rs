@@ -3,8 +3,8 @@
 
 #[doc(hidden)]
 pub mod bounded;
-pub mod edits;
+pub(crate) mod edits;
 pub mod recorded;
 #[doc(hidden)]
 pub mod worker;
-pub(crate) mod written;
+pub mod written;

@@ -4,11 +4,10 @@
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Command;
 
 use holdfast_mutants::Written;
 use serde::Deserialize;
-use serde_json::Value;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -128,35 +127,13 @@ pub fn build(copy: &Path, target: &Path, arguments: &[&str]) -> Result<Option<Fa
     Ok((!built.status.success()).then(|| Fate::Unusable(said())))
 }
 
-/// Explores the quick scenarios of a program until one does not come out as claimed.
-///
-/// # Errors
-/// If the program cannot be started, or reports something else.
-#[deprecated = "its result depends on the speed of the machine: run the command `faults` instead"]
-pub fn explore(program: &Path, folder: &Path, time: &str) -> Result<Fate, String> {
-    let explored = Command::new(program)
-        .args(["run", "--fail-fast", "--format", "json", "--time", time])
-        .current_dir(folder)
-        .output()
-        .map_err(about(program))?;
-    judge(&explored)
-}
-
-/// Copies a file or a folder, without build results. It writes only the files that differ, so that
-/// little is built again.
-///
-/// # Errors
-/// If a file cannot be read or written.
-pub fn mirror(from: &Path, to: &Path) -> Result<(), String> {
-    mirror_with(from, to, &|_| None)
-}
-
-/// Like [`mirror`], but writes the `other` text of a file if there is one.
+/// Copies a file or a folder, without build results, and with the `other` text of a file if there
+/// is one. It writes only the files that differ, so that little is built again.
 ///
 /// # Errors
 /// If a file cannot be read or written.
 #[doc(hidden)]
-pub fn mirror_with(
+pub fn mirror(
     from: &Path,
     to: &Path,
     other: &dyn Fn(&Path) -> Option<String>,
@@ -176,7 +153,7 @@ pub fn mirror_with(
             let entry = entry.map_err(about(from))?;
             // Cargo marks its target folders with this file.
             if !entry.path().join("CACHEDIR.TAG").exists() {
-                mirror_with(&entry.path(), &to.join(entry.file_name()), other)?;
+                mirror(&entry.path(), &to.join(entry.file_name()), other)?;
             }
         }
         return Ok(());
@@ -189,48 +166,7 @@ pub fn mirror_with(
     Ok(())
 }
 
-/// Finds the first scenario in the report of `run` that differs from its claim.
-fn judge(explored: &Output) -> Result<Fate, String> {
-    let report: Value = serde_json::from_slice(&explored.stdout).map_err(|error| {
-        format!("{error} in what it printed: {}", String::from_utf8_lossy(&explored.stderr))
-    })?;
-    let scenarios = report["scenarios"].as_array().ok_or("a report without scenarios")?;
-    let of_status = |status| scenarios.iter().find(move |scenario| scenario["status"] == status);
-    let (scenario, because) = if let Some(scenario) = of_status("panicked") {
-        (scenario, format!("panicked: {}", scenario["panicked"]["message"]))
-    } else if let Some(scenario) = of_status("not-as-expected") {
-        (scenario, difference(scenario).unwrap_or_default())
-    } else if of_status("truncated").is_some() {
-        return Ok(Fate::Survived("a search does not end within the limits".to_owned()));
-    } else {
-        return Ok(Fate::Survived("every scenario came out as claimed".to_owned()));
-    };
-    let scenario = scenario["scenario"].as_str().unwrap_or_default().to_owned();
-    Ok(Fate::Caught { scenario, because })
-}
-
-/// The first decided property of `scenario` that differs from its claim, in words.
-fn difference(scenario: &Value) -> Option<String> {
-    let property = scenario["properties"].as_array()?.iter().find(|property| {
-        property["as_expected"] == false && property["found"]["verdict"] != "undecided"
-    })?;
-    let words = |verdict: &Value| match verdict["steps"].as_u64() {
-        Some(steps) => format!("{} in {steps}", verdict["verdict"].as_str().unwrap_or_default()),
-        None => verdict["verdict"].as_str().unwrap_or_default().to_owned(),
-    };
-    let name = property["property"].as_str().unwrap_or_default();
-    Some(format!("{name}: {}, not {}", words(&property["found"]), words(&property["expected"])))
-}
-
-/// Prints the result of a mutant, and returns its exit code.
-///
-/// # Errors
-/// If `out` cannot be written.
-pub fn tell(fault: &Fault, fate: &Fate, out: &mut dyn Write) -> io::Result<u8> {
-    print_named((&fault.id, &fault.what), fate, out)
-}
-
-/// Like [`tell`], but takes the mutant's name and description.
+/// Prints the result of the mutant with this name and description, and returns its exit code.
 pub(crate) fn print_named(
     (id, what): (&str, &str),
     fate: &Fate,

@@ -106,8 +106,7 @@ pub(super) fn json(designs: &Designs) -> Value {
                 "steps": steps,
                 "scenario": scenario,
                 "property": property,
-                // Programs may compare this text, which the table no longer prints.
-                "answer": words.replace("loses:", "no:"),
+                "answer": words,
                 "scenarios": Vec::from_iter(trials.iter().map(|(it, _)| it)),
                 "round_trips": row.round_trips.as_ref().map(|it| [it.start(), it.end()]),
                 "latency_ms": {

@@ -16,7 +16,7 @@ use crate::report::{width, wrap_whole};
 const MOST_NAMED: usize = 3;
 
 /// The folders and files whose code decides what is demanded, with what they hold.
-const CHECKS: [(&str, &str); 12] = [
+const CHECKS: [(&str, &str); 10] = [
     ("check", "properties"),
     ("consistency", "guarantees"),
     ("promises", "the conditions under which guarantees are claimed"),
@@ -26,9 +26,6 @@ const CHECKS: [(&str, &str); 12] = [
     ("single_replica", "simulated peers"),
     ("theorems", "theorems"),
     ("proof", "theorems, and the settings that they cover"),
-    // Users' packages may follow the layout of 0.4.0.
-    ("duties", "postconditions"),
-    ("alone", "simulated peers"),
     ("scenarios", "scenarios"),
 ];
 

@@ -23,7 +23,7 @@ pub(crate) fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     for path in listed(folder) {
         // Examples are packages with build output of their own.
         let is_built = path.ends_with("target") || path == root().join(".git");
-        if path.is_dir() && !is_built && !path.is_symlink() {
+        if path.is_dir() && !is_built {
             found.extend(files(&path, extension));
         } else if path.extension().is_some_and(|other| other == extension) {
             found.push(path);

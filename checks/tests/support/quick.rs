@@ -4,9 +4,9 @@ use std::sync::LazyLock;
 
 use holdfast_check::catalog::{Entry, Family, entries, families};
 use holdfast_check::command::Limits;
-use holdfast_check::command::run::explore;
 use holdfast_check::explore::Exploration;
 use holdfast_check::report::Outcome;
+use holdfast_check::scenarios::explore;
 use holdfast_models::cluster::Tier;
 
 use super::sample::is_taken;

@@ -3,7 +3,6 @@
 
 pub(crate) mod audited;
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -11,7 +10,7 @@ use std::sync::Arc;
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{
-    Act, Body, Choice, Cost, FaultBudget, Film, Frame, Symmetry, acts, costs, preparation,
+    Act, Choice, Cost, FaultBudget, Film, Frame, Symmetry, acts, costs, preparation,
 };
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
@@ -330,16 +329,6 @@ impl Explorable for AnyCluster {
         unless_it_panics(|| Some(costs(&self.0))).unwrap_or_default()
     }
 
-    fn messages(&self, ticket: &Arc<Ticket>) -> BTreeSet<String> {
-        let parts = Parts::new(&Cluster { properties: Vec::new(), ..self.memoised().0 });
-        search(&parts, &Sought::Everything, 1, ticket);
-        let text = |action: &Action| match &action.arriving()?.body {
-            Body::Message(message) => Some(format!("{message:?}")),
-            Body::Request(_) | Body::Reply(_) => None,
-        };
-        parts.actions.values().filter_map(text).collect()
-    }
-
     fn concern(&self, property: usize, path: Option<&[usize]>) -> Concern {
         let followed = || follow(&self.0, path?).map(Vec::into_boxed_slice);
         unless_it_panics(|| Some(self.0.concern(property, followed))).unwrap_or(Concern::Guarantee)
@@ -353,18 +342,6 @@ impl Explorable for AnyCluster {
 
     fn relaxed(&self, kept: &[usize]) -> Option<Arc<dyn Explorable>> {
         Some(Self(self.0.relaxed(kept)).shared())
-    }
-
-    fn serve(&self, port: u16) -> String {
-        let mut cluster = self.0.clone();
-        // This property is built into the model, so the Explorer would otherwise show it twice.
-        let built_in = Property::OBSOLETE_MESSAGES_ARE_IGNORED.name;
-        cluster.properties.retain(|property| property.name != built_in);
-        let serve = || drop(cluster.checker().serve(("127.0.0.1", port)));
-        match catch_unwind(AssertUnwindSafe(serve)) {
-            Ok(()) => "the Explorer has ended".to_owned(),
-            Err(payload) => message(&*payload),
-        }
     }
 }
 

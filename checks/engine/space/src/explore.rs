@@ -1,7 +1,6 @@
 //! The interface for exploring one cluster. It is independent of the protocol and of the search
 //! algorithm.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -172,14 +171,6 @@ pub trait Explorable: Send + Sync {
         Vec::new()
     }
 
-    /// The `Debug` text of every message between replicas that can arrive in some state.
-    #[doc(hidden)]
-    #[deprecated = "`check` itself reports the messages that it never delivers"]
-    fn messages(&self, ticket: &Arc<Ticket>) -> BTreeSet<String> {
-        let _ = ticket;
-        BTreeSet::new()
-    }
-
     /// Explores with these `reductions`, and adds the messages and timers of the search to
     /// `traffic`. A black box adds none.
     #[doc(hidden)]
@@ -250,11 +241,6 @@ pub trait Explorable: Send + Sync {
         let _ = (smaller, path, property);
         None
     }
-
-    /// Serves Stateright's Explorer at `port` on this machine. Blocks until the server ends, and
-    /// returns the reason.
-    #[deprecated = "its page calls properties kept that it has not searched for; `check explore --plain` does not"]
-    fn serve(&self, port: u16) -> String;
 }
 
 /// A cluster with fewer requests and faults than another.

@@ -25,7 +25,6 @@ macro_rules! forwarded {
     )* };
 }
 
-#[expect(deprecated, reason = "`serve` is forwarded, too")]
 impl<P: Narrate> Explorable for Cluster<P> {
     forwarded! {
         fn explore(sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
@@ -45,7 +44,6 @@ impl<P: Narrate> Explorable for Cluster<P> {
         fn choices(path: &[usize]) -> Option<Vec<Choice>>;
         fn costs() -> Vec<Cost>;
         fn explore_with(how: (&Sought, Reductions), threads: usize, ticket: &Arc<Ticket>, traffic: Option<&Traffic>) -> Exploration;
-        fn serve(port: u16) -> String;
     }
 
     fn walking(&self, most_remembered: usize) -> Walking<'_> {

@@ -36,19 +36,6 @@ pub struct Walked {
     pub panicked: Option<(u64, Trace)>,
 }
 
-impl Walked {
-    /// The result of walks in which no handler has panicked.
-    #[must_use]
-    pub const fn new(
-        walks: u64,
-        steps: u64,
-        kinds: BTreeSet<Kind>,
-        violated: Vec<(usize, u64, Trace)>,
-    ) -> Self {
-        Self { walks, steps, kinds, violated, panicked: None }
-    }
-}
-
 /// A function that takes one walk of limited length for each seed, and reports each violated
 /// property once. It caches results between calls, so later walks are faster.
 pub type Walking<'a> =

@@ -101,15 +101,10 @@ impl Answer<'_> {
     }
 }
 
-/// One answer for each property, in the order of the workloads' statements.
+/// One answer for each property, in the order of the workloads' statements. `found` has pairs of a
+/// workload and its result.
 #[must_use]
-pub fn answers<'a>(workloads: &[Workload], judgements: &'a [Judgement]) -> Vec<Answer<'a>> {
-    answers_of(workloads.iter().zip(judgements))
-}
-
-/// Like [`answers`], but takes pairs of a workload and its result.
-#[must_use]
-pub fn answers_of<'a, 'b>(
+pub fn answers<'a, 'b>(
     found: impl IntoIterator<Item = (&'b Workload, &'a Judgement)>,
 ) -> Vec<Answer<'a>> {
     let mut answers: Vec<Answer<'a>> = Vec::new();

@@ -6,7 +6,6 @@
 //! results.
 
 mod answer;
-mod growth;
 pub(crate) mod limits;
 pub(crate) mod stake;
 mod subject;
@@ -29,9 +28,7 @@ use crate::explore::AnyCluster;
 use crate::order::sort_few;
 use crate::schedule::{Allowance, Job};
 use crate::verdict::{Kind, Statement};
-pub use answer::{Answer, answers, answers_of, missed};
-#[allow(deprecated)]
-pub use growth::{Growth, News, Patience, What};
+pub use answer::{Answer, answers, missed};
 pub use limits::asks;
 pub use stake::modifies;
 pub(crate) use subject::subjects;
@@ -39,7 +36,7 @@ pub use subject::{Subject, Subjects};
 pub use within::is_within;
 pub(crate) use workloads::of_the_table;
 pub use workloads::workloads;
-pub use world::{Data, NETWORKS, Triggers, World};
+pub use world::{Data, Triggers, World};
 
 /// A configuration of a protocol, with the properties to check in it.
 #[derive(Clone)]

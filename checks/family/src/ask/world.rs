@@ -118,9 +118,6 @@ impl Spelt for Pairs {
     }
 }
 
-/// The network models by name.
-pub const NETWORKS: &[(&str, NetworkKind)] = NetworkKind::CHOICES;
-
 impl World {
     const USUAL: Self = Self {
         writers: 1,

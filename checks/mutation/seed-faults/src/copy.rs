@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use holdfast_check::faults::{Fate as Untried, Fault as Listed, about, mirror_with};
+use holdfast_check::mutation::written::{Fate as Untried, Fault as Listed, about, mirror};
 use holdfast_mutants::{Seeding, Sources, Written, first_error};
 use serde_json::Value;
 
@@ -92,7 +92,7 @@ fn write(root: &Path, copy: &Path, sources: &Sources) -> Result<(), String> {
         texts.insert(manifest, text.replacen("[dependencies]\n", needs, 1));
     }
     let other = |path: &Path| texts.get(path.strip_prefix(root).ok()?).cloned();
-    COPIED.iter().try_for_each(|part| mirror_with(&root.join(part), &copy.join(part), &other))
+    COPIED.iter().try_for_each(|part| mirror(&root.join(part), &copy.join(part), &other))
 }
 
 /// The manifest of the package that has `file`.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use holdfast_check::faults::about;
+use holdfast_check::mutation::written::about;
 
 use crate::protocols::PROTOCOLS;
 

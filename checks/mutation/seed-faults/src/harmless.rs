@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use holdfast_check::faults::about;
+use holdfast_check::mutation::written::about;
 use serde::Deserialize;
 
 use crate::protocols::{Scope, protocol};

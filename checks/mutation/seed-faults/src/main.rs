@@ -28,8 +28,8 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Parser;
-use holdfast_check::faults::{Fault as Listed, about};
 use holdfast_check::mutation::recorded::{Detections, Seeded};
+use holdfast_check::mutation::written::{Fault as Listed, about};
 use holdfast_check::schedule::cores;
 use holdfast_check::units::duration;
 use holdfast_mutants::{Fault, Seeding, Sources, Written};

@@ -10,9 +10,9 @@ use std::path::Path;
 use std::time::{Duration, UNIX_EPOCH};
 
 use holdfast_check::catalog::{entries, families};
-use holdfast_check::faults::about;
 use holdfast_check::mutation::bounded::Work;
 use holdfast_check::mutation::recorded::RareFunctions;
+use holdfast_check::mutation::written::about;
 use holdfast_mutants::Fault;
 use serde::{Deserialize, Serialize};
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use holdfast_check::faults::about;
+use holdfast_check::mutation::written::about;
 use holdfast_check::vectors::SPECIFIED;
 use holdfast_switch::{act, reached};
 use holdfast_vectors::random::Runs;

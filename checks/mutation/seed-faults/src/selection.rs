@@ -6,9 +6,9 @@ use std::path::Path;
 
 use clap::Args;
 use holdfast_check::catalog::{Family, families};
-use holdfast_check::changed::Changed;
-use holdfast_check::faults::{Fault as Listed, about, listed as read};
+use holdfast_check::change::Changed;
 use holdfast_check::mutation::bounded::quick_scenarios;
+use holdfast_check::mutation::written::{Fault as Listed, about, listed as read};
 use holdfast_family::generated::{SEED, SEPARATOR};
 use holdfast_family::runs::RandomRuns;
 

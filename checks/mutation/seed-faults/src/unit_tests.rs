@@ -10,7 +10,7 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use holdfast_check::faults::about;
+use holdfast_check::mutation::written::about;
 use holdfast_switch::{RECORD, VARIABLE};
 
 use crate::copy;

@@ -8,7 +8,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use holdfast_check::faults::about;
+use holdfast_check::mutation::written::about;
 use holdfast_check::vectors::{Rule, SPECIFIED, Specified};
 use holdfast_mutants::Fault;
 use holdfast_vectors::replay::replay;

@@ -10,7 +10,8 @@ mod grid;
 mod record;
 mod survey;
 
-use holdfast_models::leaderless::spelling::WRITE_BACKS;
+use holdfast_contract::protocol::Choices;
+use holdfast_models::leaderless::WriteBack;
 
 use super::only;
 pub use grade::{Grade, Reads};
@@ -67,7 +68,7 @@ impl Cell {
             faults.map(|(fault, _)| (*versions, *fault))
         });
         faulty.flat_map(move |(versions, fault)| {
-            WRITE_BACKS.iter().flat_map(move |(write_back, _)| {
+            WriteBack::CHOICES.iter().flat_map(move |(write_back, _)| {
                 (1..=n).flat_map(move |r| {
                     (1..=n).map(move |w| Self { n, versions, fault, write_back, r, w })
                 })

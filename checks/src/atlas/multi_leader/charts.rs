@@ -1,6 +1,7 @@
 //! Defines the tables (charts) that `check atlas` prints for each multi-leader protocol, by
 //! choosing the settings that each table varies.
 
+use holdfast_contract::protocol::Choices;
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 
 use super::{Axis, Chart, Fault};
@@ -82,7 +83,7 @@ fn of_registers() -> Vec<Chart> {
 }
 
 fn of_other_data() -> [Chart; 2] {
-    use convergent::spelling::{COUNTER_RULES, LIMITS};
+    use convergent::{CounterRule, Limit};
     let sets = [
         ["elements", "never"],
         ["additions", "never"],
@@ -97,7 +98,11 @@ fn of_other_data() -> [Chart; 2] {
         chart(
             "counters",
             &["--replicas", "2", "--data", "counter", "--writers", "2", "--suspicions", "0"],
-            vec![Axis::every("counter", COUNTER_RULES), Axis::every("limit", LIMITS), travel()],
+            vec![
+                Axis::every("counter", CounterRule::CHOICES),
+                Axis::every("limit", Limit::CHOICES),
+                travel(),
+            ],
         ),
         chart(
             "sets",
@@ -108,16 +113,16 @@ fn of_other_data() -> [Chart; 2] {
 }
 
 fn home_regions() -> Chart {
-    use home_region::spelling::{DISASTERS, HOMINGS, READ_RULES};
+    use home_region::{Disaster, Homing, ReadRule};
     Chart {
         title: "home regions",
         family: HOME_REGION,
         // With possible suspicions: otherwise no region takes over.
         base: &["--replicas", "2", "--writers", "2"],
         axes: vec![
-            Axis::every("homing", HOMINGS),
-            Axis::every("disaster", DISASTERS),
-            Axis::every("read", READ_RULES),
+            Axis::every("homing", Homing::CHOICES),
+            Axis::every("disaster", Disaster::CHOICES),
+            Axis::every("read", ReadRule::CHOICES),
             Axis::switch("tokens"),
         ],
         faults: &[SUSPICION, CRASH, LOST_DISK],
@@ -127,7 +132,7 @@ fn home_regions() -> Chart {
 /// The chart of the guarantees of locking. It omits duplicated messages, which multiply the states
 /// and do not affect the guarantees.
 fn locks() -> Chart {
-    use locking::spelling::{CONFLICTS, READ_RULES};
+    use locking::{Conflict, ReadRule};
     Chart {
         title: "locks",
         family: LOCKING,
@@ -142,8 +147,8 @@ fn locks() -> Chart {
             "0",
         ],
         axes: vec![
-            Axis::every("conflict", CONFLICTS),
-            Axis::every("read", READ_RULES),
+            Axis::every("conflict", Conflict::CHOICES),
+            Axis::every("read", ReadRule::CHOICES),
             Axis::perhaps("lock-life", "1"),
         ],
         faults: &[NOTHING, TIME, CRASH],
@@ -152,25 +157,25 @@ fn locks() -> Chart {
 
 /// The chart of liveness of locks, with lost and repeated messages.
 fn locks_in_the_end() -> Chart {
-    use locking::spelling::CONFLICTS;
+    use locking::Conflict;
     Chart {
         title: "locks of one writer, in the end",
         family: LOCKING,
         base: &["--replicas", "2", "--writers", "1", "--readers", "0", "--suspicions", "0"],
-        axes: vec![Axis::every("conflict", CONFLICTS), Axis::perhaps("lock-life", "1")],
+        axes: vec![Axis::every("conflict", Conflict::CHOICES), Axis::perhaps("lock-life", "1")],
         faults: &[NOTHING, TIME],
     }
 }
 
 fn certificates() -> Chart {
-    use certification::spelling::{CERTIFICATES, SNAPSHOT_RULES};
+    use certification::{Certificate, SnapshotRule};
     Chart {
         title: "certificates",
         family: CERTIFICATION,
         base: TWO,
         axes: vec![
-            Axis::every("certificate", CERTIFICATES),
-            Axis::every("snapshot", SNAPSHOT_RULES),
+            Axis::every("certificate", Certificate::CHOICES),
+            Axis::every("snapshot", SnapshotRule::CHOICES),
             Axis::of("ack", ["async", "all"]),
             Axis::switch("tokens"),
         ],

@@ -39,7 +39,6 @@ use holdfast_products::{Chosen, Product, Promise};
 
 use super::Limits;
 use crate::catalog::{self, Configuration, Family, families};
-pub use crate::decide;
 use crate::error::Failure;
 use crate::explore::interrupt;
 use crate::family::Setting;

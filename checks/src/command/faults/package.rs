@@ -11,7 +11,7 @@ use holdfast_mutants::{Seeding, Sources};
 use toml::{Table, Value};
 
 use crate::error::Failure;
-use crate::mutation::written::{Fate, Fault, about, build, mirror_with};
+use crate::mutation::written::{Fate, Fault, about, build, mirror};
 
 /// The package of this program, and where it was built.
 pub(super) struct Package {
@@ -114,7 +114,7 @@ impl Package {
             let name = entry.file_name();
             let is_built = entry.path() == self.target || name == "target";
             if !is_built && name != "Cargo.toml" && !name.to_string_lossy().starts_with('.') {
-                mirror_with(&entry.path(), &copy.join(&name), &other)?;
+                mirror(&entry.path(), &copy.join(&name), &other)?;
             }
         }
         let manifest = copy.join("Cargo.toml");

@@ -1,8 +1,6 @@
 //! `check reenact`: reproduces the shortest counterexample on real processes, which are either
 //! Holdfast nodes or the servers of a database.
 
-pub mod servers;
-
 use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};

@@ -1,37 +1,6 @@
 //! Defines how users write each setting's values on the command line and in cluster files.
 
-use crate::{
-    Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Membership, PartialWrite, TieBreak,
-    Versions, WriteBack,
-};
-use holdfast_contract::protocol::Choices;
-
-/// The values of the setting `ties`, by name.
-pub const TIES: &[(&str, TieBreak)] = TieBreak::CHOICES;
-
-/// The values of the setting `write-back`, by name.
-pub const WRITE_BACKS: &[(&str, WriteBack)] = WriteBack::CHOICES;
-
-/// The values of the setting `fallback`, by name.
-pub const FALLBACKS: &[(&str, Fallback)] = Fallback::CHOICES;
-
-/// The values of the setting `hints`, by name.
-pub const HINTS: &[(&str, HintExpiry)] = HintExpiry::CHOICES;
-
-/// The values of the setting `anti-entropy`, by name.
-pub const ANTI_ENTROPIES: &[(&str, AntiEntropy)] = AntiEntropy::CHOICES;
-
-/// The values of the setting `partial`, by name.
-pub const PARTIAL_WRITES: &[(&str, PartialWrite)] = PartialWrite::CHOICES;
-
-/// The values of the setting `deletion`, by name.
-pub const DELETIONS: &[(&str, Deletion)] = Deletion::CHOICES;
-
-/// The values of the setting `agreement`, by name.
-pub const AGREEMENTS: &[(&str, Agreement)] = Agreement::CHOICES;
-
-/// The values of the setting `membership`, by name.
-pub const MEMBERSHIPS: &[(&str, Membership)] = Membership::CHOICES;
+use crate::Versions;
 
 /// Parses a value of the setting `versions`, such as `query` or `commit-wait=5`.
 ///

@@ -6,8 +6,6 @@
 pub(crate) mod coverage;
 pub(crate) mod refinement;
 
-#[allow(deprecated)]
-pub use holdfast_leaderless_theorems::Registers;
 pub use holdfast_leaderless_theorems::{
     QUORUM_READS, QUORUM_REGISTER, ReadQuorum, Replica, Request, Version, WriteQuorum,
 };

@@ -16,15 +16,12 @@ mod actions;
 pub mod progress;
 #[doc(hidden)]
 pub mod recovery;
-mod released;
 mod statements;
 #[doc(hidden)]
 pub mod state;
 
 use holdfast_prove::prelude::*;
 
-#[allow(deprecated)]
-pub use released::Registers;
 use state::{Quorums, Value};
 use statements::{promises, reasons, repeated, sources};
 

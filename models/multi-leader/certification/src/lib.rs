@@ -78,6 +78,5 @@ pub mod family;
 pub use check::{properties, witnesses};
 pub use config::policy::{Certificate, Certification, SnapshotRule};
 pub use config::safeguard::{Safeguard, Safeguards};
-pub use config::spelling;
 pub use machine::message::Message;
 pub use machine::state::{Asked, Replica, Timer};

@@ -73,7 +73,6 @@ pub mod family;
 pub use check::{properties, witnesses};
 pub use config::policy::{Conflict, LockLife, Locking, ReadRule};
 pub use config::safeguard::{Safeguard, Safeguards};
-pub use config::spelling;
 pub use machine::message::Message;
 pub use machine::state::{
     Answered, Cell, Change, Durable, Lock, Pending, Prepared, Recovery, Replica, Timer, Told,

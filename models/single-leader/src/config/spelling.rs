@@ -1,21 +1,6 @@
 //! Defines how the values of settings are written on command lines and in cluster files.
 
-use crate::{
-    Accepting, AckMeans, AckRule, AckTimeout, Changing, Election, Eviction, Joining, Leaving,
-    Monitors, Notice, Persistence, ReadRule, Rejoin, Truncation, Visibility,
-};
-use holdfast_contract::protocol::Choices;
-
-/// The names of the values of `ack-means`, which says what a follower has done with an entry when
-/// it acknowledges it.
-pub const ACK_MEANS: &[(&str, AckMeans)] = AckMeans::CHOICES;
-
-/// The names of the values of `ack-timeout`, which says what the leader does when acknowledgements
-/// time out.
-pub const ACK_TIMEOUTS: &[(&str, AckTimeout)] = AckTimeout::CHOICES;
-
-/// The names of the values of `visibility`, which says which updates a read may see.
-pub const VISIBILITIES: &[(&str, Visibility)] = Visibility::CHOICES;
+use crate::{AckRule, Election, ReadRule};
 
 /// The names of the values of `election`, which says how a new leader is chosen.
 pub const ELECTIONS: &[(&str, Election)] = &[
@@ -28,44 +13,6 @@ pub const ELECTIONS: &[(&str, Election)] = &[
     ("appointed", Election::Appointed { unclean: false }),
     ("appointed-unclean", Election::Appointed { unclean: true }),
 ];
-
-/// The names of the values of `eviction`, which says how a follower is removed from the in-sync
-/// set.
-pub const EVICTIONS: &[(&str, Eviction)] = Eviction::CHOICES;
-
-/// The names of the values of `truncation`, which says what a follower does with entries that the
-/// leader does not have.
-pub const TRUNCATIONS: &[(&str, Truncation)] = Truncation::CHOICES;
-
-/// The names of the values of `persistence`, which says what is saved to disk, and when it is
-/// synced.
-pub const PERSISTENCES: &[(&str, Persistence)] = Persistence::CHOICES;
-
-/// The names of the values of `rejoin`, which says when a restarted replica assumes that its disk
-/// has lost data.
-pub const REJOINS: &[(&str, Rejoin)] = Rejoin::CHOICES;
-
-/// The names of the values of `changing`, which says whether members change one at a time or by
-/// joint consensus.
-pub const CHANGINGS: &[(&str, Changing)] = Changing::CHOICES;
-
-/// The names of the values of `joining`, which says whether a new replica first catches up as a
-/// learner.
-pub const JOININGS: &[(&str, Joining)] = Joining::CHOICES;
-
-/// The names of the values of `leaving`, which says whether a leader transfers leadership before it
-/// shuts down.
-pub const LEAVINGS: &[(&str, Leaving)] = Leaving::CHOICES;
-
-/// The names of the values of `monitors`, which says how many participants can appoint a leader.
-pub const MONITORS: &[(&str, Monitors)] = Monitors::CHOICES;
-
-/// The names of the values of `accepting`, which says whether a leader needs a lease to accept
-/// updates.
-pub const ACCEPTINGS: &[(&str, Accepting)] = Accepting::CHOICES;
-
-/// The names of the values of `notice`, which says when followers learn that an entry is committed.
-pub const NOTICES: &[(&str, Notice)] = Notice::CHOICES;
 
 /// Parses an acknowledgement rule, such as `majority` or `k=1`.
 ///

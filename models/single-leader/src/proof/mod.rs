@@ -7,8 +7,6 @@ pub mod abstraction;
 mod coverage;
 mod refinement;
 
-#[allow(deprecated)]
-pub use holdfast_single_leader_theorems::{AckQuorum, Replicas, VoteQuorum};
 pub use holdfast_single_leader_theorems::{
     Entry, Epoch, REPLICATED_LOG, Read, Replica, Request, in_sync, joint,
 };

@@ -34,13 +34,10 @@ pub mod raft;
 pub mod recovery;
 #[doc(hidden)]
 pub mod replicated_log;
-mod released;
 #[doc(hidden)]
 pub mod synchronous;
 #[doc(hidden)]
 pub mod vocabulary;
 
-#[allow(deprecated)]
-pub use released::{AckQuorum, Replicas, VoteQuorum};
 pub use replicated_log::REPLICATED_LOG;
 pub use vocabulary::{Entry, Epoch, Read, Replica, Request};

@@ -29,7 +29,7 @@ use holdfast_family::proved::Proved;
 use crate::safeguards;
 use crate::ways::ways;
 use alike::{Alike, decides};
-use holdfast_family::ask::{Answer, Workload, answers_of};
+use holdfast_family::ask::{Answer, Workload, answers};
 use holdfast_family::catalog::{Configuration, Family};
 use holdfast_family::error::Failure;
 use holdfast_family::explore::Cause;
@@ -228,7 +228,7 @@ impl Decision {
     /// One answer for each property.
     #[must_use]
     pub fn answers(&self) -> Vec<Answer<'_>> {
-        let mut answers = answers_of(self.found());
+        let mut answers = answers(self.found());
         answers.retain(|answer| {
             let statement = &answer.judged.statement;
             self.wanted.contains(&statement.name) || statement.kind == Kind::Witness

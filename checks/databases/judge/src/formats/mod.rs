@@ -16,7 +16,7 @@ use crate::history::History;
 use crate::input::{self, Unusable, excerpt};
 use crate::value::Value;
 pub use inference::columns::Columns;
-pub use inference::joined::{Relation, read_together, relation};
+pub use inference::joined::{Relation, relation};
 use inference::{joined, log, shapes};
 use layouts::{assignments, blocks, sentences, structures, tables};
 use syntax::notation::Reader;

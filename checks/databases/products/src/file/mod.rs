@@ -147,20 +147,6 @@ enum Origin {
     User,
 }
 
-/// The settings in a pasted document such as `{ w: "majority", j: true }`, a line each. `None` if
-/// `text` is none.
-#[doc(hidden)]
-#[deprecated = "use `typed`"]
-#[must_use]
-pub fn document(text: &str) -> Option<Vec<String>> {
-    let pairs = tree::pairs(text).ok().filter(|_| text.trim_start().starts_with('{'))?;
-    let line = |pair: &Pair| {
-        let name = pair.name.rsplit('.').next().unwrap_or_default();
-        format!("{name}: {}", pair.value)
-    };
-    Some(pairs.iter().map(line).collect())
-}
-
 /// The settings in `text`, which is a configuration file of `product` or a part of one.
 ///
 /// # Errors
@@ -222,19 +208,6 @@ fn drop_unused_factor(items: &mut [Item]) {
 /// As [`read`].
 pub fn typed(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
     classified(product, forms::pasted(product, text)?, Origin::User, "")
-}
-
-/// The statements in a pasted connection string, environment variable or list of options. `None` if
-/// `line` is none.
-#[doc(hidden)]
-#[deprecated = "use `typed`"]
-pub fn compound(product: &Product, line: &str) -> Option<Result<Vec<Statement>, String>> {
-    let is_plain =
-        |item: &Item| matches!(item, Item::Pair(pair) if commands::inside(product, pair).is_none());
-    let is_variable =
-        commands::variable(line).is_some_and(|(name, _)| product.setting(name).is_none());
-    (is_variable || !forms::pasted(product, line).ok()?.iter().all(is_plain))
-        .then(|| typed(product, line))
 }
 
 /// Classifies each item, starting in `scope`.

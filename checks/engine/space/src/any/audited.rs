@@ -175,8 +175,4 @@ impl Explorable for Audited {
         let Diagnosis { objection, panic, .. } = self.0.diagnosis(property, path);
         Diagnosis { objection, panic, ..Diagnosis::default() }
     }
-
-    fn serve(&self, _: u16) -> String {
-        "Stateright's Explorer does not audit a black box: use `explore`".to_owned()
-    }
 }

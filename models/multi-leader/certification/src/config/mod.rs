@@ -2,7 +2,6 @@
 //! and the defaults of nodes.
 
 pub(crate) mod policy;
-pub mod spelling;
 mod settings;
 pub(crate) mod deployed;
 pub(crate) mod designs;

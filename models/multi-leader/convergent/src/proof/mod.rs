@@ -6,6 +6,4 @@
 mod coverage;
 pub(crate) mod refinement;
 
-#[allow(deprecated)]
-pub use holdfast_convergent_theorems::Copies;
 pub use holdfast_convergent_theorems::{CONVERGENCE, Replica, Update};

@@ -17,15 +17,12 @@
 mod actions;
 #[doc(hidden)]
 pub mod recovery;
-mod released;
 #[doc(hidden)]
 pub mod state;
 mod statements;
 
 use holdfast_prove::prelude::*;
 
-#[allow(deprecated)]
-pub use released::Copies;
 use state::{Item, Name, Reply, Slot, Value};
 
 sorts! {

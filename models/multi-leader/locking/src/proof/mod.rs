@@ -5,6 +5,4 @@
 pub mod abstraction;
 mod refinement;
 
-#[allow(deprecated)]
-pub use holdfast_locking_theorems::Locks;
 pub use holdfast_locking_theorems::{Key, Replica, TWO_PHASE_LOCKING, Transaction};

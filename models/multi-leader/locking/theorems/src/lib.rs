@@ -11,10 +11,7 @@
 
 #[doc(hidden)]
 pub mod recovery;
-mod released;
 #[doc(hidden)]
 pub mod theorem;
 
-#[allow(deprecated)]
-pub use released::Locks;
 pub use theorem::{Key, Replica, TWO_PHASE_LOCKING, Transaction};

@@ -17,8 +17,6 @@ use holdfast_prove::prelude::*;
 use super::log::actions::{Action, epochs, first_state, replication};
 use super::log::{self, CLOCKS, FORGETTING, Logs};
 use super::outline::{HEADINGS, TERMS};
-#[allow(deprecated)]
-pub use super::released::InSync;
 use super::vocabulary::*;
 
 fixed! {

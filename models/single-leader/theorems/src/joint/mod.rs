@@ -12,8 +12,6 @@ use holdfast_prove::prelude::*;
 use super::log::actions::{Action, Append, epochs, first_state, replication, votes};
 use super::log::{self, CLOCKS, FORGETTING, Logs};
 use super::outline::{HEADINGS, TERMS};
-#[allow(deprecated)]
-pub use super::released::{Joint, Majority};
 pub use super::vocabulary::Members;
 use super::vocabulary::*;
 

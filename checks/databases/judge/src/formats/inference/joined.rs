@@ -118,15 +118,6 @@ pub(crate) fn logs(folder: &Path) -> Vec<PathBuf> {
     if folder.join("history.edn").exists() { Vec::new() } else { logs }
 }
 
-/// Reads files as one history, ordered by time.
-///
-/// # Errors
-///
-/// If a file is invalid or has no times.
-pub fn read_together(paths: &[PathBuf], options: &Options) -> Result<History, Unusable> {
-    history(&texts(paths, input::Limit::default())?, options, &mut Meanings::default())
-}
-
 /// The name and the text of each file. The limit is for all together.
 pub(crate) fn texts(
     paths: &[PathBuf],

@@ -1,4 +1,4 @@
-//! Tests that released names are still accepted, and that a refactoring changes no definition.
+//! Tests that a refactoring changes no name, scenario or help text.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -6,20 +6,10 @@ use std::fs;
 use std::path::Path;
 
 use clap::{Command, CommandFactory};
-use holdfast_check::catalog::{entries, families, find};
+use holdfast_check::catalog::{entries, families};
 use holdfast_check::command::CommandLine;
 
 use crate::support::binary::check;
-use crate::support::files::root;
-
-/// Released names: a heading, and below it the names, indented.
-const RELEASED: &str = include_str!("released.txt");
-
-/// The heading of the versions whose names are listed.
-const VERSIONS: &str = "versions";
-
-/// The start of the heading of a scenario's properties.
-const PROPERTIES_OF: &str = "properties of ";
 
 /// The folder for [`a_refactoring_changes_no_definition`].
 const FOLDER: &str = "HOLDFAST_DEFINITIONS";
@@ -43,7 +33,7 @@ fn accepted() -> Names {
         entry.rows.iter().for_each(|row| add("facts", row));
         for (statement, _) in &entry.claims {
             add("properties", statement.name);
-            add(&format!("{PROPERTIES_OF}{}", entry.name), statement.name);
+            add(&format!("properties of {}", entry.name), statement.name);
         }
     }
     add_flags(&CommandLine::command(), "check", &mut add);
@@ -64,7 +54,7 @@ fn add_flags(command: &Command, path: &str, add: &mut impl FnMut(&str, &str)) {
     }
 }
 
-/// The names as in the list of released ones, in lines of at most 140 columns.
+/// Each kind with its names indented below it, in lines of at most 140 columns.
 fn listed(names: &Names) -> String {
     let mut text = String::new();
     for (kind, names) in names {
@@ -81,46 +71,6 @@ fn listed(names: &Names) -> String {
         text.push('\n');
     }
     text
-}
-
-fn released() -> Names {
-    let (mut names, mut kind) = (Names::new(), "");
-    for line in RELEASED.lines() {
-        if line.starts_with(' ') {
-            let listed = line.split_whitespace().map(str::to_owned);
-            names.entry(kind.to_owned()).or_default().extend(listed);
-        } else {
-            kind = line;
-        }
-    }
-    names
-}
-
-#[test]
-fn released_names_are_accepted() {
-    let (accepted, families, mut released) = (accepted(), families(), released());
-    let versions = released.remove(VERSIONS).unwrap_or_default();
-    assert!(versions.contains(env!("CARGO_PKG_VERSION")), "see \"Making a release\"");
-    let is_accepted = |kind: &str, name: &str| match kind.strip_prefix(PROPERTIES_OF) {
-        Some(scenario) => {
-            find(&families, scenario).is_ok_and(|it| it.property(name).is_ok())
-                || check(&["explain", scenario, name]).code == 0
-        }
-        None => accepted.get(kind).is_some_and(|it| it.contains(name)),
-    };
-    let all = released.iter().flat_map(|(kind, names)| names.iter().map(move |it| (kind, it)));
-    let missing = Vec::from_iter(all.filter(|(kind, name)| !is_accepted(kind, name)));
-    assert!(missing.is_empty(), "no longer accepted: {missing:?}");
-}
-
-#[test]
-#[ignore = "rewrites released.txt for a release"]
-fn the_names_of_this_version_are_released() {
-    let (mut names, version) = (released(), env!("CARGO_PKG_VERSION").to_owned());
-    for (kind, new) in accepted().into_iter().chain([(VERSIONS.to_owned(), [version].into())]) {
-        names.entry(kind).or_default().extend(new);
-    }
-    fs::write(root().join("checks/tests/released.txt"), listed(&names)).expect("it is writable");
 }
 
 /// Every scenario with its definition and claims, in the order in which they are checked.
@@ -174,53 +124,4 @@ fn a_refactoring_changes_no_definition() {
         }
     }
     assert!(changed.is_empty(), "definitions have changed:\n{}", changed.join("\n"));
-}
-
-#[test]
-fn the_generator_of_walks_keeps_its_path_and_its_numbers() {
-    assert_eq!(holdfast_space::walk::Random(0).next(), 0xe220_a839_7b1d_cdaf);
-}
-
-/// `.ci/semver` cannot follow these into the packages of the theorems.
-#[test]
-#[allow(deprecated, unused_imports, reason = "the imports are what is tested")]
-fn the_theorems_keep_their_paths() {
-    use holdfast_models::leaderless::proof::{
-        QUORUM_READS, QUORUM_REGISTER, ReadQuorum, Registers, Version, WriteQuorum,
-    };
-    use holdfast_models::leaderless::proof::{Replica as _, Request as _};
-    use holdfast_models::multi_leader::certification::proof::{Decisions, FIRST_COMMITTER_WINS};
-    use holdfast_models::multi_leader::certification::proof::{Replica as _, Transaction as _};
-    use holdfast_models::multi_leader::convergent::proof::{
-        CONVERGENCE, Copies, Replica as _, Update,
-    };
-    use holdfast_models::multi_leader::home_region::proof::ONE_HOME;
-    use holdfast_models::multi_leader::locking::proof::{
-        Key, Locks, Replica as _, TWO_PHASE_LOCKING, Transaction,
-    };
-    use holdfast_models::single_leader::proof::in_sync::{IN_SYNC_SET, InSync};
-    use holdfast_models::single_leader::proof::joint::{JOINT_CONSENSUS, Joint, Majority, Members};
-    use holdfast_models::single_leader::proof::{
-        AckQuorum, Entry, Epoch, REPLICATED_LOG, Read, Replica, Replicas, Request, VoteQuorum,
-    };
-
-    let theorems = [
-        QUORUM_READS,
-        QUORUM_REGISTER,
-        FIRST_COMMITTER_WINS,
-        CONVERGENCE,
-        ONE_HOME,
-        TWO_PHASE_LOCKING,
-        IN_SYNC_SET,
-        JOINT_CONSENSUS,
-        REPLICATED_LOG,
-    ];
-    let families = families();
-    for theorem in theorems {
-        assert!(
-            families.iter().flat_map(|it| it.theorems).any(|it| it.name == theorem.name),
-            "{}",
-            theorem.name
-        );
-    }
 }
