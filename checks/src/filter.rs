@@ -70,7 +70,10 @@ const TELLING: [&str; 8] =
 ///
 /// # Errors
 /// If there are none.
-pub fn search<'a>(families: &'a [Family], filter: Option<&str>) -> Result<Vec<&'a Entry>, Failure> {
+pub(crate) fn search<'a>(
+    families: &'a [Family],
+    filter: Option<&str>,
+) -> Result<Vec<&'a Entry>, Failure> {
     let named = select(families, filter);
     let (Err(_), Some(filter)) = (&named, filter) else { return named };
     let wanted = filter.trim().to_lowercase();
@@ -108,7 +111,7 @@ pub(crate) fn namesakes(filter: Option<&str>, selected: &[&Entry]) -> Option<Str
 }
 
 /// For each scenario, by name, the terms and databases that select it.
-pub fn meant(families: &[Family]) -> BTreeMap<&'static str, Vec<&'static str>> {
+pub(crate) fn meant(families: &[Family]) -> BTreeMap<&'static str, Vec<&'static str>> {
     let mut meant: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (terms, properties) in MEANINGS {
         let shown = |entry: &&Entry| properties.iter().any(|property| shows(entry, property));

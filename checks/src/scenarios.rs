@@ -3,7 +3,7 @@
 use holdfast_family::guided;
 
 use crate::catalog::{Entry, Family, is_own};
-use crate::explore::{Sought, Storage, Supervisor};
+use crate::explore::{SearchOptions, Sought, Storage, Supervisor};
 use crate::outcome::{Outcome, status};
 use crate::resources::Limits;
 use crate::run::deliveries::Deliveries;
@@ -40,11 +40,10 @@ pub(crate) fn nearest(entry: &Entry, property: usize, limits: &Limits) -> Judgem
     let mut promised = entry.promised();
     promised.retain(|it| *it == property && is_own() && !limits.full);
     let judgement = entry.judgement(guided::beside(&*entry.cluster, promised, &ticket, || {
-        entry.cluster.explore_with(
-            (&Sought::Nearest(vec![property]), limits.reductions()),
-            resources.threads,
+        entry.cluster.explore(
+            &Sought::Nearest(vec![property]),
+            SearchOptions::with(limits.reductions()).threads(resources.threads),
             &ticket,
-            None,
         )
     }));
     let mut outcome = Outcome { entry, judgement };

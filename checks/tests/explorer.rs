@@ -5,7 +5,7 @@ use std::net::{TcpListener, TcpStream};
 use std::thread;
 use std::time::Duration;
 
-use holdfast_check::catalog::{Entry, entries, families, find};
+use holdfast_check::catalog::{Entry, entries, families};
 use holdfast_check::report::known_for;
 use holdfast_models::cluster::{Cluster, Verdict, preparation};
 use holdfast_models::single_leader::scenarios::SECTIONS;

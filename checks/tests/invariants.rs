@@ -1,7 +1,7 @@
 //! Tests that the three invariants detect bugs in the handlers of every protocol, and that all
 //! commands mean the same by their names.
 
-use holdfast_check::explore::{End, Explorable, Sought};
+use holdfast_check::explore::{End, Explorable, SearchOptions, Sought};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::designs::A_WRITE;
 use holdfast_cluster::invariants::Replicated;
@@ -208,7 +208,9 @@ fn assert_bugs_are_detected<P: Replicated + Deployed>(
             let faults = Environment::CALM.in_order().with_crashes(crashes);
             let cluster =
                 AnyCluster(cluster(Buggy(settings.clone(), bug), faults, vec![invariant]).erased());
-            supervised(|ticket| cluster.explore(&Sought::Nearest(vec![0]), 1, ticket))
+            supervised(|ticket| {
+                cluster.explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
+            })
         };
         let correct = search(None, crashes.min(1));
         assert!(matches!(correct.end, End::Exhausted) && correct.traces[0].is_none(), "{design}");

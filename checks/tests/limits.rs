@@ -4,7 +4,7 @@ use std::thread;
 use std::time::Duration;
 
 use holdfast_check::catalog::{families, find};
-use holdfast_check::explore::{Cause, End, Patience, Sought, Supervisor};
+use holdfast_check::explore::{Cause, End, Patience, SearchOptions, Sought, Supervisor};
 
 const MINUTE: Duration = Duration::from_mins(1);
 const AT_ONCE: Duration = Duration::ZERO;
@@ -17,13 +17,13 @@ fn a_violation_shortens_the_time_limit_of_all_searches() {
     let patience = Patience { time: MINUTE, once_violated: AT_ONCE };
     let unhurried = supervisor.watch(MINUTE);
     let ticket = supervisor.watch(patience);
-    let exploration = large.cluster.explore(&Sought::Everything, 1, &ticket);
+    let exploration = large.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
     let end = &exploration.end;
     assert!(matches!(end, End::Truncated(Cause::Violation)), "{end:?}");
     assert!(exploration.traces.iter().any(Option::is_some), "what was found is kept");
 
     let ticket = supervisor.watch(patience);
-    let exploration = large.cluster.explore(&Sought::Everything, 1, &ticket);
+    let exploration = large.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
     let end = &exploration.end;
     assert!(matches!(end, End::Truncated(Cause::Violation)), "{end:?}");
     assert_eq!(exploration.states.min(1), exploration.states, "it has not begun");
@@ -35,12 +35,18 @@ fn a_paused_search_explores_nothing_until_it_goes_on_or_is_stopped() {
     let families = families();
     let small = find(&families, "asynchronous-failover").expect("the table has it");
     let supervisor = Supervisor::new(4 << 30);
-    let unpaused = small.cluster.explore(&Sought::Everything, 1, &supervisor.watch(MINUTE));
+    let unpaused = small.cluster.explore(
+        &Sought::Everything,
+        SearchOptions::default(),
+        &supervisor.watch(MINUTE),
+    );
     for goes_on in [true, false] {
         let ticket = supervisor.watch(MINUTE);
         ticket.set_paused(true);
         let exploration = thread::scope(|scope| {
-            let search = scope.spawn(|| small.cluster.explore(&Sought::Everything, 1, &ticket));
+            let search = scope.spawn(|| {
+                small.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket)
+            });
             thread::sleep(Duration::from_millis(100));
             assert_eq!(ticket.states(), 0);
             if goes_on {
@@ -62,7 +68,8 @@ fn a_search_reports_the_states_of_each_replica() {
     let families = families();
     let small = find(&families, "asynchronous-failover").expect("the table has it");
     let ticket = Supervisor::new(4 << 30).watch(MINUTE);
-    let states = small.cluster.explore(&Sought::Everything, 1, &ticket).states;
+    let states =
+        small.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket).states;
     let [(leader, one), (follower, other)] = ticket.replica_states() else {
         panic!("it has two replicas: {:?}", ticket.replica_states())
     };

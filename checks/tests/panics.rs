@@ -7,7 +7,7 @@ use crate::support::fragile::{Fragile, Where, cluster};
 use crate::support::supervised::supervised;
 use holdfast_check::catalog::{Entry, families, find};
 use holdfast_check::command::Limits;
-use holdfast_check::explore::{End, Explorable, Exploration, Sought, Trace};
+use holdfast_check::explore::{End, Engine, Explorable, Exploration, SearchOptions, Sought, Trace};
 use holdfast_check::report::{Format, status, write};
 use holdfast_check::scenarios::explore;
 use holdfast_check::verdict::{Finding, Judgement, Statement, Status};
@@ -39,7 +39,7 @@ const STEP_JUDGE_PANICS: Property<Fragile> =
     });
 
 fn explored(cluster: &Cluster<Fragile>, sought: &Sought, threads: usize) -> Exploration {
-    supervised(|ticket| cluster.explore(sought, threads, ticket))
+    supervised(|ticket| cluster.explore(sought, SearchOptions::default().threads(threads), ticket))
 }
 
 fn judged(cluster: &Cluster<Fragile>, exploration: Exploration) -> Judgement {
@@ -118,7 +118,9 @@ fn panics_are_found_where_stateright_finds_them() {
         .map(|judge| cluster(Where::Nowhere, vec![ANSWERED, judge]));
     for cluster in broken_handlers.into_iter().chain(broken_judges) {
         let sought = Sought::Everything;
-        let reference = supervised(|ticket| cluster.explore_by_stateright(&sought, 1, ticket));
+        let reference = supervised(|ticket| {
+            cluster.explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
+        });
         let found = explored(&cluster, &sought, 1);
         assert_eq!(panicked(&found), panicked(&reference));
         assert_eq!(found.states, reference.states);

@@ -6,7 +6,7 @@ use std::time::Duration;
 use holdfast_ask::Decision;
 use holdfast_check::catalog::{Configuration, families, family};
 use holdfast_check::command::Limits;
-use holdfast_check::explore::{Sought, Supervisor};
+use holdfast_check::explore::{SearchOptions, Sought, Supervisor};
 
 use crate::support::binary::check;
 use crate::support::sample::few;
@@ -62,7 +62,7 @@ fn violated(configuration: &Configuration) -> BTreeSet<&'static str> {
     let mut violated = BTreeSet::new();
     for world in configuration.small_worlds().expect("its limits fit").explored {
         let ticket = supervisor.watch(Duration::from_secs(1));
-        let found = world.cluster.explore(&Sought::Everything, 1, &ticket);
+        let found = world.cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
         let judged = world.statements.iter().zip(&found.traces);
         let broken = judged.filter(|(what, trace)| what.kind.is_safety() && trace.is_some());
         violated.extend(broken.map(|(what, _)| what.name));

@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_check::explore::{Explorable, Sought};
+use holdfast_check::explore::{Explorable, SearchOptions, Sought};
 use holdfast_check::verdict::{Judgement, Statement, Status};
 use holdfast_models::cluster::script::{client, read, write};
 use holdfast_models::cluster::{
@@ -208,7 +208,8 @@ fn a_run_that_loses_a_write_becomes_a_scenario_that_loses_it() {
 fn the_printed_scenario_is_explored_with_the_same_findings() {
     let scenario = &table::SECTION.scenarios[0];
     let cluster: Arc<dyn Explorable> = Arc::new(Cluster::new(scenario));
-    let explored = supervised(|ticket| cluster.explore(&Sought::Everything, 1, ticket));
+    let explored =
+        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket));
     let claims = scenario.verdicts.iter();
     let claims = claims.map(|(property, claimed)| (Statement::of(property), Some(*claimed)));
     assert_eq!(Judgement::new(explored, claims).status(), Status::Fine);

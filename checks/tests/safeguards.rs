@@ -57,7 +57,7 @@ fn violations_disappear_when_the_safeguard_is_on() {
         .iter()
         .map(|(_, with)| with.job(Some(Verdict::Holds), Allowance::Own(TIME)))
         .collect();
-    let judgements = run(&jobs, LIMITS);
+    let judgements = run(&jobs, LIMITS, &(), &mut ());
     let pairs = safeguarded.iter().zip(&judgements);
     let differing = pairs.filter(|(_, judgement)| judgement.status() != Status::Fine);
     let differing: String =

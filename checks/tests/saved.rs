@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use holdfast_check::explore::{Explorable, Sought};
+use holdfast_check::explore::{Explorable, SearchOptions, Sought};
 use holdfast_check::verdict::{Judgement, Statement, Status};
 use holdfast_models::cluster::script::{client, write};
 use holdfast_models::cluster::{Cluster, Environment, FaultBudget, Section, scenarios};
@@ -46,7 +46,8 @@ fn a_saved_question_is_a_scenario_that_finds_the_same() {
 
     let scenario = &table::SECTION.scenarios[0];
     let cluster: Arc<dyn Explorable> = Arc::new(Cluster::new(scenario));
-    let explored = supervised(|ticket| cluster.explore(&Sought::Everything, 1, ticket));
+    let explored =
+        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket));
     let claims = scenario.verdicts.iter();
     let claims = claims.map(|(property, claimed)| (Statement::of(property), Some(*claimed)));
     assert_eq!(Judgement::new(explored, claims).status(), Status::Fine);

@@ -2,7 +2,7 @@
 
 use crate::support::supervised::supervised;
 use holdfast_check::catalog::{Entry, families, find};
-use holdfast_check::explore::{Exploration, Sought};
+use holdfast_check::explore::{Exploration, SearchOptions, Sought};
 use holdfast_check::verdict::Judgement;
 
 /// Scenarios of several sections, with several kinds of faults and long traces. Most have more
@@ -19,7 +19,13 @@ const SCENARIOS: [&str; 6] = [
 const RUNS: [usize; 5] = [2, 1, 2, 3, 2];
 
 fn explored(entry: &Entry, threads: usize) -> Exploration {
-    supervised(|ticket| entry.cluster.explore(&Sought::Everything, threads, ticket))
+    supervised(|ticket| {
+        entry.cluster.explore(
+            &Sought::Everything,
+            SearchOptions::default().threads(threads),
+            ticket,
+        )
+    })
 }
 
 #[test]
@@ -57,7 +63,8 @@ fn the_nearest_violation_does_not_depend_on_threads() {
         let property = entry.most_telling();
         let everything = explored(entry, 2);
         let sought = Sought::Nearest(vec![property]);
-        let nearest = supervised(|ticket| entry.cluster.explore(&sought, 1, ticket));
+        let nearest =
+            supervised(|ticket| entry.cluster.explore(&sought, SearchOptions::default(), ticket));
         assert!(nearest.traces[property].is_some(), "{name}");
         assert_eq!(nearest.traces[property], everything.traces[property], "{name}");
         assert!(nearest.states <= everything.states, "{name}");

@@ -6,7 +6,7 @@ pub use holdfast_search::silence::silently;
 pub use holdfast_search::storage::{Checkpointing, Kept, Storage};
 pub use holdfast_search::supervisor::{Cause, Patience, Supervisor, Ticket};
 pub(crate) use holdfast_space::any::AnyCluster;
-pub use holdfast_space::explore::{End, Explorable, Exploration, Shrunk};
+pub use holdfast_space::explore::{End, Engine, Explorable, Exploration, SearchOptions, Shrunk};
 #[doc(hidden)]
 pub use holdfast_space::explore::{Merging, Reductions};
 #[doc(hidden)]

@@ -12,7 +12,8 @@ use holdfast_cluster::traffic::Traffic;
 use holdfast_space::explore::Reductions;
 
 use crate::explore::{
-    Cause, End, Explorable, Exploration, Patience, Sought, Storage, Supervisor, Ticket,
+    Cause, End, Explorable, Exploration, Patience, SearchOptions, Sought, Storage, Supervisor,
+    Ticket,
 };
 use crate::guided;
 use crate::progress::Progress;
@@ -147,26 +148,13 @@ pub trait Caller: Sync {
 impl Caller for () {}
 
 /// Runs all `jobs`: several in parallel with one thread each, or a single one with all threads.
-#[must_use]
-pub fn run(jobs: &[Job<'_>], resources: Resources) -> Vec<Judgement> {
-    run_observed(jobs, resources, &mut ())
-}
-
-/// Like [`run`], but reports progress and results to `observer`.
-pub fn run_observed(
+///
+/// `caller` controls the searches and decides what counts as a failure, and `observer` receives
+/// progress and results. For both, `()` gives the defaults.
+pub fn run(
     jobs: &[Job<'_>],
     resources: Resources,
-    observer: &mut dyn Observer,
-) -> Vec<Judgement> {
-    run_for(&(), jobs, resources, observer)
-}
-
-/// Like [`run_observed`], but `caller` controls the searches and decides what counts as a failure.
-#[doc(hidden)]
-pub fn run_for(
     caller: &dyn Caller,
-    jobs: &[Job<'_>],
-    resources: Resources,
     observer: &mut dyn Observer,
 ) -> Vec<Judgement> {
     let supervisor = Supervisor::new(resources.memory).storing(resources.storage.clone());
@@ -283,11 +271,12 @@ impl Round<'_> {
         };
         let reductions = if self.resources.whole { Reductions::None } else { caller.reductions() };
         let mut found = guided::beside(job.cluster, caller.guided(index), ticket, || {
-            job.cluster.explore_with(
-                (&sought, reductions),
-                self.threads_for_one(),
+            job.cluster.explore(
+                &sought,
+                SearchOptions::with(reductions)
+                    .threads(self.threads_for_one())
+                    .recording(caller.traffic(index)),
                 ticket,
-                caller.traffic(index),
             )
         });
         if may_stop && matches!(found.end, End::Satisfied) {

@@ -137,7 +137,7 @@ impl fmt::Display for Finding {
 /// Formats `finding`. If it relies on the digest of a black box, the text says so.
 #[must_use]
 pub fn qualified(finding: Finding, exploration: &Exploration) -> String {
-    match (finding, exploration.merges_tested()) {
+    match (finding, exploration.merges_tested) {
         (Finding::Decided(Verdict::Holds | Verdict::Unreachable), Some(merges)) => {
             format!("{finding}, if the digest is complete: {} merges tested", thousands(merges))
         }
@@ -263,7 +263,7 @@ impl Judgement {
     /// black box.
     #[must_use]
     pub fn merges_tested(&self) -> Option<usize> {
-        self.exploration.merges_tested()
+        self.exploration.merges_tested
     }
 
     /// The status of the search.

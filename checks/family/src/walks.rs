@@ -10,7 +10,7 @@ use holdfast_cluster::Kind;
 use crate::explore::{
     Explorable, Guided, Strategy, Supervisor, Ticket, Trace, Walked, Walking, interrupt,
 };
-use crate::schedule::{cores, on_threads};
+use crate::schedule::on_threads;
 use crate::verdict::Statement;
 
 /// About the number of steps that are taken in one cluster before the next, in the first round. It
@@ -88,22 +88,14 @@ pub struct Walks {
 /// Whether a property of the place with this index is guaranteed there.
 pub type Promised<'a> = &'a (dyn Fn(usize, &Statement) -> bool + Sync);
 
+/// Treats every property as guaranteed in every place.
+pub const EVERYWHERE: Promised<'static> = &|_, _| true;
+
 /// Walks through `places` in turn until the ticket is stopped, a handler panics, or all `sought`
 /// properties are violated. Only invariants and guarantees count: a walk cannot show that something
-/// never happens.
+/// never happens. A violation in a place where the property `is_promised` is preferred.
 #[must_use]
 pub fn walk(
-    places: &[Place<'_>],
-    gait: Gait,
-    sought: impl Fn(&Statement) -> bool,
-    ticket: &Arc<Ticket>,
-) -> Walks {
-    walk_promised(places, gait, sought, &|_, _| true, ticket)
-}
-
-/// Like [`walk`], but prefers a violation in a place where the property is guaranteed.
-#[must_use]
-pub fn walk_promised(
     places: &[Place<'_>],
     gait: Gait,
     sought: impl Fn(&Statement) -> bool,
@@ -156,35 +148,12 @@ pub fn walk_promised(
     walks
 }
 
-/// Takes `count` walks in each of `places`, however long that takes.
+/// Takes `count` walks in each of `places`, however long that takes. It reports what [`walk`] does.
 #[must_use]
 pub fn walk_each(
     places: &[Place<'_>],
-    longest: usize,
+    gait: Gait,
     count: u64,
-    sought: impl Fn(&Statement) -> bool,
-) -> Walks {
-    walk_each_promised(places, longest, count, sought, &|_, _| true)
-}
-
-/// Like [`walk_each`], but prefers a violation in a place where the property is guaranteed.
-#[must_use]
-pub fn walk_each_promised(
-    places: &[Place<'_>],
-    longest: usize,
-    count: u64,
-    sought: impl Fn(&Statement) -> bool,
-    is_promised: Promised<'_>,
-) -> Walks {
-    let gait = Gait { steps: longest, seed: 0, threads: cores() as u64 };
-    walk_each_from(places, (gait, count), sought, is_promised)
-}
-
-/// Like [`walk_each_promised`], with the first seed and the threads of `gait`.
-#[doc(hidden)]
-pub fn walk_each_from(
-    places: &[Place<'_>],
-    (gait, count): (Gait, u64),
     sought: impl Fn(&Statement) -> bool,
     is_promised: Promised<'_>,
 ) -> Walks {

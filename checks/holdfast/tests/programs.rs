@@ -17,7 +17,7 @@ use holdfast::program::{
     BlackBox, Checked, Event, Message, Output, Program, Timer, assert_scenarios, assert_sweep,
 };
 use holdfast_family::catalog::{Entry, Family};
-use holdfast_family::explore::{End, Sought, Supervisor};
+use holdfast_family::explore::{End, SearchOptions, Sought, Supervisor};
 use holdfast_family::generated::random::Options;
 use holdfast_family::runs::RandomRuns;
 use holdfast_family::verdict::{Finding, Judgement, qualified};
@@ -90,7 +90,7 @@ fn explored<P: Own>(scenario: &Scenario<P>, threads: usize) -> Judgement {
     let (entry, supervisor) = (Entry::of("", scenario), Supervisor::new(u64::MAX));
     entry.judgement(entry.cluster.explore(
         &Sought::Everything,
-        threads,
+        SearchOptions::default().threads(threads),
         &supervisor.watch(Duration::from_mins(5)),
     ))
 }

@@ -11,7 +11,9 @@ use super::floor::fill_a_set;
 use super::measurement::Measurement;
 use crate::catalog::{Entry, Family, entries, families, find};
 use crate::error::Failure;
-use crate::explore::{End, Exploration, Reductions, Sought, Storage, Supervisor, Ticket};
+use crate::explore::{
+    End, Engine, Exploration, Reductions, SearchOptions, Sought, Storage, Supervisor, Ticket,
+};
 use crate::resources::Limits;
 use crate::run::deliveries::Deliveries;
 use crate::run::exploring::Exploring;
@@ -178,25 +180,24 @@ impl Search {
     /// merging, if the search has them.
     fn judge(self, entry: &Entry, ticket: &Arc<Ticket>) -> Exploration {
         match self {
-            Self::Engine { threads } => entry.cluster.explore_with(
-                (&Sought::Everything, Reductions::USUAL),
-                threads,
+            Self::Engine { threads } => entry.cluster.explore(
+                &Sought::Everything,
+                SearchOptions::with(Reductions::USUAL).threads(threads),
                 ticket,
-                None,
             ),
             Self::Compressed | Self::BreadthFirst | Self::DepthFirst => self.explore(entry, ticket),
         }
     }
 
     fn explore(self, entry: &Entry, ticket: &Arc<Ticket>) -> Exploration {
-        let (cluster, everything) = (&entry.cluster, Sought::Everything);
-        match self {
-            // Without symmetry reduction, which Stateright's searches do not have here.
-            Self::Engine { threads } => cluster.explore_whole(&everything, threads, ticket),
-            Self::Compressed => cluster.explore_whole(&everything, 1, ticket),
-            Self::BreadthFirst => cluster.explore_by_stateright(&everything, 1, ticket),
-            Self::DepthFirst => cluster.explore_depth_first_by_stateright(ticket),
-        }
+        // Without symmetry reduction, which Stateright's searches do not have here.
+        let options = match self {
+            Self::Engine { threads } => SearchOptions::with(Reductions::None).threads(threads),
+            Self::Compressed => SearchOptions::with(Reductions::None),
+            Self::BreadthFirst => SearchOptions::by(Engine::Stateright),
+            Self::DepthFirst => SearchOptions::by(Engine::StaterightDepthFirst),
+        };
+        entry.cluster.explore(&Sought::Everything, options, ticket)
     }
 }
 

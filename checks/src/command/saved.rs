@@ -42,7 +42,7 @@ impl Saved {
         let mut world = case.cluster.shrunk(&trace.path)?;
         loop {
             let job = Job { cluster: &*world.cluster, ..case.job(None, Allowance::Own(TIME)) };
-            let judgement = schedule::run(&[job], resources.clone()).pop()?;
+            let judgement = schedule::run(&[job], resources.clone(), &(), &mut ()).pop()?;
             let violated =
                 judgement.judged.iter().find(|judged| judged.statement.name == property)?;
             let nearest = violated.trace.as_ref()?;

@@ -12,7 +12,7 @@ use serde_json::Value;
 use stateright::Model;
 
 use super::model::{Explored, Paths};
-use crate::explore::{Exploration, Sought, Supervisor, Ticket};
+use crate::explore::{Engine, Exploration, SearchOptions, Sought, Supervisor, Ticket};
 use crate::report::html::trace::{Exhibit, spelt};
 use crate::resources::Limits;
 use crate::units::thousands;
@@ -70,9 +70,9 @@ impl OpenScenario {
         case.statements.get(property).ok_or("there is no such property")?;
         let sought = Sought::Nearest(vec![property]);
         let time = self.limits.time.unwrap_or(FROM_HERE);
-        let judgement =
-            self.judged(time, |ticket| case.cluster.explore_after(path, &sought, ticket));
-        let judgement = judgement.ok_or_else(|| no_path(path))?;
+        case.cluster.choices(path).ok_or_else(|| no_path(path))?;
+        let options = SearchOptions::by(Engine::After(path));
+        let judgement = self.judged(time, |ticket| case.cluster.explore(&sought, options, ticket));
         let (judged, states) =
             (&judgement.judged[property], thousands(judgement.exploration.states));
         let mut found = self.exhibit.finding(judged);
@@ -96,11 +96,9 @@ impl OpenScenario {
             thread::spawn(move || {
                 let (cluster, threads) =
                     (&world.exhibit.case.cluster, world.limits.of_a_question().threads);
-                let search =
-                    |ticket: &_| Some(cluster.explore(&Sought::Everything, threads, ticket));
-                world
-                    .judged(world.limits.time(Tier::Quick), search)
-                    .map(|it| world.complete.set(it).is_ok())
+                let options = SearchOptions::default().threads(threads);
+                let search = |ticket: &_| cluster.explore(&Sought::Everything, options, ticket);
+                world.complete.set(world.judged(world.limits.time(Tier::Quick), search)).is_ok()
             });
             eventually(|| self.complete.get());
         });
@@ -110,12 +108,12 @@ impl OpenScenario {
     fn judged(
         &self,
         time: Duration,
-        search: impl FnOnce(&Arc<Ticket>) -> Option<Exploration>,
-    ) -> Option<Judgement> {
+        search: impl FnOnce(&Arc<Ticket>) -> Exploration,
+    ) -> Judgement {
         let memory = self.limits.resources(std::iter::empty(), false).memory;
         let found = in_turn(|| search(&Supervisor::new(memory).watch(time)));
         let unclaimed = self.exhibit.case.statements.iter().map(|statement| (*statement, None));
-        Some(Judgement::new(found?, unclaimed))
+        Judgement::new(found, unclaimed)
     }
 
     /// Fetches the path `place` from Stateright's Explorer, which is started on first use.

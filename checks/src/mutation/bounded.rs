@@ -9,7 +9,7 @@ use holdfast_switch::counters::with_call_limit;
 use serde::{Deserialize, Serialize};
 
 use crate::catalog::{Entry, Family};
-use crate::explore::{Cause, Exploration, Reductions, Sought, Supervisor, Ticket};
+use crate::explore::{Cause, Exploration, Reductions, SearchOptions, Sought, Supervisor, Ticket};
 use crate::verdict::{Judgement, Kind};
 
 /// The size of a search, or a limit on that size.
@@ -68,11 +68,12 @@ pub fn explore(entry: &Entry, supervisor: &Supervisor, limit: Work) -> Judgement
 fn judge(
     entry: &Entry,
     supervisor: &Supervisor,
-    how: (&Sought, Reductions),
+    (sought, reductions): (&Sought, Reductions),
     limit: Work,
 ) -> (Judgement, Work) {
-    let (exploration, work) =
-        within(limit, supervisor, |ticket| entry.cluster.explore_with(how, 1, ticket, None));
+    let (exploration, work) = within(limit, supervisor, |ticket| {
+        entry.cluster.explore(sought, SearchOptions::with(reductions), ticket)
+    });
     let claims = entry.claims.iter().map(|(what, claimed)| (*what, Some(*claimed)));
     (Judgement::new(exploration, claims), work)
 }

@@ -134,7 +134,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) ->
             json!({ "message": message, "trace": told(trace.as_ref()), "diagnosis": diagnosis_of(None) })
         }
     };
-    let coverage = exploration.steps_by_kind().map(|(kind, steps)| (kind.to_string(), *steps));
+    let coverage = exploration.coverage.iter().map(|(kind, steps)| (kind.to_string(), *steps));
     let costs = entry.cluster.costs().into_iter().map(|cost| {
         let round_trips = cost.delays as f64 / 2.0;
         let amounts =
@@ -149,7 +149,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) ->
         "question": entry.question,
         "status": word(judgement.status()),
         "states": exploration.states,
-        "merged": exploration.is_merged(),
+        "merged": exploration.is_merged,
         "orbits": exploration.orbits,
         "depth": exploration.depth,
         "steps": exploration.generated,
@@ -169,6 +169,7 @@ fn scenario(Outcome { entry, judgement }: &Outcome<'_>, locator: &dyn Locate) ->
     });
     if let Some(merges) = judgement.merges_tested() {
         scenario["merges_tested"] = merges.into();
+        scenario["coverage"][super::coverage::AUDIT] = merges.into();
     }
     scenario
 }

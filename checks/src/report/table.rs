@@ -140,8 +140,7 @@ fn section(outcomes: &[Outcome<'_>]) -> String {
 
 /// The number of states, and of those that symmetry reduction has left.
 fn states(exploration: &Exploration) -> String {
-    let states =
-        thousands(exploration.states) + if exploration.is_merged() { " merged" } else { "" };
+    let states = thousands(exploration.states) + if exploration.is_merged { " merged" } else { "" };
     match exploration.orbits {
         Some(orbits) => format!("{states} in {} orbits", thousands(orbits)),
         None => states,

@@ -107,7 +107,7 @@ impl Exploring<'_> {
     ) -> Vec<Outcome<'a>> {
         let resources = Resources { storage: self.storage.clone(), ..self.resources(entries) };
         let batch = Batch { entries, deliveries: self.deliveries, is_guided: self.is_guided };
-        outcomes(entries, schedule::run_for(&batch, jobs, resources, observer))
+        outcomes(entries, schedule::run(jobs, resources, &batch, observer))
     }
 
     /// Looks for violations that a wrong `is_obsolete` has hidden: the scenarios among `explored`
@@ -135,7 +135,7 @@ impl Exploring<'_> {
         let batch =
             Batch { entries: &entries, deliveries: &Deliveries::default(), is_guided: false };
         let mut outcomes =
-            outcomes(&entries, schedule::run_for(&batch, &jobs, self.resources(&entries), &mut ()));
+            outcomes(&entries, schedule::run(&jobs, self.resources(&entries), &batch, &mut ()));
         outcomes.retain(|it| it.judgement.status() != Status::Fine);
         outcomes
     }
@@ -206,5 +206,5 @@ mod tests {
 /// claim.
 pub fn explore<'a>(entries: Vec<&'a Entry>, limits: &Limits, fail_fast: bool) -> Vec<Outcome<'a>> {
     let resources = limits.resources(entries.iter().map(|entry| entry.tier), fail_fast);
-    outcomes(&entries, schedule::run(&jobs(&entries, limits, is_own()), resources))
+    outcomes(&entries, schedule::run(&jobs(&entries, limits, is_own()), resources, &(), &mut ()))
 }

@@ -319,7 +319,7 @@ mod tests {
 
     use super::*;
     use crate::catalog::{families, find};
-    use crate::explore::{Sought, Supervisor};
+    use crate::explore::{SearchOptions, Sought, Supervisor};
     use crate::run::stages::vanished::Beyond;
 
     #[test]
@@ -331,7 +331,11 @@ mod tests {
             .filter(|it| it.0.kind.is_safety())
             .for_each(|it| it.1 = Verdict::Holds);
         let ticket = Supervisor::new(u64::MAX).watch(std::time::Duration::MAX);
-        let judgement = entry.judgement(entry.cluster.explore(&Sought::Everything, 1, &ticket));
+        let judgement = entry.judgement(entry.cluster.explore(
+            &Sought::Everything,
+            SearchOptions::default(),
+            &ticket,
+        ));
         let results = Findings::of(&[Outcome { entry: &entry, judgement }]);
         assert_eq!(results.why_nothing_is_acceptable(&[]), Some(HARM));
         assert_eq!(results.why_nothing_is_acceptable(&["another".to_owned()]), Some(HARM));

@@ -3,7 +3,9 @@
 
 use std::sync::Arc;
 
-use holdfast_check::explore::{End, Explorable, Exploration, Merging, Reductions, Sought};
+use holdfast_check::explore::{
+    End, Explorable, Exploration, Merging, Reductions, SearchOptions, Sought,
+};
 use holdfast_models::cluster::{Cluster, Environment, Narrate, Property, narrate};
 use holdfast_models::protocol::{Effects, Input, Protocol, Purpose, Renamer};
 use holdfast_models::vocabulary::{Rename, Renaming, ReplicaId, Timestamp};
@@ -118,7 +120,11 @@ fn searches(cluster: &Cluster<Numbers>) -> [Exploration; 3] {
     [(Reductions::Symmetry, 1), (Reductions::Symmetry, 3), (Reductions::Merging(Merging::EAGER), 1)]
         .map(|(reductions, threads)| {
             supervised(|ticket| {
-                cluster.explore_with((&Sought::Everything, reductions), threads, ticket, None)
+                cluster.explore(
+                    &Sought::Everything,
+                    SearchOptions::with(reductions).threads(threads),
+                    ticket,
+                )
             })
         })
 }
@@ -127,7 +133,9 @@ fn searches(cluster: &Cluster<Numbers>) -> [Exploration; 3] {
 /// to agree on that run.
 fn steps_to_an_effect(protocol: Numbers, environment: Environment) -> Option<usize> {
     let cluster = cluster(protocol, environment);
-    let whole = supervised(|ticket| cluster.explore_whole(&Sought::Everything, 1, ticket));
+    let whole = supervised(|ticket| {
+        cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
+    });
     for found in searches(&cluster) {
         assert!(matches!(found.end, End::Exhausted), "{:?}", found.end);
         assert_eq!(found.traces, whole.traces);
@@ -170,7 +178,13 @@ fn one_asymmetric_step_is_detected_at_either_replica() {
     for faulty in 0..3 {
         let cluster = cluster(Numbers::Rounds { faulty }, ONCE);
         for threads in [1, 3] {
-            let found = supervised(|ticket| cluster.explore(&Sought::Everything, threads, ticket));
+            let found = supervised(|ticket| {
+                cluster.explore(
+                    &Sought::Everything,
+                    SearchOptions::default().threads(threads),
+                    ticket,
+                )
+            });
             let is_refused =
                 matches!(&found.end, End::Panicked { message, .. } if message.contains("symmetry"));
             assert_eq!(is_refused, faulty != 0, "{faulty}");

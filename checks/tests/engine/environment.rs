@@ -6,7 +6,9 @@
 
 use std::sync::Arc;
 
-use holdfast_check::explore::{End, Explorable, Merging, Reductions, Sought};
+use holdfast_check::explore::{
+    End, Engine, Explorable, Merging, Reductions, SearchOptions, Sought,
+};
 use holdfast_models::cluster::NetworkKind::{AtMostOnce, Datagram, Fifo};
 use holdfast_models::cluster::script::{client, write};
 use holdfast_models::cluster::{
@@ -70,10 +72,14 @@ impl Bug {
         let all = &Sought::Everything;
         let mut searches =
             [Reductions::None, Reductions::USUAL, Reductions::Merging(Merging::EAGER)]
-                .map(|it| supervised(|ticket| cluster.explore_with((all, it), 1, ticket, None)))
+                .map(|it| {
+                    supervised(|ticket| cluster.explore(all, SearchOptions::with(it), ticket))
+                })
                 .to_vec();
         if !property.is_liveness() {
-            searches.push(supervised(|ticket| cluster.explore_by_stateright(all, 1, ticket)));
+            searches.push(supervised(|ticket| {
+                cluster.explore(all, SearchOptions::by(Engine::Stateright), ticket)
+            }));
         }
         let steps = searches[0].traces[0].as_ref().map(|it| it.steps());
         for found in searches {
@@ -354,8 +360,9 @@ fn a_crash_loses_messages_for_good() {
         stop: Arc::default(),
     };
     for (environment, is_violated) in [(FIRST.with_crashes(1), true), (CALM, false)] {
-        let found =
-            supervised(|ticket| cluster(environment).explore(&Sought::Everything, 1, ticket));
+        let found = supervised(|ticket| {
+            cluster(environment).explore(&Sought::Everything, SearchOptions::default(), ticket)
+        });
         assert_eq!(found.traces[0].is_some(), is_violated);
     }
 }

@@ -4,7 +4,7 @@
 mod loosened;
 
 use holdfast_check::catalog::Entry;
-use holdfast_check::explore::{Cause, End, Guided, Sought, Strategy};
+use holdfast_check::explore::{Cause, End, Guided, SearchOptions, Sought, Strategy};
 use holdfast_family::guided::beside;
 
 use crate::support::quick::of_size;
@@ -57,7 +57,11 @@ fn a_large_search_ends_with_the_same_guided_trace_on_any_number_of_threads() {
     let [one, three] = [1, 3].map(|threads| {
         supervised(|ticket| {
             beside(&*entry.cluster, vec![0], ticket, || {
-                entry.cluster.explore(&Sought::Everything, threads, ticket)
+                entry.cluster.explore(
+                    &Sought::Everything,
+                    SearchOptions::default().threads(threads),
+                    ticket,
+                )
             })
         })
     });

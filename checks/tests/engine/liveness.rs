@@ -12,12 +12,16 @@ use super::random::clusters;
 use super::table::Table;
 use crate::support::sample::part;
 use crate::support::supervised::supervised;
-use holdfast_check::explore::{Cause, End, Explorable, Exploration, Sought, Then, Trace, silently};
+use holdfast_check::explore::{
+    Cause, End, Explorable, Exploration, SearchOptions, Sought, Then, Trace, silently,
+};
 use holdfast_check::report::steps;
 use holdfast_check::verdict::{Finding, Kind};
 
 fn explored(cluster: &dyn Explorable, threads: usize) -> Exploration {
-    supervised(|ticket| cluster.explore(&Sought::Everything, threads, ticket))
+    supervised(|ticket| {
+        cluster.explore(&Sought::Everything, SearchOptions::default().threads(threads), ticket)
+    })
 }
 
 /// The violation in a graph without faults: the length of the path to it, and its continuation.
@@ -135,7 +139,7 @@ fn a_search_that_was_stopped_decides_nothing() {
     let cluster = graph.cluster(vec![SETTLES, RECOVERS]);
     let exploration = supervised(|ticket| {
         ticket.stop(Cause::Interrupted);
-        cluster.explore(&Sought::Everything, 1, ticket)
+        cluster.explore(&Sought::Everything, SearchOptions::default(), ticket)
     });
     assert!(matches!(exploration.end, End::Truncated(Cause::Interrupted)));
     for trace in &exploration.traces {

@@ -5,7 +5,9 @@ use std::cell::RefCell;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use holdfast_check::catalog::Entry;
-use holdfast_check::explore::{End, Explorable, Exploration, Merging, Reductions, Sought};
+use holdfast_check::explore::{
+    End, Explorable, Exploration, Merging, Reductions, SearchOptions, Sought,
+};
 use holdfast_models::cluster::{Cluster, Narrate, NetworkKind, Property, Section, Symmetry, View};
 use holdfast_models::multi_leader::{certification, convergent, home_region, locking};
 use holdfast_models::{leaderless, sharded, single_leader};
@@ -18,8 +20,13 @@ use crate::support::sample::{least, part, takes_the_slowest};
 use crate::support::supervised::supervised;
 
 fn merged(cluster: &dyn Explorable, when: Merging, threads: usize) -> Exploration {
-    let how = (&Sought::Everything, Reductions::Merging(when));
-    supervised(|ticket| cluster.explore_with(how, threads, ticket, None))
+    supervised(|ticket| {
+        cluster.explore(
+            &Sought::Everything,
+            SearchOptions::with(Reductions::Merging(when)).threads(threads),
+            ticket,
+        )
+    })
 }
 
 /// The scenarios to compare: the smallest that are forced to merge and the smallest that are not,
@@ -57,7 +64,7 @@ fn merging_changes_no_verdict_and_no_length_of_a_scenario() {
         assert!(matches!(found.end, End::Exhausted), "{}: {:?}", entry.name, found.end);
         assert_eq!(lengths(&found), lengths(&full), "{}", entry.name);
         assert!(are_real(&*entry.cluster, &found), "{}", entry.name);
-        count += usize::from(found.is_merged());
+        count += usize::from(found.is_merged);
     }
     assert!(count > least(200, ONE_IN), "merging has decided only {count} scenarios");
 }
@@ -69,10 +76,12 @@ fn merging_counts_the_same_with_any_number_of_threads() {
     for (entry, _) in of_size(20_000..60_000).take(12) {
         let [alone, together] =
             [1, 3].map(|threads| merged(&*entry.cluster, Merging::EAGER, threads));
-        let counts = |it: &Exploration| (it.states, it.generated, it.depth, it.coverage.clone());
+        let counts = |it: &Exploration| {
+            (it.states, it.generated, it.depth, it.coverage.clone(), it.is_merged)
+        };
         assert_eq!(counts(&alone), counts(&together), "{}", entry.name);
         assert_eq!(alone.traces, together.traces, "{}", entry.name);
-        count += usize::from(alone.is_merged());
+        count += usize::from(alone.is_merged);
     }
     assert!(count > 0, "merging has decided none of them");
 }
@@ -99,9 +108,11 @@ fn missed_cores<P: Narrate>(mut cluster: Cluster<P>, when: Merging) -> Option<us
     cluster.properties = vec![Property::invariant("notes-its-core", "", notes_its_core::<P>)];
     // The two searches may choose different representatives.
     cluster.environment.symmetry = Symmetry::NONE;
-    let (is_merged, reached) = (merged(&cluster, when, 1).is_merged(), CORES.take());
+    let (is_merged, reached) = (merged(&cluster, when, 1).is_merged, CORES.take());
     is_merged.then(|| {
-        supervised(|ticket| cluster.explore_whole(&Sought::Everything, 1, ticket));
+        supervised(|ticket| {
+            cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
+        });
         let real = CORES.take();
         assert!(!real.is_empty(), "the search judges on another thread");
         real.difference(&reached).count()
@@ -144,7 +155,7 @@ proptest! {
         // With these properties, merging has to give way to the full search.
         let at_rest = ["rest-is-at-one", "none-rests-at-two", "all-is-quiet"];
         cluster.properties.retain(|it| reads_quiescence || !at_rest.contains(&it.name));
-        let full = supervised(|ticket| cluster.explore_whole(&Sought::Everything, 1, ticket));
+        let full = supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket));
         let found = merged(&cluster, Merging::EAGER, 1);
         prop_assert_eq!(lengths(&found), lengths(&full));
         prop_assert_eq!(std::mem::discriminant(&found.end), std::mem::discriminant(&full.end));

@@ -17,7 +17,9 @@ use rustc_hash::FxBuildHasher;
 use super::table::{Table, tables};
 use crate::support::sample::part;
 use crate::support::supervised::{counting, supervised};
-use holdfast_check::explore::{End, Explorable, Exploration, Sought, silently};
+use holdfast_check::explore::{
+    End, Engine, Explorable, Exploration, SearchOptions, Sought, silently,
+};
 
 /// Properties with few, many, and conditional dependencies.
 fn properties() -> Vec<Property<Table>> {
@@ -256,8 +258,9 @@ fn by_engine(cluster: &Cluster<Table>) -> Explored {
 /// The result of Stateright, which counts the initial state as a step.
 fn by_stateright(cluster: &Cluster<Table>) -> Explored {
     let sought = Sought::Everything;
-    let explored =
-        explored(&supervised(|ticket| cluster.explore_by_stateright(&sought, 1, ticket)));
+    let explored = explored(&supervised(|ticket| {
+        cluster.explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
+    }));
     Explored { generated: explored.generated - 1, ..explored }
 }
 
@@ -310,7 +313,7 @@ proptest! {
         cluster.properties.retain(|_| bits.next() == Some(true));
         let expected = silently(|| naive(&cluster, 3_000));
         prop_assume!(expected.is_some());
-        let found = explored(&supervised(|ticket| cluster.explore(&Sought::Everything, 1, ticket)));
+        let found = explored(&supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket)));
         prop_assert_eq!(Some(found.found), expected.map(|it| it.found));
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use holdfast_check::explore::{End, Explorable, Exploration, Sought};
+use holdfast_check::explore::{End, Explorable, Exploration, SearchOptions, Sought};
 use holdfast_models::cluster::{
     Cluster, CrashPoints, Narrate, Property, Scenario, Section, Symmetry,
 };
@@ -50,7 +50,9 @@ fn compare<P: Narrate>(
         if !in_full(&mut cluster) {
             continue;
         }
-        let full = supervised(|ticket| cluster.explore(&Sought::Everything, 2, ticket));
+        let full = supervised(|ticket| {
+            cluster.explore(&Sought::Everything, SearchOptions::default().threads(2), ticket)
+        });
         assert!(matches!(full.end, End::Exhausted), "{}: {:?}", scenario.name, full.end);
         for ((property, reduced), full) in
             cluster.properties.iter().zip(&reduced.traces).zip(&full.traces)

@@ -10,11 +10,17 @@ use crate::support::quick::{ONE_IN, of_size};
 use crate::support::sample::least;
 use crate::support::supervised::{supervised, supervised_for};
 use holdfast_check::catalog::Entry;
-use holdfast_check::explore::{End, Exploration, Sought};
+use holdfast_check::explore::{End, Engine, Exploration, Reductions, SearchOptions, Sought};
 use holdfast_check::verdict::Kind;
 
 fn explored(entry: &Entry, threads: usize) -> Exploration {
-    supervised(|ticket| entry.cluster.explore_whole(&Sought::Everything, threads, ticket))
+    supervised(|ticket| {
+        entry.cluster.explore(
+            &Sought::Everything,
+            SearchOptions::with(Reductions::None).threads(threads),
+            ticket,
+        )
+    })
 }
 
 fn paths(exploration: &Exploration) -> Vec<Option<&[usize]>> {
@@ -27,7 +33,7 @@ fn compare(entry: &Entry, found: &Exploration) {
     let sought = Sought::Everything;
     // Stateright needs many minutes for a million states.
     let reference = supervised_for(Duration::from_hours(1), |ticket| {
-        entry.cluster.explore_by_stateright(&sought, 1, ticket)
+        entry.cluster.explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
     });
     assert!(matches!(reference.end, End::Exhausted), "{}: {:?}", entry.name, reference.end);
     assert!(matches!(found.end, End::Exhausted), "{}: {:?}", entry.name, found.end);

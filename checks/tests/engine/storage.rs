@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use holdfast_check::catalog::{Entry, entries, families, find};
-use holdfast_check::explore::{Cause, End, Exploration, Sought, Storage, Supervisor};
+use holdfast_check::explore::{
+    Cause, End, Exploration, SearchOptions, Sought, Storage, Supervisor,
+};
 use holdfast_check::verdict::Kind;
 
 use crate::support::quick::{ONE_IN, of_size};
@@ -18,7 +20,7 @@ const EACH: usize = 6;
 
 fn explored(entry: &Entry, threads: usize, storage: Storage) -> Exploration {
     let ticket = Supervisor::new(MEMORY).storing(storage).watch(TIME);
-    entry.cluster.explore(&Sought::Everything, threads, &ticket)
+    entry.cluster.explore(&Sought::Everything, SearchOptions::default().threads(threads), &ticket)
 }
 
 fn assert_same(entry: &Entry, found: &Exploration, expected: &Exploration) {

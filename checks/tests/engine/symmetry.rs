@@ -4,7 +4,9 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use holdfast_check::catalog::{Entry, Family, entries, families};
-use holdfast_check::explore::{Cause, End, Explorable, Exploration, Sought, silently};
+use holdfast_check::explore::{
+    Cause, End, Explorable, Exploration, Reductions, SearchOptions, Sought, silently,
+};
 use holdfast_check::verdict::{Kind, Statement};
 use holdfast_models::cluster::{
     Cluster, CrashPoints, Environment, FaultBudget, NetworkKind, Property, Symmetry, Tier,
@@ -31,7 +33,9 @@ fn reduced(entry: &Entry, threads: usize) -> Exploration {
 }
 
 fn whole(entry: &Entry) -> Exploration {
-    supervised(|ticket| entry.cluster.explore_whole(&Sought::Everything, 1, ticket))
+    supervised(|ticket| {
+        entry.cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket)
+    })
 }
 
 fn lengths(exploration: &Exploration) -> Vec<Option<usize>> {
@@ -99,7 +103,7 @@ fn the_symmetries_of_thorough_scenarios_are_accepted() {
     for entry in declaring(Tier::Thorough, &families) {
         let end = supervised(|ticket| {
             ticket.stop(Cause::Interrupted);
-            entry.cluster.explore(&Sought::Everything, 1, ticket).end
+            entry.cluster.explore(&Sought::Everything, SearchOptions::default(), ticket).end
         });
         assert!(matches!(end, End::Truncated(Cause::Interrupted)), "{}: {end:?}", entry.name);
     }
@@ -199,8 +203,10 @@ fn a_symmetry_that_the_scenario_itself_contradicts_is_refused() {
 fn a_refused_symmetry_is_a_finding() {
     let mut cluster = cluster("majority-elects");
     cluster.environment.symmetry.replicas = ReplicaSet::first(2);
-    let End::Panicked { message, .. } =
-        supervised(|ticket| cluster.explore(&Sought::Nearest(vec![0]), 1, ticket)).end
+    let End::Panicked { message, .. } = supervised(|ticket| {
+        cluster.explore(&Sought::Nearest(vec![0]), SearchOptions::default(), ticket)
+    })
+    .end
     else {
         panic!("it was not detected");
     };
@@ -215,7 +221,8 @@ fn a_property_that_names_a_replica_is_detected() {
         Property::witness("replica-1-is-down", "", |view| view.replica(ReplicaId(1)).is_none());
     cluster.properties = vec![names_one];
     let End::Panicked { message, trace } =
-        supervised(|ticket| cluster.explore(&Sought::Everything, 1, ticket)).end
+        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket))
+            .end
     else {
         panic!("it was not detected");
     };

@@ -4,7 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use holdfast_check::catalog::{families, find};
-use holdfast_check::explore::{End, Explorable, Exploration, Reductions, Sought};
+use holdfast_check::explore::{
+    End, Engine, Explorable, Exploration, Reductions, SearchOptions, Sought,
+};
 use holdfast_check::explore::{Supervisor, Ticket};
 
 const MEMORY: u64 = 8 << 30;
@@ -27,7 +29,11 @@ pub(crate) fn counting(
     threads: usize,
     ticket: &Arc<Ticket>,
 ) -> Exploration {
-    cluster.explore_with((&Sought::Everything, Reductions::Symmetry), threads, ticket, None)
+    cluster.explore(
+        &Sought::Everything,
+        SearchOptions::with(Reductions::Symmetry).threads(threads),
+        ticket,
+    )
 }
 
 /// Asserts that the engine finds the states and traces of Stateright's own checker in the scenario
@@ -35,7 +41,9 @@ pub(crate) fn counting(
 pub(crate) fn assert_agrees_with_stateright(name: &str) {
     let families = families();
     let (world, sought) = (find(&families, name).expect("it is a world"), Sought::Everything);
-    let reference = supervised(|ticket| world.cluster.explore_by_stateright(&sought, 1, ticket));
+    let reference = supervised(|ticket| {
+        world.cluster.explore(&sought, SearchOptions::by(Engine::Stateright), ticket)
+    });
     assert!(reference.states > 10, "{name}: {}", reference.states);
     for threads in [1, 2] {
         let found = supervised(|ticket| counting(&*world.cluster, threads, ticket));

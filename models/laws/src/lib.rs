@@ -9,7 +9,6 @@
 //! [`generate`], and have one test that calls each law. Every step runs on a [`Bench`], which
 //! checks the protocol's invariants.
 
-mod by_trait;
 pub mod generate;
 #[doc(hidden)]
 pub mod shape;
@@ -24,11 +23,6 @@ use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::{TestError, TestRunner};
-
-pub use by_trait::{
-    Generate, an_only_replica_never_doubts, every_input_is_legal, lives,
-    obsolete_messages_stay_obsolete, steps_are_deterministic, strangers_are_ignored,
-};
 
 /// An event at one replica.
 #[derive(Clone, Debug)]

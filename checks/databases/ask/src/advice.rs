@@ -16,7 +16,7 @@ use crate::Decision;
 use holdfast_family::ask::Workload;
 use holdfast_family::catalog::{Configuration, Family};
 use holdfast_family::error::Failure;
-use holdfast_family::explore::{Sought, Supervisor};
+use holdfast_family::explore::{SearchOptions, Sought, Supervisor};
 use holdfast_family::family::Setting;
 use holdfast_family::schedule::Resources;
 use holdfast_family::situations::Way;
@@ -237,7 +237,8 @@ impl<'a> Search<'a> {
         let (index, _) = witnesses.min_by_key(|(_, witness)| Some(witness.name) != preferred)?;
         let supervisor = Supervisor::new(self.resources.memory);
         let sought = Sought::Nearest(vec![index]);
-        let found = world.cluster.explore(&sought, 1, &supervisor.watch(SHORT));
+        let found =
+            world.cluster.explore(&sought, SearchOptions::default(), &supervisor.watch(SHORT));
         u16::try_from(found.traces.get(index)?.as_ref()?.steps()).ok()
     }
 }

@@ -23,7 +23,7 @@ use holdfast_contract::vocabulary::ReplicaSet;
 
 use super::stale::StaleRead;
 use holdfast_family::catalog::{Case, Entry, Family, entries};
-use holdfast_family::explore::{Shrunk, Sought, Supervisor, Trace};
+use holdfast_family::explore::{SearchOptions, Shrunk, Sought, Supervisor, Trace};
 use holdfast_family::family::Setting;
 use holdfast_family::invariants::{
     INVARIANTS, Invariant, NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT,
@@ -215,7 +215,11 @@ fn known(case: &Case, index: usize) -> Option<Trace> {
 /// The shortest trace to the violation of property `index`.
 fn searched(case: &Case, index: usize) -> Option<Vec<usize>> {
     let supervisor = Supervisor::new(MEMORY);
-    let found = case.cluster.explore(&Sought::Nearest(vec![index]), 1, &supervisor.watch(TIME));
+    let found = case.cluster.explore(
+        &Sought::Nearest(vec![index]),
+        SearchOptions::default(),
+        &supervisor.watch(TIME),
+    );
     found.traces.into_iter().nth(index).flatten().map(|trace| trace.path)
 }
 

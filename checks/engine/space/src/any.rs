@@ -3,12 +3,10 @@
 
 pub(crate) mod audited;
 
-use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
-use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{
     Act, Choice, Cost, FaultBudget, Film, Frame, Symmetry, acts, costs, preparation,
 };
@@ -19,11 +17,10 @@ use holdfast_search::silence::{locating_panics, message, silently};
 use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 use holdfast_search::{search, search_merging, search_together};
-use stateright::Model;
 
 use crate::action::{next_state, possible};
 use crate::corpus;
-use crate::explore::{Explorable, Reductions, Shrunk};
+use crate::explore::{Engine, Explorable, Reductions, SearchOptions, Shrunk};
 use crate::found::{End, Exploration};
 use crate::model::{Action, Cluster, Property, State};
 use crate::parts::Parts;
@@ -34,9 +31,6 @@ use crate::trace::{Trace, follow, retraced};
 use crate::traffic::record;
 use crate::walk::{Walked, Walking, Walks};
 use audited::Audited;
-
-/// The number of steps and property results that the walks of one call may cache.
-const MOST_REMEMBERED: usize = 100_000;
 
 /// A cluster whose protocol type has been erased, so that the searches are compiled once for all
 /// protocols.
@@ -110,6 +104,38 @@ impl AnyCluster {
     pub fn widest_symmetry(&self) -> Symmetry {
         self.0.widest_symmetry()
     }
+
+    /// Runs the search of [`Engine::Holdfast`].
+    fn search_reduced(
+        &self,
+        sought: &Sought,
+        reductions: Reductions,
+        options: SearchOptions<'_>,
+        ticket: &Arc<Ticket>,
+    ) -> Exploration {
+        let mut cluster = self.memoised().0;
+        if reductions == Reductions::None {
+            cluster.environment.symmetry = Symmetry::NONE;
+        }
+        let search = |parts: &Parts| {
+            let merging = match reductions {
+                Reductions::Merging(when) => parts.mergeable().zip(Some(when)),
+                Reductions::None | Reductions::Symmetry | Reductions::SymmetryAndLosses => None,
+            };
+            search_merging((parts, merging), sought, options.threads, ticket)
+        };
+        // A checkpoint belongs to one search, which therefore cannot start again.
+        let is_reduced = reductions.omit_losses() && ticket.checkpointing().is_none();
+        let mut parts = if is_reduced { Parts::reduced(&cluster) } else { Parts::new(&cluster) };
+        let (mut found, mut is_merged) = search(&parts);
+        if parts.has_missed_losses() {
+            (found, is_merged, parts) = search_again(found, parts, search, ticket);
+        }
+        let mut found = Exploration { is_merged, ..Exploration::of(&parts, found, ticket) };
+        options.traffic.inspect(|traffic| record(&parts, traffic));
+        parts.audit_dropped(&mut found, ticket);
+        found
+    }
 }
 
 impl dyn Explorable + '_ {
@@ -122,44 +148,33 @@ impl dyn Explorable + '_ {
 }
 
 impl Explorable for AnyCluster {
-    fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-        self.explore_with((sought, Reductions::SymmetryAndLosses), threads, ticket, None)
-    }
-
-    fn explore_with(
+    fn explore(
         &self,
-        (sought, reductions): (&Sought, Reductions),
-        threads: usize,
+        sought: &Sought,
+        options: SearchOptions<'_>,
         ticket: &Arc<Ticket>,
-        traffic: Option<&Traffic>,
     ) -> Exploration {
-        explore(&self.0, ticket, || {
-            let mut cluster = self.memoised().0;
-            if reductions == Reductions::None {
-                cluster.environment.symmetry = Symmetry::NONE;
+        let (cluster, threads) = (&self.0, options.threads);
+        explore(cluster, ticket, || match options.engine {
+            Engine::Holdfast(reductions) => {
+                self.search_reduced(sought, reductions, options, ticket)
             }
-            let search = |parts: &Parts| {
-                let merging = match reductions {
-                    Reductions::Merging(when) => parts.mergeable().zip(Some(when)),
-                    Reductions::None | Reductions::Symmetry | Reductions::SymmetryAndLosses => None,
-                };
-                search_merging((parts, merging), sought, threads, ticket)
-            };
-            // A checkpoint belongs to one search, which therefore cannot start again.
-            let is_reduced = reductions.omit_losses() && ticket.checkpointing().is_none();
-            let mut parts =
-                if is_reduced { Parts::reduced(&cluster) } else { Parts::new(&cluster) };
-            let (mut found, mut is_merged) = search(&parts);
-            if parts.has_missed_losses() {
-                (found, is_merged, parts) = search_again(found, parts, search, ticket);
+            Engine::After(path) => {
+                let mut whole = cluster.clone();
+                whole.environment.symmetry = Symmetry::NONE;
+                let mut parts = Parts::new(&whole);
+                parts.start =
+                    follow(cluster, path).expect("the cluster has the path to start from");
+                Exploration::of(&parts, search(&parts, sought, threads, ticket), ticket)
             }
-            let mut found = Exploration::of(&parts, found, ticket);
-            if is_merged {
-                found.set_merged();
+            Engine::Stateright => {
+                let mut found = search_breadth_first(cluster, sought, threads, ticket);
+                if threads > 1 {
+                    shorten(cluster, &mut found, ticket);
+                }
+                found
             }
-            traffic.inspect(|traffic| record(&parts, traffic));
-            parts.audit_dropped(&mut found, ticket);
-            found
+            Engine::StaterightDepthFirst => visit_depth_first(cluster, ticket),
         })
     }
 
@@ -193,39 +208,6 @@ impl Explorable for AnyCluster {
             }
         });
         Ok((exploration, together?))
-    }
-
-    fn explore_whole(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-        self.explore_with((sought, Reductions::None), threads, ticket, None)
-    }
-
-    fn explore_by_stateright(
-        &self,
-        sought: &Sought,
-        threads: usize,
-        ticket: &Arc<Ticket>,
-    ) -> Exploration {
-        explore(&self.0, ticket, || {
-            let mut found = search_breadth_first(&self.0, sought, threads, ticket);
-            if threads > 1 {
-                shorten(&self.0, &mut found, ticket);
-            }
-            found
-        })
-    }
-
-    fn explore_depth_first_by_stateright(&self, ticket: &Arc<Ticket>) -> Exploration {
-        explore(&self.0, ticket, || visit_depth_first(&self.0, ticket))
-    }
-
-    fn walk(
-        &self,
-        seeds: Range<u64>,
-        longest: usize,
-        sought: &[usize],
-        ticket: &Arc<Ticket>,
-    ) -> Walked {
-        self.walking(MOST_REMEMBERED)(seeds, longest, sought, ticket)
     }
 
     fn walking(&self, most_remembered: usize) -> Walking<'_> {
@@ -307,22 +289,6 @@ impl Explorable for AnyCluster {
             };
             Some(possible(&self.0, &state).iter().map(choice).collect())
         })
-    }
-
-    fn explore_after(
-        &self,
-        path: &[usize],
-        sought: &Sought,
-        ticket: &Arc<Ticket>,
-    ) -> Option<Exploration> {
-        let start = unless_it_panics(|| follow(&self.0, path))?;
-        let mut whole = self.0.clone();
-        whole.environment.symmetry = Symmetry::NONE;
-        Some(explore(&self.0, ticket, || {
-            let mut parts = Parts::new(&whole);
-            parts.start = start;
-            Exploration::of(&parts, search(&parts, sought, 1, ticket), ticket)
-        }))
     }
 
     fn costs(&self) -> Vec<Cost> {

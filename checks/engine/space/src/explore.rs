@@ -19,6 +19,9 @@ pub use crate::found::{End, Exploration};
 use crate::trace::Trace;
 use crate::walk::{Walked, Walking};
 
+/// The number of steps and property results that the walks of one call may cache.
+const MOST_REMEMBERED: usize = 100_000;
+
 /// The reductions that a search may use.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,6 +47,67 @@ impl Reductions {
     }
 }
 
+/// The algorithm of a search.
+#[derive(Clone, Copy, Debug)]
+pub enum Engine<'a> {
+    /// Holdfast's breadth-first search from the initial state.
+    Holdfast(Reductions),
+    /// Holdfast's search of the states that can follow this path, without reductions. Every trace
+    /// begins with the path. If the cluster has no such path, the search ends as a panic does.
+    After(&'a [usize]),
+    /// Stateright's breadth-first search, which is the reference for Holdfast's own. Liveness stays
+    /// undecided.
+    Stateright,
+    /// Stateright's depth-first search, which visits every state on one thread. It has the same
+    /// verdicts, but no traces and no panics.
+    StaterightDepthFirst,
+}
+
+/// How [`Explorable::explore`] searches. The default is Holdfast's search on one thread, with
+/// [`Reductions::SymmetryAndLosses`].
+#[derive(Clone, Copy, Debug)]
+pub struct SearchOptions<'a> {
+    /// The algorithm.
+    pub engine: Engine<'a>,
+    /// The number of threads.
+    pub threads: usize,
+    /// Where [`Engine::Holdfast`] records the messages and timers that it has seen. A black box
+    /// records none.
+    pub traffic: Option<&'a Traffic>,
+}
+
+impl Default for SearchOptions<'_> {
+    fn default() -> Self {
+        Self::with(Reductions::SymmetryAndLosses)
+    }
+}
+
+impl<'a> SearchOptions<'a> {
+    /// A search by `engine` on one thread.
+    #[must_use]
+    pub const fn by(engine: Engine<'a>) -> Self {
+        Self { engine, threads: 1, traffic: None }
+    }
+
+    /// Holdfast's search with these `reductions` on one thread.
+    #[must_use]
+    pub const fn with(reductions: Reductions) -> Self {
+        Self::by(Engine::Holdfast(reductions))
+    }
+
+    /// The same search on this number of threads.
+    #[must_use]
+    pub const fn threads(self, threads: usize) -> Self {
+        Self { threads, ..self }
+    }
+
+    /// The same search, which records its messages and timers in `traffic`.
+    #[must_use]
+    pub const fn recording(self, traffic: Option<&'a Traffic>) -> Self {
+        Self { traffic, ..self }
+    }
+}
+
 /// A cluster that can be explored, with its protocol's type erased.
 ///
 /// Methods identify a property by its index in the cluster. A *path* is a list of indices: 0 for
@@ -51,9 +115,13 @@ impl Reductions {
 /// an example that a desired state is reachable. The [`Ticket`] stops a search at its time or
 /// memory limit.
 pub trait Explorable: Send + Sync {
-    /// Explores with `threads` threads until the goal `sought` is met, no state is left, or the
-    /// ticket is stopped.
-    fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
+    /// Explores until the goal `sought` is met, no state is left, or the ticket is stopped.
+    fn explore(
+        &self,
+        sought: &Sought,
+        options: SearchOptions<'_>,
+        ticket: &Arc<Ticket>,
+    ) -> Exploration;
 
     /// Explores together with the other processes of `team`. The results are the same as those of
     /// one process. Also returns this process's share.
@@ -67,22 +135,6 @@ pub trait Explorable: Send + Sync {
         ticket: &Arc<Ticket>,
     ) -> Result<(Exploration, Share), Failure>;
 
-    /// Explores every state, without symmetry reduction.
-    fn explore_whole(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
-
-    /// Explores with Stateright's breadth-first search, which is the reference for Holdfast's own.
-    /// Liveness stays undecided.
-    fn explore_by_stateright(
-        &self,
-        sought: &Sought,
-        threads: usize,
-        ticket: &Arc<Ticket>,
-    ) -> Exploration;
-
-    /// Explores with Stateright's depth-first search on one thread. It has the same verdicts, but
-    /// no traces and no panics.
-    fn explore_depth_first_by_stateright(&self, ticket: &Arc<Ticket>) -> Exploration;
-
     /// Takes a random walk of up to `longest` steps for each seed, until each of the properties
     /// `sought` was violated, or the ticket is stopped.
     fn walk(
@@ -91,14 +143,13 @@ pub trait Explorable: Send + Sync {
         longest: usize,
         sought: &[usize],
         ticket: &Arc<Ticket>,
-    ) -> Walked;
+    ) -> Walked {
+        self.walking(MOST_REMEMBERED)(seeds, longest, sought, ticket)
+    }
 
     /// Returns a function that works like [`Self::walk`], but may cache up to `most_remembered`
     /// results between calls.
-    fn walking(&self, most_remembered: usize) -> Walking<'_> {
-        let _ = most_remembered;
-        Box::new(|seeds, longest, sought, ticket| self.walk(seeds, longest, sought, ticket))
-    }
+    fn walking(&self, most_remembered: usize) -> Walking<'_>;
 
     /// Tries approximately `steps` steps in seeded random runs, each of which continues from a
     /// state with new behaviour. Stops at the first panic or violation.
@@ -136,59 +187,18 @@ pub trait Explorable: Send + Sync {
 
     /// A path with its states as data. `None` if the cluster has no such path, or a property panics
     /// on it.
-    fn film(&self, path: &[usize]) -> Option<Film> {
-        let _ = path;
-        None
-    }
+    fn film(&self, path: &[usize]) -> Option<Film>;
 
     /// The last frame of [`Self::film`].
-    fn frame(&self, path: &[usize]) -> Option<Frame> {
-        self.film(path)?.frames.pop()
-    }
+    fn frame(&self, path: &[usize]) -> Option<Frame>;
 
     /// The steps that are possible after a path, by their indices. `None` if the cluster has no
     /// such path.
-    fn choices(&self, path: &[usize]) -> Option<Vec<Choice>> {
-        let _ = path;
-        None
-    }
-
-    /// Explores the states that can follow `path`, on one thread. Every trace begins with `path`.
-    /// `None` if the path is invalid.
-    fn explore_after(
-        &self,
-        path: &[usize],
-        sought: &Sought,
-        ticket: &Arc<Ticket>,
-    ) -> Option<Exploration> {
-        let _ = (path, sought, ticket);
-        None
-    }
+    fn choices(&self, path: &[usize]) -> Option<Vec<Choice>>;
 
     /// What an update and a read cost while nothing fails: see [`costs`](holdfast_cluster::costs).
     /// Empty if it is not known.
-    fn costs(&self) -> Vec<Cost> {
-        Vec::new()
-    }
-
-    /// Explores with these `reductions`, and adds the messages and timers of the search to
-    /// `traffic`. A black box adds none.
-    #[doc(hidden)]
-    fn explore_with(
-        &self,
-        (sought, reductions): (&Sought, Reductions),
-        threads: usize,
-        ticket: &Arc<Ticket>,
-        traffic: Option<&Traffic>,
-    ) -> Exploration {
-        let _ = traffic;
-        match reductions {
-            Reductions::None => self.explore_whole(sought, threads, ticket),
-            Reductions::Symmetry | Reductions::SymmetryAndLosses | Reductions::Merging(_) => {
-                self.explore(sought, threads, ticket)
-            }
-        }
-    }
+    fn costs(&self) -> Vec<Cost>;
 
     /// Classifies the violation of `property` at the end of `path`. Without a path, returns the
     /// most serious class that is possible.

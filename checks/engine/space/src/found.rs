@@ -34,6 +34,12 @@ pub struct Exploration {
     pub kept: Kept,
     /// The number of steps of each kind; empty if it is not known.
     pub coverage: Vec<(Kind, usize)>,
+    /// Whether merging has decided the search. Then its states are cores: states without their
+    /// messages in flight.
+    pub is_merged: bool,
+    /// The number of merges of histories that the audit of a black box has tested, if there was an
+    /// audit.
+    pub merges_tested: Option<usize>,
     /// How long the search took.
     pub time: Duration,
     /// Why the search ended.
@@ -57,6 +63,8 @@ impl Exploration {
             bytes: None,
             kept: Kept::default(),
             coverage: Vec::new(),
+            is_merged: false,
+            merges_tested: None,
             time: Duration::ZERO,
             end: End::Truncated(Cause::Time),
             growing: None,
@@ -90,6 +98,8 @@ impl Exploration {
             bytes: Some(found.bytes),
             kept: found.kept,
             coverage: parts.kinds.with(found.counts),
+            is_merged: false,
+            merges_tested: None,
             traces: traces.collect(),
             end,
             growing: latest.iter().find_map(|rows| growth(cluster, &ways.along(rows, true))),

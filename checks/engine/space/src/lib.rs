@@ -21,7 +21,6 @@ pub mod any;
 pub mod backlog;
 pub mod explore;
 mod corpus;
-mod counts;
 mod typed;
 mod found;
 #[doc(hidden)]

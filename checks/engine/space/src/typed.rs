@@ -1,10 +1,8 @@
 //! Implements [`Explorable`] for a cluster that still has its protocol's types. Each call erases
 //! the types, and forwards to the erased cluster.
 
-use std::ops::Range;
 use std::sync::Arc;
 
-use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{Act, Choice, Cluster, Cost, Film, Frame, Narrate};
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
@@ -13,9 +11,9 @@ use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 
 use crate::any::AnyCluster;
-use crate::explore::{Explorable, Exploration, Reductions, Shrunk};
+use crate::explore::{Explorable, Exploration, SearchOptions, Shrunk};
 use crate::trace::Trace;
-use crate::walk::{Walked, Walking, Walks};
+use crate::walk::{Walking, Walks};
 
 macro_rules! forwarded {
     ($(fn $method:ident($($argument:ident: $type:ty),*) -> $result:ty;)*) => { $(
@@ -27,13 +25,8 @@ macro_rules! forwarded {
 
 impl<P: Narrate> Explorable for Cluster<P> {
     forwarded! {
-        fn explore(sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
+        fn explore(sought: &Sought, options: SearchOptions<'_>, ticket: &Arc<Ticket>) -> Exploration;
         fn explore_together(team: &Team<'_>, ticket: &Arc<Ticket>) -> Result<(Exploration, Share), Failure>;
-        fn explore_whole(sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
-        fn explore_by_stateright(sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration;
-        fn explore_depth_first_by_stateright(ticket: &Arc<Ticket>) -> Exploration;
-        fn explore_after(path: &[usize], sought: &Sought, ticket: &Arc<Ticket>) -> Option<Exploration>;
-        fn walk(seeds: Range<u64>, longest: usize, sought: &[usize], ticket: &Arc<Ticket>) -> Walked;
         fn columns() -> usize;
         fn retrace(path: &[usize], property: usize) -> Option<Trace>;
         fn shrunk(path: &[usize]) -> Option<Shrunk>;
@@ -43,7 +36,6 @@ impl<P: Narrate> Explorable for Cluster<P> {
         fn frame(path: &[usize]) -> Option<Frame>;
         fn choices(path: &[usize]) -> Option<Vec<Choice>>;
         fn costs() -> Vec<Cost>;
-        fn explore_with(how: (&Sought, Reductions), threads: usize, ticket: &Arc<Ticket>, traffic: Option<&Traffic>) -> Exploration;
     }
 
     fn walking(&self, most_remembered: usize) -> Walking<'_> {

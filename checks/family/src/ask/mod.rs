@@ -26,7 +26,6 @@ use holdfast_contract::vocabulary::ReplicaSet;
 use crate::case::Case;
 use crate::explore::AnyCluster;
 use crate::order::sort_few;
-use crate::schedule::{Allowance, Job};
 use crate::verdict::{Kind, Statement};
 pub use answer::{Answer, answers, missed};
 pub use limits::asks;
@@ -284,12 +283,6 @@ impl Workload {
         }
     }
 
-    /// The job that explores this workload, without expected verdicts.
-    #[must_use]
-    pub fn job(&self, time: Allowance) -> Job<'_> {
-        self.case.job(None, time)
-    }
-
     /// Whether findings about `statement` are reported separately, because they concern only
     /// read-modify-write clients. Exactly-once needs no separate answer, since it always concerns
     /// additions.
@@ -307,12 +300,6 @@ impl Workload {
     /// Whether the workload checks any property other than a witness.
     fn judges_something(&self) -> bool {
         self.statements.iter().any(|judged| judged.kind.is_promise())
-    }
-
-    /// Whether the workload checks `property` and may violate it.
-    fn judges(&self, property: &str) -> bool {
-        self.is_telling_of(property)
-            && self.statements.iter().any(|statement| statement.name == property)
     }
 
     /// Whether this workload may violate `property`.

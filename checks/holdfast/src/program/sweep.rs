@@ -9,7 +9,7 @@ use holdfast_check::describe::{faults, network};
 use holdfast_check::report::{marked, steps_to};
 use holdfast_cluster::Narrate;
 use holdfast_family::catalog::Entry;
-use holdfast_family::explore::{End, Explorable, Sought, Supervisor, Trace};
+use holdfast_family::explore::{End, Explorable, SearchOptions, Sought, Supervisor, Trace};
 use holdfast_family::generated::random::Options;
 use holdfast_family::runs::RandomRuns;
 use holdfast_family::schedule::on_threads;
@@ -166,7 +166,11 @@ impl Searches {
                 .map_or(Ok(None), |it| Err(format!("{workload}: {it}")));
         }
         ticket.limit_states(self.each);
-        let found = cluster.explore(&Sought::Any((0..entry.claims.len()).collect()), 1, &ticket);
+        let found = cluster.explore(
+            &Sought::Any((0..entry.claims.len()).collect()),
+            SearchOptions::default(),
+            &ticket,
+        );
         self.left = self.left.saturating_sub(found.states + SETUP);
         let shortest =
             |promise, trace| report(&entry, promise, trace, "the shortest trace in its scenario");

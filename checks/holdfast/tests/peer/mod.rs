@@ -7,7 +7,7 @@ use holdfast::actor::Actors;
 use holdfast::prelude::*;
 use holdfast_cluster::{Verdict, interned};
 use holdfast_family::catalog::Entry;
-use holdfast_family::explore::{Reductions, Sought, Supervisor};
+use holdfast_family::explore::{Reductions, SearchOptions, Sought, Supervisor};
 use holdfast_family::verdict::Judgement;
 use stateright::Expectation;
 use stateright::actor::register::{RegisterActor, RegisterMsg};
@@ -81,10 +81,9 @@ pub(crate) fn explored(clients: u8, claim: (Property<Actors<Setup>>, Verdict)) -
     };
     let (entry, supervisor) = (Entry::of("", &scenario), Supervisor::new(8 << 30));
     let ticket = supervisor.watch(Duration::from_mins(10));
-    entry.judgement(entry.cluster.explore_with(
-        (&Sought::Everything, Reductions::USUAL),
-        1,
+    entry.judgement(entry.cluster.explore(
+        &Sought::Everything,
+        SearchOptions::with(Reductions::USUAL),
         &ticket,
-        None,
     ))
 }

@@ -9,7 +9,7 @@ use holdfast_cluster::designs::READ_BACK;
 
 use crate::ask::Workload;
 use crate::catalog::{Configuration, Entry, Family, program};
-use crate::explore::{End, Exploration, Sought, Supervisor};
+use crate::explore::{End, Exploration, SearchOptions, Sought, Supervisor};
 use crate::family::Setting;
 use holdfast_ask::Decision;
 use holdfast_ask::ways::violated;
@@ -172,6 +172,7 @@ fn reached(
 ) -> (usize, Option<usize>) {
     let cluster = configuration.surrounded(environment, workload.clients);
     let ticket = supervisor.watch(time);
-    let Exploration { states, generated, .. } = cluster.explore(&Sought::Everything, 1, &ticket);
+    let Exploration { states, generated, .. } =
+        cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
     (states, generated)
 }

@@ -18,7 +18,7 @@ use super::{Limits, remarks};
 use crate::ask::{Workload, is_within, modifies};
 use crate::catalog::{Configuration, Entry, Family, family, select};
 use crate::error::Failure;
-use crate::explore::{Sought, Supervisor, interrupt};
+use crate::explore::{SearchOptions, Sought, Supervisor, interrupt};
 use crate::report::{Tone, styled};
 use crate::schedule::Resources;
 use crate::spelling::listed;
@@ -229,9 +229,14 @@ fn violated_invariants(entry: &Entry, time: Duration, resources: &Resources) -> 
         lemmas.any(|name| invariant.lemmas(entry.family).any(|it| it == name))
             && entry.case().with_invariant(invariant.name, false).is_some_and(|case| {
                 let supervisor = Supervisor::new(resources.memory);
-                case.cluster.explore(&Sought::Nearest(vec![0]), 1, &supervisor.watch(time)).traces
-                    [0]
-                .is_some()
+                case.cluster
+                    .explore(
+                        &Sought::Nearest(vec![0]),
+                        SearchOptions::default(),
+                        &supervisor.watch(time),
+                    )
+                    .traces[0]
+                    .is_some()
             })
     };
     INVARIANTS.into_iter().filter(is_violated).map(|it| it.name).collect()

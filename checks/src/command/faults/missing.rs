@@ -15,7 +15,8 @@ use crate::command::simulate::worlds;
 use crate::error::Failure;
 use crate::family::Setting;
 use crate::mutation::written::about;
-use crate::walks::walk_each;
+use crate::schedule::cores;
+use crate::walks::{EVERYWHERE, Gait, walk_each};
 
 /// The number of walks in each cluster of a configuration.
 const WALKS: u64 = 2_000;
@@ -158,7 +159,8 @@ impl Questions {
 fn kept_without_a_fault(words: &[String]) -> Result<Vec<&'static str>, String> {
     let (worlds, _) = worlds(&families(), words).map_err(|failure| failure.to_string())?;
     let places: Vec<_> = worlds.iter().map(Case::place).collect();
-    let walks = walk_each(&places, STEPS.into(), WALKS, |_| true);
+    let gait = Gait { steps: STEPS.into(), seed: 0, threads: cores() as u64 };
+    let walks = walk_each(&places, gait, WALKS, |_| true, EVERYWHERE);
     let judged = worlds.iter().flat_map(|world| &world.statements);
     let can_break = judged.filter(|one| one.kind.is_safety());
     let names: BTreeSet<_> = can_break.map(|one| one.name).collect();

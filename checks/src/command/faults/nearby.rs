@@ -17,7 +17,7 @@ use crate::catalog::{Configuration, Entry, Family};
 use crate::command::Limits;
 use crate::command::saved::Saved;
 use crate::error::Failure;
-use crate::explore::{End, Sought, Supervisor, Trace};
+use crate::explore::{End, SearchOptions, Sought, Supervisor, Trace};
 use crate::family::Setting;
 use crate::mutation::bounded::{Work, within};
 use crate::situations::Way;
@@ -158,7 +158,7 @@ impl Nearby {
         }
         let supervisor = Supervisor::new(Limits::default().of_a_question().memory);
         let (found, _) = within(limit, &supervisor, |ticket| {
-            case.cluster.explore(&Sought::Any(sought.clone()), 1, ticket)
+            case.cluster.explore(&Sought::Any(sought.clone()), SearchOptions::default(), ticket)
         });
         *unfinished += usize::from(matches!(found.end, End::Truncated(_)));
         let panics = matches!(found.end, End::Panicked { .. });

@@ -10,9 +10,9 @@ use crate::ask::Workload;
 use crate::catalog::{self, Configuration, Family};
 use crate::command::ask::cluster::Settings;
 use crate::error::Failure;
-use crate::explore::{Sought, Supervisor, Trace};
+use crate::explore::{SearchOptions, Sought, Supervisor, Trace};
 use crate::schedule::Resources;
-use crate::walks::{Gait, walk};
+use crate::walks::{EVERYWHERE, Gait, walk};
 
 /// The limits on crashes, suspicions and other faults for the small scenarios that are explored
 /// first.
@@ -64,7 +64,11 @@ impl Broken<'_> {
                 continue;
             };
             let (nearest, ticket) = (Sought::Nearest(vec![sought]), supervisor.watch(left / 2));
-            let mut explored = world.cluster.explore(&nearest, resources.threads, &ticket);
+            let mut explored = world.cluster.explore(
+                &nearest,
+                SearchOptions::default().threads(resources.threads),
+                &ticket,
+            );
             if let Some(trace) = explored.traces[sought].take() {
                 return Ok(Some((world, trace)));
             }
@@ -73,8 +77,13 @@ impl Broken<'_> {
         let [_, clients] = &self.clients;
         let world = self.configuration(MANY)?.recorded(self.guarantee, clients)?;
         let gait = Gait { steps: STEPS, seed: 0, threads: THREADS };
-        let mut walks =
-            walk(&[world.case.place()], gait, |one| one.name == name, &supervisor.watch(left));
+        let mut walks = walk(
+            &[world.case.place()],
+            gait,
+            |one| one.name == name,
+            EVERYWHERE,
+            &supervisor.watch(left),
+        );
         Ok(walks.found.remove(name).map(|violation| (world, violation.trace)))
     }
 }

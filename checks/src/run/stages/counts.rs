@@ -125,14 +125,14 @@ impl Counts {
 
     fn count(&self, entry: &Entry, judgement: &Judgement) -> Count {
         let exploration @ Exploration { states, .. } = &judgement.exploration;
-        let deliveries = exploration.steps_by_kind().filter_map(|(kind, count)| match kind {
+        let deliveries = exploration.coverage.iter().filter_map(|(kind, count)| match kind {
             Kind::Message(kind) if *count > 0 => Some(((*kind).to_owned(), *count)),
             _ => None,
         });
         let replicas = self.replicas.get(entry.name).cloned().unwrap_or_default();
         // A merged search reports only its cores. Against that number, the same search would seem
         // to explode in the next run.
-        let visited = self.visited.get(entry.name).filter(|_| exploration.is_merged());
+        let visited = self.visited.get(entry.name).filter(|_| exploration.is_merged);
         Count { states: *visited.unwrap_or(states), deliveries: deliveries.collect(), replicas }
     }
 

@@ -9,7 +9,7 @@ use holdfast_family::progress::counting;
 use holdfast_space::explore::Reductions;
 
 use crate::catalog::{Entry, Family};
-use crate::explore::{Exploration, Sought, Supervisor, Trace};
+use crate::explore::{Exploration, SearchOptions, Sought, Supervisor, Trace};
 use crate::outcome::Outcome;
 use crate::outcome::differences::{Difference, Gravity, has_harm};
 use crate::partition::Partition;
@@ -20,7 +20,7 @@ use crate::run::plan::Plan;
 use crate::run::stages::too_large::{harm_of, take};
 use crate::schedule::on_threads;
 use crate::verdict::{Judgement, Statement, Status};
-use crate::walks::{Gait, Place, walk};
+use crate::walks::{EVERYWHERE, Gait, Place, walk};
 
 /// The results of one family's single-replica check, which stops when a scenario has a serious
 /// failure or ends early.
@@ -125,11 +125,10 @@ fn explore(
         let (sought, ticket) =
             (Sought::Any(holding.collect()), supervisor.watch(limits.time(world.tier)));
         let traffic = traffic.filter(|_| world.tier == Tier::Quick);
-        world.judgement(world.cluster.explore_with(
-            (&sought, Reductions::SymmetryAndLosses),
-            1,
+        world.judgement(world.cluster.explore(
+            &sought,
+            SearchOptions::with(Reductions::SymmetryAndLosses).recording(traffic),
             &ticket,
-            traffic,
         ))
     };
     let numbered: Vec<_> = worlds.iter().enumerate().collect();
@@ -247,7 +246,8 @@ fn in_a_whole_cluster(family: &Family, difference: &Difference<'_>, limits: &Lim
     for round in (0..RUNS).take_while(|_| !ticket.is_stopped()) {
         let gait =
             Gait { steps: LONGEST_WALK, seed: round << 32, threads: resources.threads as u64 };
-        let mut walks = walk(&places, gait, |it: &Statement| it.name == property, &ticket);
+        let mut walks =
+            walk(&places, gait, |it: &Statement| it.name == property, EVERYWHERE, &ticket);
         count += walks.count;
         runs.extend(match difference.judged {
             Some(_) => {
@@ -274,5 +274,5 @@ fn shortest(
 ) -> Option<Trace> {
     let shrunk = place.cluster.shrunk(&trace.path)?;
     let (sought, ticket) = (Sought::Nearest(vec![property]), supervisor.watch(SHORTENING));
-    shrunk.cluster.explore(&sought, 1, &ticket).traces.swap_remove(property)
+    shrunk.cluster.explore(&sought, SearchOptions::default(), &ticket).traces.swap_remove(property)
 }

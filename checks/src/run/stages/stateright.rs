@@ -3,7 +3,7 @@
 use holdfast_cluster::designs::DESIGNS;
 use holdfast_family::progress::counting;
 
-use crate::explore::{End, Sought, Supervisor};
+use crate::explore::{End, Engine, SearchOptions, Sought, Supervisor};
 use crate::outcome::Outcome;
 use crate::resources::Limits;
 use crate::schedule::on_threads;
@@ -39,7 +39,7 @@ pub(crate) fn run(outcomes: &[Outcome<'_>], all: bool, limits: &Limits) -> Vec<S
         let found = &it.judgement.exploration;
         it.entry.section == DESIGNS
             && matches!(found.end, End::Exhausted)
-            && !found.is_merged()
+            && !found.is_merged
             && found.states <= SMALL
     };
     let chosen = Vec::from_iter(outcomes.iter().filter(|it| all || is_small(it)));
@@ -48,8 +48,11 @@ pub(crate) fn run(outcomes: &[Outcome<'_>], all: bool, limits: &Limits) -> Vec<S
     let advance = counting("", chosen.len());
     on_threads(&chosen, resources.threads, |Outcome { entry, judgement }| {
         let ticket = supervisor.watch(limits.time(entry.tier));
-        let theirs =
-            entry.judgement(entry.cluster.explore_by_stateright(&Sought::Everything, 1, &ticket));
+        let theirs = entry.judgement(entry.cluster.explore(
+            &Sought::Everything,
+            SearchOptions::by(Engine::Stateright),
+            &ticket,
+        ));
         let (mut confirmed, mut disagreements) = (Vec::new(), Vec::new());
         for (ours, theirs) in judgement.judged.iter().zip(&theirs.judged) {
             let (property, findings) = (ours.statement, [ours.finding, theirs.finding]);

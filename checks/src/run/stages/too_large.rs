@@ -13,8 +13,8 @@ use holdfast_search::silence::message;
 
 use crate::catalog::Entry;
 use crate::explore::{
-    Cause, End, Guided, Reductions, Shrunk, Sought, Strategy, Supervisor, Ticket, Trace, Walked,
-    interrupt, silently,
+    Cause, End, Guided, Reductions, SearchOptions, Shrunk, Sought, Strategy, Supervisor, Ticket,
+    Trace, Walked, interrupt, silently,
 };
 use crate::outcome::Outcome;
 use crate::resources::Limits;
@@ -128,7 +128,7 @@ fn largest_finished(
     for bounds in versions.into_iter().rev().take_while(|_| !interrupt::is_raised()) {
         let ticket = supervisor.watch(time);
         let explored =
-            bounds.cluster.explore_with((&Sought::Everything, reductions), 1, &ticket, None);
+            bounds.cluster.explore(&Sought::Everything, SearchOptions::with(reductions), &ticket);
         let smaller = Smaller { bounds, judgement: entry.judgement(explored) };
         let harm: Vec<_> = confirmed(entry, &smaller).collect();
         if !harm.is_empty() {
@@ -255,7 +255,11 @@ mod tests {
     fn a_path_of_smaller_bounds_counts_only_if_it_violates_the_property_at_the_full_ones() {
         let entry = overclaimed();
         let ticket = Supervisor::new(u64::MAX).watch(Duration::MAX);
-        let judgement = entry.judgement(entry.cluster.explore(&Sought::Everything, 1, &ticket));
+        let judgement = entry.judgement(entry.cluster.explore(
+            &Sought::Everything,
+            SearchOptions::default(),
+            &ticket,
+        ));
         let at = judgement
             .judged
             .iter()
@@ -263,7 +267,11 @@ mod tests {
             .expect("it loses a write");
         let path = &judgement.judged[at].trace.as_ref().expect("a violation has a trace").path;
         let bounds = entry.cluster.shrunk(path).expect("it has that path");
-        let shrunk = bounds.cluster.explore(&Sought::Everything, 1, &ticket).traces.swap_remove(at);
+        let shrunk = bounds
+            .cluster
+            .explore(&Sought::Everything, SearchOptions::default(), &ticket)
+            .traces
+            .swap_remove(at);
         let path = shrunk.expect("it keeps what the violation needs").path;
         assert!(entry.cluster.replayed(&bounds, &path, Some(at)).is_some());
         assert!(entry.cluster.replayed(&bounds, &path[..path.len() - 1], Some(at)).is_none());

@@ -11,7 +11,7 @@ use std::fmt;
 
 use holdfast_cluster::{FaultBudget, Subject, Verdict};
 
-use crate::explore::{End, Sought, Supervisor, Ticket};
+use crate::explore::{End, SearchOptions, Sought, Supervisor, Ticket};
 use crate::outcome::Outcome;
 use crate::resources::Limits;
 use crate::schedule::on_threads;
@@ -112,7 +112,7 @@ fn seek_in(
         let ticket = supervisor.watch(limits.time(entry.tier));
         ticket.limit_states(MOST_STATES);
         let sought = Sought::Nearest(open.clone());
-        let explored = cluster.explore_with((&sought, limits.reductions()), 1, &ticket, None);
+        let explored = cluster.explore(&sought, SearchOptions::with(limits.reductions()), &ticket);
         finished += usize::from(matches!(explored.end, End::Exhausted));
         was_cut_short |= ended_early(&explored.end, &ticket);
         let returned = open.extract_if(.., |at| explored.traces[*at].is_some());
@@ -123,7 +123,7 @@ fn seek_in(
         && let Some(cluster) = entry.cluster.coming_to_rest()
     {
         let ticket = supervisor.watch(limits.time(entry.tier));
-        let explored = cluster.explore(&Sought::Everything, 1, &ticket);
+        let explored = cluster.explore(&Sought::Everything, SearchOptions::default(), &ticket);
         was_cut_short |= ended_early(&explored.end, &ticket);
         if explored.traces[0].is_some() {
             let vacuous = open.extract_if(.., |at| is_about_rest(at));

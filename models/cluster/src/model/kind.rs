@@ -50,13 +50,6 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// The test of a merge by [`Narrate::audit`]. Another variant would break packages that match
-    /// this type.
-    pub const AUDIT: Self = Self::Message("(audit)");
-    /// Marks the coverage of a search that merging has decided. Its count is the number of cores.
-    #[doc(hidden)]
-    pub const MERGED: Self = Self::Message("(merged)");
-
     /// Every kind of step of a protocol, in the order in which they are listed. The end of faults
     /// is none of them: it is no event, but the start of what liveness is about.
     #[must_use]
@@ -106,7 +99,6 @@ impl Kind {
 impl fmt::Display for Kind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            &Self::AUDIT => f.write_str("audit tests a merge"),
             Self::Ask => f.write_str("client asks"),
             Self::Request => f.write_str("request arrives"),
             Self::Reply => f.write_str("reply arrives"),

@@ -3,9 +3,7 @@
 
 use super::{designs, limits};
 use crate::{AckRule, Election, Joining, Persistence, ReadRule, Rejoin, SingleLeader};
-use holdfast_contract::settings::limits::{
-    DURABILITY, Faults, LASTING_READS, Limit, newly_given_up,
-};
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 use holdfast_contract::vocabulary::ReplicaSet;
 
@@ -155,19 +153,5 @@ impl SingleLeader {
         let outages =
             self.members.iter().map(|id| usual.leaving(ReplicaSet::EMPTY.with(id), self.members));
         [usual].into_iter().chain(outages).chain(troubles.iter().map(|it| with(*it))).collect()
-    }
-
-    /// The setting, if any, because of which an acknowledged update can be lost in a failover, in a
-    /// power failure, or with one replica or disk.
-    #[must_use]
-    pub fn loses_updates(&self) -> Option<GivenUp> {
-        let reason = self.gives_up().into_iter().find(|it| it.property == DURABILITY)?;
-        Some(reason.of("no-acknowledged-update-is-lost"))
-    }
-
-    /// The setting, if any, because of which a read can see an entry that the next leader lacks.
-    #[must_use]
-    pub fn shows_too_much(&self) -> Option<GivenUp> {
-        self.withheld(&Faults::default()).into_iter().find(|it| it.property == LASTING_READS)
     }
 }

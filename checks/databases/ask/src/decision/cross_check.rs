@@ -9,7 +9,7 @@ use std::time::Duration;
 use holdfast_family::ask::Workload;
 use holdfast_family::catalog::{Configuration, Family};
 use holdfast_family::error::Failure;
-use holdfast_family::explore::{End, Exploration, Sought, Supervisor};
+use holdfast_family::explore::{End, Exploration, Reductions, SearchOptions, Sought, Supervisor};
 use holdfast_family::invariants::Invariant;
 use holdfast_family::schedule::{Resources, on_threads};
 
@@ -95,7 +95,11 @@ fn refutation(
     let is_slow = world.statements.iter().any(|it| Invariant::named(it.name).is_some());
     ticket.limit_states(if is_slow { states.min(SLOW_STATES) } else { states });
     // With many replicas, the renamings would cost more than a search of this size.
-    let found = world.cluster.explore_whole(&Sought::Any(sought.clone()), 1, &ticket);
+    let found = world.cluster.explore(
+        &Sought::Any(sought.clone()),
+        SearchOptions::with(Reductions::None),
+        &ticket,
+    );
     let is_violated = sought.iter().any(|index| found.traces[*index].is_some());
     (is_violated || matches!(found.end, End::Panicked { .. })).then_some(found)
 }

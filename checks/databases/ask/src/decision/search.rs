@@ -6,7 +6,9 @@ use std::sync::mpsc::{Receiver, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use holdfast_family::explore::{Cause, Explorable, Exploration, Sought, Ticket};
+use holdfast_family::explore::{
+    Cause, Explorable, Exploration, Reductions, SearchOptions, Sought, Ticket,
+};
 
 /// A search on a thread of its own.
 pub(super) struct Search {
@@ -29,12 +31,13 @@ impl Search {
         let (tell, result) = channel();
         let (nearest, own) = (Sought::Nearest(sought.clone()), Arc::clone(&ticket));
         thread::spawn(move || {
-            // Ignored: the question no longer waits for it.
-            let _ = tell.send(if is_whole {
-                cluster.explore_whole(&nearest, 1, &own)
+            let options = if is_whole {
+                SearchOptions::with(Reductions::None)
             } else {
-                cluster.explore(&nearest, 1, &own)
-            });
+                SearchOptions::default()
+            };
+            // Ignored: the question no longer waits for it.
+            let _ = tell.send(cluster.explore(&nearest, options, &own));
         });
         Self { sought, ticket, result, time: Duration::ZERO }
     }

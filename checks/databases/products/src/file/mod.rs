@@ -86,18 +86,6 @@ pub struct Found {
     pub value: String,
 }
 
-/// What a product reads in a file.
-#[derive(Clone, Debug, Default)]
-pub struct Content {
-    /// The settings that change what the product guarantees. Of two with the same name, the later
-    /// one counts.
-    pub found: Vec<Found>,
-    /// How many other settings there are.
-    pub others: usize,
-    /// Files that this one includes. They are not read.
-    pub includes: Vec<String>,
-}
-
 /// A statement of a file, by what is known of it.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -147,37 +135,12 @@ enum Origin {
     User,
 }
 
-/// The settings in `text`, which is a configuration file of `product` or a part of one.
+/// All statements in `text`, which is a configuration file of `product` or a part of one, in their
+/// order.
 ///
 /// # Errors
 /// If a value is invalid, with its line and the valid values, or if the text cannot be read as
 /// YAML.
-pub fn read(product: &Product, text: &str) -> Result<Content, String> {
-    let mut content = Content::default();
-    for statement in statements(product, text)? {
-        match statement {
-            Statement::Modelled(found) => content.found.push(found),
-            Statement::Harmless | Statement::NotUnderstood(..) | Statement::DataDirectory(_) => {
-                content.others += 1
-            }
-            Statement::Include { path, .. } => content.includes.push(path),
-            Statement::Scope(_)
-            | Statement::Release(_)
-            | Statement::Stated(_)
-            | Statement::Manifest
-            | Statement::Skipped(..)
-            | Statement::Implied(_)
-            | Statement::OnlyAtCreation
-            | Statement::Report => {}
-        }
-    }
-    Ok(content)
-}
-
-/// All statements in `text`, in their order.
-///
-/// # Errors
-/// As [`read`].
 pub fn statements(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
     let text = text.trim_start_matches('\u{feff}');
     let mut items = forms::items(product, text)?;
@@ -205,7 +168,7 @@ fn drop_unused_factor(items: &mut [Item]) {
 /// All statements in a text that the user has pasted: a line, or any form that a file may have.
 ///
 /// # Errors
-/// As [`read`].
+/// As [`statements`].
 pub fn typed(product: &Product, text: &str) -> Result<Vec<Statement>, String> {
     classified(product, forms::pasted(product, text)?, Origin::User, "")
 }

@@ -1,7 +1,40 @@
 //! Tests the reading of configuration files in the forms in which people really save them.
 
-use super::{Statement, pasted, read, statements, typed};
-use crate::{find, release};
+use super::{Found, Statement, pasted, statements, typed};
+use crate::{Product, find, release};
+
+/// A summary of the statements of a file.
+#[derive(Debug, Default)]
+struct Content {
+    /// The settings that change what the product guarantees.
+    found: Vec<Found>,
+    /// The number of other settings.
+    others: usize,
+    /// The files that this one includes.
+    includes: Vec<String>,
+}
+
+fn read(product: &Product, text: &str) -> Result<Content, String> {
+    let mut content = Content::default();
+    for statement in statements(product, text)? {
+        match statement {
+            Statement::Modelled(found) => content.found.push(found),
+            Statement::Harmless | Statement::NotUnderstood(..) | Statement::DataDirectory(_) => {
+                content.others += 1
+            }
+            Statement::Include { path, .. } => content.includes.push(path),
+            Statement::Scope(_)
+            | Statement::Release(_)
+            | Statement::Stated(_)
+            | Statement::Manifest
+            | Statement::Skipped(..)
+            | Statement::Implied(_)
+            | Statement::OnlyAtCreation
+            | Statement::Report => {}
+        }
+    }
+    Ok(content)
+}
 
 /// The settings that `product` finds in `text`, as its own configuration writes them.
 fn found(product: &str, text: &str) -> Vec<String> {

@@ -2,7 +2,6 @@
 //! Each search is followed by an audit, which tests that histories with the same digest behave
 //! alike. If the audit fails, the search has no result.
 
-use std::ops::Range;
 use std::sync::Arc;
 
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
@@ -14,7 +13,7 @@ use holdfast_search::supervisor::Ticket;
 use holdfast_search::team::{Share, Team};
 
 use super::AnyCluster;
-use crate::explore::{End, Explorable, Exploration, Shrunk};
+use crate::explore::{End, Engine, Explorable, Exploration, Reductions, SearchOptions, Shrunk};
 use crate::model::Cluster;
 use crate::trace::Trace;
 use crate::walk::{Walked, Walking};
@@ -22,17 +21,9 @@ use crate::walk::{Walked, Walking};
 pub(super) struct Audited(pub(super) AnyCluster);
 
 impl Audited {
-    fn search(&self, ticket: &Ticket, search: impl FnOnce() -> Exploration) -> Exploration {
-        match self.0.0.protocol.problem(&self.0.0.environment) {
-            Some(problem) => self.failed(problem),
-            None => self.audited(search(), ticket),
-        }
-    }
-
     fn audited(&self, mut found: Exploration, ticket: &Ticket) -> Exploration {
         match self.0.0.protocol.audit() {
-            Ok(Some(merges)) => found.set_merges_tested(merges),
-            Ok(None) => {}
+            Ok(merges) => found.merges_tested = merges,
             // The traces are dropped too, because they may join steps of different histories.
             Err(defect) => found = Exploration { states: found.states, ..self.failed(defect) },
         }
@@ -60,8 +51,24 @@ pub(crate) fn walked(cluster: &Cluster, mut walked: Walked) -> Walked {
 }
 
 impl Explorable for Audited {
-    fn explore(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-        self.search(ticket, || self.0.explore(sought, threads, ticket))
+    fn explore(
+        &self,
+        sought: &Sought,
+        options: SearchOptions<'_>,
+        ticket: &Arc<Ticket>,
+    ) -> Exploration {
+        if let Some(problem) = self.0.0.protocol.problem(&self.0.0.environment) {
+            return self.failed(problem);
+        }
+        // A black box is searched either in full or with the default reductions, never by merging.
+        let engine = match options.engine {
+            Engine::Holdfast(Reductions::Symmetry | Reductions::Merging(_)) => {
+                Engine::Holdfast(Reductions::SymmetryAndLosses)
+            }
+            engine => engine,
+        };
+        let options = SearchOptions::by(engine).threads(options.threads);
+        self.audited(self.0.explore(sought, options, ticket), ticket)
     }
 
     fn explore_together(
@@ -72,42 +79,6 @@ impl Explorable for Audited {
         Err(Failure::Usage(
             "a black box is audited in one process only: leave out --hosts".to_owned(),
         ))
-    }
-
-    fn explore_whole(&self, sought: &Sought, threads: usize, ticket: &Arc<Ticket>) -> Exploration {
-        self.search(ticket, || self.0.explore_whole(sought, threads, ticket))
-    }
-
-    fn explore_by_stateright(
-        &self,
-        sought: &Sought,
-        threads: usize,
-        ticket: &Arc<Ticket>,
-    ) -> Exploration {
-        self.search(ticket, || self.0.explore_by_stateright(sought, threads, ticket))
-    }
-
-    fn explore_depth_first_by_stateright(&self, ticket: &Arc<Ticket>) -> Exploration {
-        self.search(ticket, || self.0.explore_depth_first_by_stateright(ticket))
-    }
-
-    fn explore_after(
-        &self,
-        path: &[usize],
-        sought: &Sought,
-        ticket: &Arc<Ticket>,
-    ) -> Option<Exploration> {
-        Some(self.audited(self.0.explore_after(path, sought, ticket)?, ticket))
-    }
-
-    fn walk(
-        &self,
-        seeds: Range<u64>,
-        longest: usize,
-        sought: &[usize],
-        ticket: &Arc<Ticket>,
-    ) -> Walked {
-        walked(&self.0.0, self.0.walk(seeds, longest, sought, ticket))
     }
 
     fn walking(&self, most_remembered: usize) -> Walking<'_> {

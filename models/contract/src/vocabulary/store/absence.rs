@@ -15,12 +15,6 @@ use super::flush::flushed;
 use crate::vocabulary::{Command, Executed, Key, Log, LogPosition, Operation};
 
 impl StateMachine {
-    /// Like [`Self::discount_deletions`], but needs no snapshot, and so treats every `Clear` and
-    /// every flush of the key's database as a conflict.
-    pub fn discount_other_deletions(&self, log: &Log, operation: &mut Operation) {
-        self.discount(log, operation, |_, _| true);
-    }
-
     /// Relaxes the conditions of a transaction that only deletions of other registers would
     /// violate. `log` leads from `snapshot` to this store, and may go on after it. A `Clear` or a
     /// flush does not count for a register that was absent anyway.
