@@ -3,13 +3,16 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use crate::support::binary::check;
 use crate::support::files::{files, name, root, text};
+use clap::CommandFactory;
 use holdfast_check::catalog::{entries, families, family, find};
-use holdfast_check::command::Limits;
+use holdfast_check::command::{CommandLine, Limits};
 use holdfast_check::document::{Pages, REWRITE, Records};
 use holdfast_check::scenarios::explore;
 use holdfast_cluster_file::Source;
 use holdfast_family::invariants::INVARIANTS;
+use holdfast_family::runs::RandomRuns;
 use holdfast_judge::data::Data;
 use holdfast_models::cluster::Tier;
 use holdfast_models::consistency::Guarantee;
@@ -60,6 +63,36 @@ fn mentions() -> Vec<(String, String)> {
         }
     }
     all
+}
+
+/// A command of `check` that a document shows, in backticks or in a fenced block.
+struct Shown {
+    place: String,
+    /// The words after the program's name.
+    words: Vec<String>,
+    /// Whether it runs a user's package, whose scenarios are not the built-in ones.
+    is_own: bool,
+}
+
+fn commands() -> Vec<Shown> {
+    let mut texts = mentions();
+    for file in documents() {
+        let mut fenced = false;
+        for (index, line) in text(&file).lines().map(str::trim_start).enumerate() {
+            fenced ^= line.starts_with("```");
+            texts.extend(fenced.then(|| (format!("{}:{}", name(&file), index + 1), line.into())));
+        }
+    }
+    let programs = ["cargo run --bin check -- ", "holdfast check ", "holdfast ", "check "];
+    let shown = texts.into_iter().filter_map(|(place, text)| {
+        let text = text.trim_start_matches("$ ");
+        let own = text.strip_prefix("cargo run -- ");
+        let rest = own.or(programs.iter().find_map(|it| text.strip_prefix(it)))?;
+        // Two spaces, a comment or a redirection end the command.
+        let words = rest.split(' ').take_while(|it| !["", "#", "|", ">"].contains(it));
+        Some(Shown { place, words: words.map(str::to_owned).collect(), is_own: own.is_some() })
+    });
+    shown.collect()
 }
 
 fn is_word(word: &str, separator: char) -> bool {
@@ -212,6 +245,75 @@ fn every_mentioned_scenario_and_property_exists() {
         |word: &str| known.contains(word) || word.parse::<Guarantee>().is_ok() || is_judged(word);
     let unknown = mentions().into_iter().filter(|(_, word)| is_word(word, '-') && !is_known(word));
     let unknown: Vec<_> = unknown.map(|(place, word)| format!("{place}: {word}")).collect();
+    assert_none(&unknown);
+}
+
+#[test]
+fn every_scenario_property_and_theorem_in_a_command_exists() {
+    let (families, mut unknown, mut count) = (families(), Vec::new(), 0);
+    let theorems = Vec::from_iter(families.iter().flat_map(|it| it.theorems).map(|it| it.name));
+    // Placeholders such as SCENARIO are in capitals.
+    let is_name = |word: &&str| word.starts_with(|c: char| c.is_ascii_lowercase());
+    for Shown { place, words, .. } in commands().iter().filter(|it| !it.is_own) {
+        let words = Vec::from_iter(words.iter().map(String::as_str).take_while(is_name));
+        let exists = match words[..] {
+            ["explain" | "explore", scenario, ref property @ ..] => {
+                let entry = find(&families, scenario);
+                entry.is_ok_and(|it| property.iter().all(|name| it.property(name).is_ok()))
+                    || RandomRuns::named(&families, scenario).is_some()
+                    // Only the command knows the cells of the table of designs.
+                    || check(&[&["explain"], &words[1..]].concat()).code == 0
+            }
+            ["reenact", name, ..] => {
+                find(&families, name).is_ok() || holdfast_products::find(name).is_some()
+            }
+            ["prove", theorem] => theorems.contains(&theorem),
+            _ => continue,
+        };
+        count += 1;
+        unknown.extend((!exists).then(|| format!("{place}: {}", words.join(" "))));
+    }
+    assert!(count > 80, "only {count} commands were found");
+    assert_none(&unknown);
+}
+
+/// The long flags of `command` and of all commands below it.
+fn flags(command: &clap::Command) -> BTreeSet<String> {
+    let own = command.get_arguments().flat_map(|flag| {
+        flag.get_long().into_iter().chain(flag.get_all_aliases().unwrap_or_default())
+    });
+    own.map(str::to_owned).chain(command.get_subcommands().flat_map(flags)).collect()
+}
+
+/// A test of the program `holdfast` parses the whole commands of the manual. This test covers the
+/// rest: flags that a sentence names without a command, and the commands of users' packages.
+#[test]
+fn every_mentioned_flag_and_every_command_of_a_package_exists() {
+    let mut program = CommandLine::command();
+    // This adds `--help`.
+    program.build();
+    // This package cannot link the other programs, so their flags are looked up in their sources.
+    let others = ["impl/src/cli", "checks/mutation/seed-faults/src"];
+    let others = others.iter().flat_map(|folder| files(&root().join(folder), "rs"));
+    let (others, known) = (String::from_iter(others.map(|file| text(&file))), flags(&program));
+    let is_known = |flag: &str| {
+        known.contains(flag) || others.contains(&format!("    {}: ", flag.replace('-', "_")))
+    };
+    let mut texts = mentions();
+    texts.retain(|(_, text)| text.starts_with("--"));
+    let mut unknown = Vec::new();
+    for Shown { place, words, .. } in commands().into_iter().filter(|it| it.is_own) {
+        let command = words.first().filter(|it| !it.starts_with('-'));
+        let missing = command.filter(|it| program.find_subcommand(it).is_none());
+        unknown.extend(missing.map(|it| format!("{place}: {it}")));
+        texts.push((place, words.join(" ")));
+    }
+    assert!(texts.len() > 100, "only {} flags and commands were found", texts.len());
+    for (place, text) in texts {
+        let named = text.split([' ', '=']).filter_map(|word| word.strip_prefix("--"));
+        let named = named.filter(|it| it.starts_with(char::is_alphabetic));
+        unknown.extend(named.filter(|it| !is_known(it)).map(|it| format!("{place}: --{it}")));
+    }
     assert_none(&unknown);
 }
 

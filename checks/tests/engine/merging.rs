@@ -155,7 +155,8 @@ proptest! {
         // With these properties, merging has to give way to the full search.
         let at_rest = ["rest-is-at-one", "none-rests-at-two", "all-is-quiet"];
         cluster.properties.retain(|it| reads_quiescence || !at_rest.contains(&it.name));
-        let full = supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::with(Reductions::None), ticket));
+        let whole = SearchOptions::with(Reductions::None);
+        let full = supervised(|ticket| cluster.explore(&Sought::Everything, whole, ticket));
         let found = merged(&cluster, Merging::EAGER, 1);
         prop_assert_eq!(lengths(&found), lengths(&full));
         prop_assert_eq!(std::mem::discriminant(&found.end), std::mem::discriminant(&full.end));

@@ -313,7 +313,8 @@ proptest! {
         cluster.properties.retain(|_| bits.next() == Some(true));
         let expected = silently(|| naive(&cluster, 3_000));
         prop_assume!(expected.is_some());
-        let found = explored(&supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket)));
+        let (sought, options) = (Sought::Everything, SearchOptions::default());
+        let found = explored(&supervised(|ticket| cluster.explore(&sought, options, ticket)));
         prop_assert_eq!(Some(found.found), expected.map(|it| it.found));
     }
 }
