@@ -28,6 +28,9 @@ const SNAKE_ELSEWHERE: &[(&str, &str)] = &[
     ("synchronous_standby_names", "PostgreSQL"),
 ];
 
+/// Flags of the test suite of Redis.
+const FLAGS_ELSEWHERE: &[&str] = &["singledb", "ignore-encoding", "ignore-digest"];
+
 /// Files of other projects.
 const FILES_ELSEWHERE: &[&str] = &["src/backend/replication/syncrep.c", "client-1/operations.json"];
 
@@ -297,7 +300,9 @@ fn every_mentioned_flag_and_every_command_of_a_package_exists() {
     let others = others.iter().flat_map(|folder| files(&root().join(folder), "rs"));
     let (others, known) = (String::from_iter(others.map(|file| text(&file))), flags(&program));
     let is_known = |flag: &str| {
-        known.contains(flag) || others.contains(&format!("    {}: ", flag.replace('-', "_")))
+        known.contains(flag)
+            || FLAGS_ELSEWHERE.contains(&flag)
+            || others.contains(&format!("    {}: ", flag.replace('-', "_")))
     };
     let mut texts = mentions();
     texts.retain(|(_, text)| text.starts_with("--"));

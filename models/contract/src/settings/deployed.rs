@@ -102,12 +102,6 @@ impl GivenUp {
         let &(_, setting, scenario) = causes.iter().find(|(holds, ..)| *holds)?;
         Some(Self { property, setting, scenario, when: "" })
     }
-
-    /// The same cause, for another property.
-    #[must_use]
-    pub const fn of(self, property: &'static str) -> Self {
-        Self { property, ..self }
-    }
 }
 
 /// The reader of a [`Deployed`] protocol's settings.
