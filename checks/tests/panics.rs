@@ -55,28 +55,27 @@ fn panicked(exploration: &Exploration) -> (&str, &Trace) {
 }
 
 #[test]
-fn a_reworded_refinement_fails_instead_of_checking_nothing() {
+fn a_plain_invariant_about_steps_fails_instead_of_checking_nothing() {
     let refinement = Property::<Fragile>::refinement(|view| view.every_step(|_| Ok(())));
-    let reworded = Property { name: "reworded", sentence: "Every step is fine.", ..refinement };
-    for properties in [vec![reworded], vec![refinement, reworded]] {
+    let plain =
+        Property::invariant("plain", refinement.sentence, |view| view.every_step(|_| Ok(())));
+    for properties in [vec![plain], vec![refinement, plain]] {
         let exploration = explored(&cluster(Where::Nowhere, properties), &Sought::Everything, 1);
         let End::Panicked { message, .. } = &exploration.end else {
             panic!("{:?}", exploration.end)
         };
-        assert!(
-            message.contains("reworded calls `every_step`, but would check no step"),
-            "{message}"
-        );
+        assert!(message.contains("plain calls `every_step`, but would check no step"), "{message}");
     }
 }
 
 #[test]
-fn a_second_refinement_checks_steps_too() {
+fn a_second_refinement_checks_steps_too_whatever_its_sentence() {
     let lenient = Property::<Fragile>::refinement(|view| view.every_step(|_| Ok(())));
     let strict = Property::refinement(|view| {
         view.every_step(|step| demand(step.input.is_none(), "stay idle"))
     });
-    let cluster = cluster(Where::Nowhere, vec![lenient, Property { name: "strict", ..strict }]);
+    let strict = Property { name: "strict", sentence: "Every replica stays idle.", ..strict };
+    let cluster = cluster(Where::Nowhere, vec![lenient, strict]);
     let judgement = judged(&cluster, explored(&cluster, &Sought::Everything, 1));
     assert!(judgement.judged[1].finding.is_violation());
 }

@@ -74,6 +74,7 @@ pub use properties::judging;
 pub use properties::narrate::variant;
 pub use properties::narrate::{Narrate, Past, Violation, interned};
 pub use properties::property::{Judge, Property};
+pub use properties::role::{Role, Strictness};
 pub use properties::subject::Subject;
 pub use properties::view::{Memory, Seen, View, Watch};
 #[doc(hidden)]
@@ -136,7 +137,7 @@ impl<P: Protocol> Cluster<P> {
     #[must_use]
     pub fn new(scenario: &Scenario<P>) -> Self {
         let claimed = |(property, verdict): &(Property<P>, Verdict)| match verdict {
-            Verdict::Unreachable => property.never(),
+            Verdict::Unreachable => property.with_role(Role::Forbidden),
             Verdict::Holds | Verdict::Violated { .. } | Verdict::Reached => *property,
         };
         Self {

@@ -4,9 +4,7 @@
 //! next state. This file only passes Stateright's calls on to them.
 //!
 //! Stateright's `eventually` accounts for neither faults nor fairness, so a liveness property is
-//! given to Stateright as an invariant of quiescent states. A scenario may also expect that a state
-//! is unreachable. `Property` is a released type without a field for that, so [`Cluster::new`]
-//! marks such a property in its description.
+//! given to Stateright as an invariant of quiescent states.
 
 use std::sync::atomic::Ordering;
 

@@ -5,7 +5,7 @@
 //! which condition was false, and which steps the property tried. During a search, the functions in
 //! this module record nothing.
 //!
-//! Notes are kept in thread-local storage, so that the public types need no extra field for them.
+//! Notes are kept in thread-local storage, because a property calls [`expect_that`] without a view.
 
 use std::any::Any;
 use std::cell::RefCell;

@@ -4,8 +4,8 @@
 use std::cell::{Cell, RefCell};
 
 use crate::inspection::notes::{self, expect_that};
-use crate::model::role::{Role, Strictness};
 use crate::model::state::LEFT_THE_PROOF;
+use crate::properties::role::{Role, Strictness};
 use crate::{Cluster, Judge, Place, Property, State, View};
 use holdfast_contract::protocol::{Effects, Input, Protocol};
 use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet, Reply, RequestId};
@@ -157,28 +157,44 @@ impl<P: Protocol> Property<P> {
     /// Refinement: every step of a replica is a step of a theorem. `judge` is
     /// `|view| view.every_step(…)`.
     ///
-    /// It may be given another name, but not another sentence. If a cluster has several
-    /// refinements, a step that one of them rejects violates them all.
+    /// If a cluster has several refinements, a step that one of them rejects violates them all.
     #[must_use]
     pub const fn refinement(judge: fn(&View<'_, P>) -> bool) -> Self {
-        Self::invariant("refines-the-proof", Strictness::Allowed.sentence(), judge)
+        Self::of_steps("refines-the-proof", Strictness::Allowed, judge)
     }
 
     /// A refinement that also judges what a step omits. So `judge` gets the steps that ignore their
     /// input, too.
     #[must_use]
     pub const fn right_steps(judge: fn(&View<'_, P>) -> bool) -> Self {
-        Self::invariant("steps-are-right", Strictness::Postconditions.sentence(), judge)
+        Self::of_steps("steps-are-right", Strictness::Postconditions, judge)
+    }
+
+    const fn of_steps(
+        name: &'static str,
+        strictness: Strictness,
+        judge: fn(&View<'_, P>) -> bool,
+    ) -> Self {
+        Self::invariant(name, strictness.sentence(), judge).with_role(Role::Steps(strictness))
+    }
+
+    /// The same property. If it judges the postconditions of steps, it skips them.
+    pub(crate) fn without_postconditions(self) -> Self {
+        if self.role != Role::Steps(Strictness::Postconditions) {
+            return self;
+        }
+        let strictness = Strictness::Required;
+        Self { sentence: strictness.sentence(), role: Role::Steps(strictness), ..self }
     }
 
     /// Whether it is made by [`Property::refinement`] or [`Property::right_steps`].
     #[must_use]
     pub fn is_refinement(&self) -> bool {
-        matches!(self.role(), Role::Steps(_))
+        matches!(self.role, Role::Steps(_))
     }
 
     pub(crate) fn is_obliging(&self) -> bool {
-        matches!(self.role(), Role::Steps(strictness) if strictness >= Strictness::Required)
+        matches!(self.role, Role::Steps(strictness) if strictness >= Strictness::Required)
     }
 }
 
@@ -196,7 +212,7 @@ impl<P: Protocol> View<'_, P> {
         if let Some(name) = self.property_without_steps() {
             panic!(
                 "the property {name} calls `every_step`, but would check no step. Make it with `Property::refinement` or \
-                 `Property::right_steps`, and keep their sentence"
+                 `Property::right_steps`"
             );
         }
         self.try_step(allows).unwrap_or_else(|| self.broken() & LEFT_THE_PROOF == 0)
@@ -239,7 +255,7 @@ impl<P: Protocol> Cluster<P> {
                 armed,
                 is_obliged,
                 is_told: notes::are_collected(),
-                has_postconditions: refinement.role() != Role::Steps(Strictness::Required),
+                has_postconditions: refinement.role != Role::Steps(Strictness::Required),
             };
             let trial = Trial { step, failure: RefCell::default(), is_rejected: Cell::default() };
             // A judge may combine several rules, with "and" as well as with "or".

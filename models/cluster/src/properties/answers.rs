@@ -11,7 +11,7 @@ use crate::properties;
 use crate::properties::calm::{Recovering, reach};
 use crate::properties::view::Goal;
 use crate::properties::wrong_answer;
-use crate::{Conditions, Promise, Property, Stage, View, preparation};
+use crate::{Conditions, Promise, Property, Role, Stage, View, preparation};
 
 /// The name of [`Property::ANSWERS_ARE_ALLOWED`].
 pub const ANSWERS_ARE_ALLOWED: &str = "answers-are-allowed";
@@ -38,7 +38,7 @@ impl<P: Specified> Property<P> {
         /// in time.
         pub const FINAL_READS_ARE_ALLOWED = invariant("final-reads-are-allowed", |view| {
             !view.is_quiescent() || passes(reach(view, Goal::FinalReads(reference(view))))
-        });
+        }).with_role(Role::CalmPeriod);
     }
 }
 

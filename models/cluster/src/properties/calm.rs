@@ -23,14 +23,13 @@ use crate::model::recording::Event;
 use crate::properties;
 use crate::properties::view::{Data, Goal, Rules};
 use crate::{
-    Ask, Cluster, Crash, Directive, Property, Stage, State, Step, View, Violation, Watch,
+    Ask, Cluster, Crash, Directive, Property, Role, Stage, State, Step, View, Violation, Watch,
     preparation,
 };
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{
     ClientId, Operation, Outcome, Refusal, ReplicaId, ReplicaSet, RequestId,
 };
-use invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
 
 /// Rounds for each replica: in each, timers repeat messages, clocks tick, and one timeout fires.
 const ROUNDS: usize = 6;
@@ -100,17 +99,14 @@ impl<P: Protocol> Property<P> {
     /// Whether it is checked in a calm period.
     #[must_use]
     pub fn needs_calm_period(&self) -> bool {
-        [MAKES_PROGRESS, SURVIVORS_SERVE, REPLICAS_RECOVER, FINAL_READS_ARE_ALLOWED]
-            .contains(&self.name)
-            || self.name == EVERY_REPLICA_SERVES
-            || self.is_shared_invariant()
+        matches!(self.role, Role::CalmPeriod | Role::SharedInvariant)
     }
 
     /// Whether it is one of [`Self::INVARIANTS`]. A user's own property may have the same name.
     #[doc(hidden)]
     #[must_use]
     pub fn is_shared_invariant(&self) -> bool {
-        [DURABILITY, INTERSECTION, CONVERGENCE].contains(&(self.name, self.sentence))
+        self.role == Role::SharedInvariant
     }
 }
 
@@ -118,22 +114,26 @@ impl<P: Recovering> Property<P> {
     properties! { for P;
         /// Once faults end and enough members run, one replica goes on serving writes, reads and
         /// the operator's changes.
-        pub const MAKES_PROGRESS =
-            invariant("makes-progress", |view| !view.is_quiescent() || reach(view, Goal::Progress).is_ok());
+        pub const MAKES_PROGRESS = invariant("makes-progress", |view| {
+            !view.is_quiescent() || reach(view, Goal::Progress).is_ok()
+        }).with_role(Role::CalmPeriod);
 
         /// One replica goes on serving writes and reads, however few replicas run and whichever
         /// links stay cut.
-        pub const SURVIVORS_SERVE =
-            invariant("survivors-serve", |view| !view.is_quiescent() || reach(view, Goal::Service).is_ok());
+        pub const SURVIVORS_SERVE = invariant("survivors-serve", |view| {
+            !view.is_quiescent() || reach(view, Goal::Service).is_ok()
+        }).with_role(Role::CalmPeriod);
 
         /// Once faults end and enough members run, every replica serves or redirects each kind of
         /// request that the clients have sent, and the sessions that they have left.
-        pub const EVERY_REPLICA_SERVES =
-            invariant("every-replica-serves", |view| !view.is_quiescent() || reach(view, Goal::FullService).is_ok());
+        pub const EVERY_REPLICA_SERVES = invariant("every-replica-serves", |view| {
+            !view.is_quiescent() || reach(view, Goal::FullService).is_ok()
+        }).with_role(Role::CalmPeriod);
 
         /// Once faults end and enough members run, the replicas catch up with each other.
-        pub const REPLICAS_RECOVER =
-            invariant("replicas-recover", |view| !view.is_quiescent() || reach(view, Goal::Recovery).is_ok());
+        pub const REPLICAS_RECOVER = invariant("replicas-recover", |view| {
+            !view.is_quiescent() || reach(view, Goal::Recovery).is_ok()
+        }).with_role(Role::CalmPeriod);
     }
 }
 

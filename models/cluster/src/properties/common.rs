@@ -1,12 +1,12 @@
 //! Properties that several protocols share. A property that applies to every protocol looks only at
 //! the clients, not at the replicas.
 
-use crate::Property;
 use crate::properties;
 use crate::properties::judging::{
     Converging, Remembering, expired_keys_stay_gone, extended_keys_stay, is_expired, outcomes,
     records, shortest_ttl, was_answered,
 };
+use crate::{Property, Subject};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::Outcome;
 
@@ -142,7 +142,8 @@ impl<P: Converging> Property<P> {
     properties! { for P;
         /// At rest, all running replicas hold the same.
         pub const QUIET_MEANS_AGREED =
-            invariant("quiet-means-agreed", |view| P::has_converged(view) || !view.is_quiescent());
+            invariant("quiet-means-agreed", |view| P::has_converged(view) || !view.is_quiescent())
+                .with_subject(Subject::Rest);
 
         /// All clients are done, the cluster is at rest, and all replicas hold the same.
         pub const ALL_AGREE_AT_REST = witness("all-agree-at-rest", |view| {

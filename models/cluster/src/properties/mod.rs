@@ -8,6 +8,7 @@ pub mod judging;
 pub(crate) mod narrate;
 pub(crate) mod observed;
 pub(crate) mod property;
+pub(crate) mod role;
 pub(crate) mod subject;
 pub(crate) mod view;
 pub(crate) mod wrong_answer;

@@ -4,17 +4,13 @@
 //! `Narrate::RESTATEMENTS` lists the properties that only describe how the protocol works. Every
 //! other property counts as a guarantee to clients. So if a property is missing from the list, a
 //! report makes its violation look more serious, never less.
-//!
-//! `Narrate::SUBJECTS` says what each property is about, such as reads or progress. The subject is
-//! not a field of `Property`, because a new field would break packages that construct that struct.
 
 use std::collections::BTreeSet;
 use std::fmt::Debug;
 use std::sync::{Mutex, PoisonError};
 
 use crate::inspection::debug_tree::{Printed, readable};
-use crate::{Description, Environment, Judge, Property, Subject, View};
-use holdfast_contract::consistency::Guarantee;
+use crate::{Description, Environment, Property, Subject, View};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaId;
 
@@ -29,7 +25,8 @@ pub trait Narrate: Protocol {
     const MESSAGE_KINDS: &'static [&'static str] = &[];
     /// The kinds of timers.
     const TIMER_KINDS: &'static [&'static str] = &[];
-    /// What the protocol's invariants are about, if not about the replicas themselves.
+    /// What the protocol's invariants are about, if not about the replicas themselves. Listing an
+    /// invariant here has the same effect as [`Property::with_subject`].
     const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[];
     /// The properties that only restate how the protocol works, such as an invariant about the
     /// representation of a replica. A correct change may violate them, so `check` reports their
@@ -185,22 +182,15 @@ macro_rules! derived_kinds {
 }
 
 impl<P: Narrate> Property<P> {
-    /// What the property is about. Guarantees and liveness properties say so themselves, and
-    /// [`Narrate::SUBJECTS`] lists the others.
+    /// What the property is about: its own subject, or else the one in [`Narrate::SUBJECTS`].
     #[must_use]
     pub fn subject(&self) -> Subject {
-        match self.judge {
-            Judge::Eventually(_) | Judge::Recoverable(_) => Subject::Progress,
-            Judge::Guarantee(guarantee) if Guarantee::OF_TRANSACTIONS.contains(&guarantee) => {
-                Subject::Transactions
-            }
-            Judge::Guarantee(_) => Subject::Reads,
-            Judge::Invariant(_) | Judge::Transition(_) | Judge::Witness(_) => {
-                let is_this = |other: &Self| other.name == self.name;
-                let listed = P::SUBJECTS.iter().find(|(_, some)| some.iter().any(is_this));
-                listed.map_or(Subject::Replicas, |(subject, _)| *subject)
-            }
+        if self.about != Subject::Replicas {
+            return self.about;
         }
+        let is_this = |other: &Self| other.name == self.name;
+        let listed = P::SUBJECTS.iter().find(|(_, some)| some.iter().any(is_this));
+        listed.map_or(self.about, |(subject, _)| *subject)
     }
 }
 

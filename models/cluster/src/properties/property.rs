@@ -2,9 +2,8 @@
 //! about the clients' requests and replies, invariants of the replicas, witnesses (states that must
 //! be reachable), and liveness.
 
-use crate::model::role::Role;
 use crate::model::state::ACTED_ON_OBSOLETE;
-use crate::{Cluster, State, View};
+use crate::{Cluster, Role, State, Subject, View};
 use holdfast_contract::consistency::{
     Guarantee, Specification, is_linearizable_by, is_sequential_by,
 };
@@ -19,6 +18,10 @@ pub struct Property<P: Protocol> {
     pub sentence: &'static str,
     /// The judge that decides it.
     pub judge: Judge<P>,
+    /// What the search does with it, beyond calling the judge.
+    pub role: Role,
+    /// What it is about. Read it with [`Self::subject`], which also consults the protocol's list.
+    pub about: Subject,
 }
 
 /// How a property is judged.
@@ -47,27 +50,37 @@ pub enum Judge<P: Protocol> {
 
 impl<P: Protocol> Property<P> {
     /// No handler panics, in any state, on any input. Judged in every scenario.
-    pub const NO_HANDLER_PANICS: Self = Self {
-        name: "no-handler-panics",
-        sentence: "Every input is handled in every state.",
-        judge: Judge::Invariant(|view| !view.has_panicked()),
-    };
+    pub const NO_HANDLER_PANICS: Self =
+        Self::invariant("no-handler-panics", "Every input is handled in every state.", |view| {
+            !view.has_panicked()
+        });
 
     /// A replica ignores every message that it has declared obsolete. Judged in every scenario:
     /// dropping such messages relies on it.
-    pub const OBSOLETE_MESSAGES_ARE_IGNORED: Self = Self {
-        name: "obsolete-messages-are-ignored",
-        sentence: "A replica ignores every message that it has declared obsolete.",
-        judge: Judge::Invariant(|view| view.broken() & ACTED_ON_OBSOLETE == 0),
-    };
+    pub const OBSOLETE_MESSAGES_ARE_IGNORED: Self = Self::invariant(
+        "obsolete-messages-are-ignored",
+        "A replica ignores every message that it has declared obsolete.",
+        |view| view.broken() & ACTED_ON_OBSOLETE == 0,
+    );
 
     /// The search was told to stop. No claim: Stateright reports it as a counterexample, so such a
     /// search never passes.
-    pub const STOPPED: Self = Self {
-        name: "stopped",
-        sentence: "The search was told to stop.",
-        judge: Judge::Witness(|view| view.is_stopped()),
-    };
+    pub const STOPPED: Self =
+        Self::witness("stopped", "The search was told to stop.", |view| view.is_stopped());
+
+    const fn new(name: &'static str, sentence: &'static str, judge: Judge<P>) -> Self {
+        Self { name, sentence, judge, role: Role::Plain, about: Subject::Replicas }
+    }
+
+    /// The same property, about `subject`.
+    #[must_use]
+    pub const fn with_subject(self, subject: Subject) -> Self {
+        Self { about: subject, ..self }
+    }
+
+    pub(crate) const fn with_role(self, role: Role) -> Self {
+        Self { role, ..self }
+    }
 
     /// An invariant: holds in every state.
     #[must_use]
@@ -76,7 +89,7 @@ impl<P: Protocol> Property<P> {
         sentence: &'static str,
         is_true: fn(&View<'_, P>) -> bool,
     ) -> Self {
-        Self { name, sentence, judge: Judge::Invariant(is_true) }
+        Self::new(name, sentence, Judge::Invariant(is_true))
     }
 
     /// A transition invariant: holds for every step, from the state before to the state after.
@@ -86,7 +99,7 @@ impl<P: Protocol> Property<P> {
         sentence: &'static str,
         is_true: fn(&View<'_, P>, &View<'_, P>) -> bool,
     ) -> Self {
-        Self { name, sentence, judge: Judge::Transition(is_true) }
+        Self::new(name, sentence, Judge::Transition(is_true))
     }
 
     /// A witness: has to hold in at least one state.
@@ -96,7 +109,7 @@ impl<P: Protocol> Property<P> {
         sentence: &'static str,
         is_true: fn(&View<'_, P>) -> bool,
     ) -> Self {
-        Self { name, sentence, judge: Judge::Witness(is_true) }
+        Self::new(name, sentence, Judge::Witness(is_true))
     }
 
     /// Liveness: has to become true for good, from every state on, once no more faults happen.
@@ -106,7 +119,7 @@ impl<P: Protocol> Property<P> {
         sentence: &'static str,
         is_good: fn(&View<'_, P>) -> bool,
     ) -> Self {
-        Self { name, sentence, judge: Judge::Eventually(is_good) }
+        Self::new(name, sentence, Judge::Eventually(is_good)).with_subject(Subject::Progress)
     }
 
     /// Reachability: a state in which it holds has to stay reachable from every state, without
@@ -117,17 +130,14 @@ impl<P: Protocol> Property<P> {
         sentence: &'static str,
         is_good: fn(&View<'_, P>) -> bool,
     ) -> Self {
-        Self { name, sentence, judge: Judge::Recoverable(is_good) }
+        Self::new(name, sentence, Judge::Recoverable(is_good)).with_subject(Subject::Progress)
     }
 
     /// A guarantee, as a property of any protocol.
     #[must_use]
     pub const fn guarantee(guarantee: Guarantee) -> Self {
-        Self {
-            name: guarantee.name(),
-            sentence: guarantee.sentence(),
-            judge: Judge::Guarantee(guarantee),
-        }
+        Self::new(guarantee.name(), guarantee.sentence(), Judge::Guarantee(guarantee))
+            .with_subject(Subject::of_guarantee(guarantee))
     }
 
     /// Linearizability of data of the protocol's own.
@@ -154,7 +164,7 @@ impl<P: Protocol> Property<P> {
 
     /// Whether it is a witness that has to occur.
     pub(crate) fn has_to_occur(&self) -> bool {
-        self.is_witness() && self.role() != Role::Forbidden
+        self.is_witness() && self.role != Role::Forbidden
     }
 
     /// Whether it is about the future of a state. Of the state itself the judge only says whether
@@ -215,16 +225,22 @@ impl<P: Protocol> Cluster<P> {
 /// properties! { for SingleLeader;
 ///     /// No two replicas lead the same epoch.
 ///     pub const ONE_LEADER_PER_EPOCH = invariant("one-leader-per-epoch", |view| …);
+///
+///     /// Every leader has every acknowledged update.
+///     pub const LEADERS_ARE_COMPLETE =
+///         invariant("leaders-are-complete", |view| …).with_subject(Subject::Loss);
 /// }
 /// ```
 #[macro_export]
 macro_rules! properties {
     (for $protocol:ty; $(
         $(#[doc = $line:literal])+
-        pub const $constant:ident = $judge:ident($name:literal, $is_true:expr);
+        pub const $constant:ident = $judge:ident($name:literal, $is_true:expr)
+            $(.$with:ident($value:expr))*;
     )*) => { $(
         $(#[doc = $line])+
         pub const $constant: $crate::Property<$protocol> =
-            $crate::Property::$judge($name, concat!($($line),+).trim_ascii(), $is_true);
+            $crate::Property::<$protocol>::$judge($name, concat!($($line),+).trim_ascii(), $is_true)
+                $(.$with($value))*;
     )* };
 }

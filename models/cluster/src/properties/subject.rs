@@ -1,5 +1,7 @@
 //! Classifies a protocol's properties by their subject, such as lost writes, reads or progress.
 
+use holdfast_contract::consistency::Guarantee;
+
 /// The subject of a property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Subject {
@@ -15,4 +17,15 @@ pub enum Subject {
     Progress,
     /// The replicas themselves, whatever clients are told.
     Replicas,
+}
+
+impl Subject {
+    pub(crate) const fn of_guarantee(guarantee: Guarantee) -> Self {
+        match guarantee {
+            Guarantee::Serializable
+            | Guarantee::SnapshotIsolation
+            | Guarantee::ParallelSnapshotIsolation => Self::Transactions,
+            _ => Self::Reads,
+        }
+    }
 }

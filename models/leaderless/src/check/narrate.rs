@@ -1,14 +1,14 @@
 //! Describes messages, timeouts and changes of state in words, for traces and sequence diagrams.
 
 use super::predicates::{cells, effective, outlives};
-use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_READS, NO_ACKNOWLEDGED_UPDATE_IS_LOST};
+use super::properties::NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 use crate::{
     Cell, Durable, Hint, Leaderless, Message, Piece, Register, Replica, Stage, Timer, Versions,
 };
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::{
-    Client, Description, Environment, Item, Narrate, Property, Subject, View, Violation,
-    derived_kinds, named,
+    Client, Description, Environment, Item, Narrate, Property, View, Violation, derived_kinds,
+    named,
 };
 use holdfast_contract::vocabulary::{Key, ReplicaId, Version};
 
@@ -32,9 +32,6 @@ impl Narrate for Leaderless {
         environment
     }
     const SHARED_LIVENESS: Option<Property<Self>> = Some(Property::REPLICAS_CONVERGE);
-    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
-        &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Reads, ABOUT_READS)];
-
     fn message(message: &Message) -> String {
         match message {
             Message::Ask { key, .. } => format!("show me {key}"),

@@ -10,7 +10,7 @@ use super::predicates::{
 use crate::machine::agreement::rank;
 use crate::{Leaderless, Register};
 use holdfast_cluster::judging::{durable_of, durables};
-use holdfast_cluster::{Property, common_properties, properties};
+use holdfast_cluster::{Property, Subject, common_properties, properties};
 use holdfast_contract::consistency::has_seen;
 use holdfast_contract::vocabulary::{is_majority, majority};
 
@@ -33,7 +33,7 @@ properties! { for Leaderless;
     /// Every acknowledged write is on some replica, unless a later or concurrent one replaced it.
     pub const NO_ACKNOWLEDGED_UPDATE_IS_LOST = invariant("no-acknowledged-update-is-lost", |view| {
         effective(view).all(|(id, record, key)| outlives(view, id, record, key))
-    });
+    }).with_subject(Subject::Loss);
 
     /// Every r homes of a key include one that holds the latest acknowledged write, or a newer one.
     pub const READ_QUORUMS_MEET_WRITE_QUORUMS = invariant("read-quorums-meet-write-quorums", |view| {
@@ -42,7 +42,7 @@ properties! { for Leaderless;
             let homes = homes(view, key);
             homes.difference(holders).len() < usize::from(policy.enough(policy.read_quorum, homes))
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// At least w homes hold every acknowledged write, or a newer one.
     pub const ACKNOWLEDGED_UPDATES_ARE_STORED = invariant("acknowledged-updates-are-stored", |view| {
@@ -52,7 +52,7 @@ properties! { for Leaderless;
             let chosen = view.terms().map(|it| it.write_quorum.unwrap_or(configured)).min();
             holders.len() >= usize::from(chosen.unwrap_or(configured))
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// At least w homes hold every acknowledged write or a newer one, or have a hint for it.
     pub const ACKNOWLEDGED_UPDATES_ARE_STORED_OR_KEPT = invariant(
@@ -64,7 +64,7 @@ properties! { for Leaderless;
                 holders.union(owners(view, id, key)).len() >= wanted
             })
         }
-    );
+    ).with_subject(Subject::Loss);
 
     /// A coordinator remembers every home that lacks an acknowledged write until a hint is kept for
     /// it.
@@ -85,7 +85,7 @@ properties! { for Leaderless;
                 || is_replaced_knowingly(view, id, key)
                 || may_be_forgotten(view.protocol(), record)
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// Equal versions have equal contents.
     pub const EQUAL_VERSIONS_ARE_EQUAL = invariant("equal-versions-are-equal", |view| {
@@ -116,7 +116,7 @@ properties! { for Leaderless;
                 })
             })
         })
-    });
+    }).with_subject(Subject::Reads);
 
     /// While a replica holds a deleted value, some replica holds its tombstone.
     pub const TOMBSTONES_OUTLIVE_WHAT_THEY_DELETE = invariant(
@@ -128,7 +128,7 @@ properties! { for Leaderless;
                 held.peek().is_none() || held.any(|(_, cell)| !is_older(view, cell, deletion))
             })
         }
-    );
+    ).with_subject(Subject::Loss);
 
     /// A home counts as having a tombstone only once it has stored that one.
     pub const TOMBSTONES_COUNT_WHERE_THEY_ARE = invariant(

@@ -1,15 +1,11 @@
 //! Describes messages, timeouts and changes of state in words, for traces and sequence diagrams.
 
-use super::properties::{NO_PART_IS_LOST, ONE_TIME_A_TRANSACTION};
 use crate::{Coordinated, Durable, Found, Message, Part, Replica, Sharded, Stamp, Timer};
-use holdfast_cluster::{Description, Item, Narrate, Property, Subject, derived_kinds};
+use holdfast_cluster::{Description, Item, Narrate, derived_kinds};
 use holdfast_contract::vocabulary::{Author, Key, Outcome, Value};
 
 impl Narrate for Sharded {
     derived_kinds!();
-
-    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
-        &[(Subject::Loss, &[NO_PART_IS_LOST]), (Subject::Transactions, &[ONE_TIME_A_TRANSACTION])];
 
     fn message(message: &Message) -> String {
         match message {

@@ -2,7 +2,7 @@
 
 use crate::machine::part::Part;
 use crate::{Coordinated, Durable, Replica, Sharded};
-use holdfast_cluster::{View, common_properties, judging, properties};
+use holdfast_cluster::{Subject, View, common_properties, judging, properties};
 use holdfast_contract::consistency::OperationId;
 use holdfast_contract::vocabulary::{Author, Key, Value};
 
@@ -22,7 +22,7 @@ properties! { for Sharded;
                 })
             })
         })
-    });
+    }).with_subject(Subject::Transactions);
 
     /// Every write of an acknowledged transaction is applied, or its shard is prepared to apply it.
     pub const NO_PART_IS_LOST = invariant("no-part-is-lost", |view| {
@@ -32,7 +32,7 @@ properties! { for Sharded;
                 remembered(view).any(|durable| holds(durable, author, write))
             })
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// Every prepared transaction is decided eventually.
     pub const NOTHING_STAYS_PREPARED = eventually("nothing-stays-prepared", is_free);

@@ -6,7 +6,7 @@
 
 use super::predicates::{log_holds, voter};
 use crate::{Durable, Election, FIRST_LEADER, Participant, Registry, Remembered, SingleLeader};
-use holdfast_cluster::{View, expect_that, properties};
+use holdfast_cluster::{Subject, View, expect_that, properties};
 use holdfast_contract::consistency::{OperationId, no_lost_acknowledged_write};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
@@ -14,8 +14,9 @@ use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 properties! { for SingleLeader;
     /// Every set of replicas that can now elect a leader includes one that holds each acknowledged
     /// write.
-    pub const ELECTIONS_MEET_WRITE_QUORUMS =
-        invariant("elections-meet-write-quorums", |view| quorums_intersect(view.protocol(), view, |it| it));
+    pub const ELECTIONS_MEET_WRITE_QUORUMS = invariant("elections-meet-write-quorums", |view| {
+        quorums_intersect(view.protocol(), view, |it| it)
+    }).with_subject(Subject::Loss);
 }
 
 /// A replica that can take part in an election. One that is down can do so with what is on its

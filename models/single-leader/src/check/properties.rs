@@ -13,7 +13,7 @@ use super::probe::{
 };
 use super::well_formed::is_well_formed;
 use crate::{Participant, Registry, Remembered, Role, SingleLeader};
-use holdfast_cluster::{Property, common_properties, properties};
+use holdfast_cluster::{Property, Subject, common_properties, properties};
 use holdfast_contract::consistency::{no_dirty_read, no_lost_acknowledged_write};
 use holdfast_contract::vocabulary::LogPosition;
 
@@ -47,12 +47,12 @@ properties! { for SingleLeader;
         let mut leaders = authorities(view).peekable();
         (leaders.peek().is_some() || is_somewhere())
             && leaders.all(|leader| no_lost_acknowledged_write(view.history(), |id| holds(leader, id)))
-    });
+    }).with_subject(Subject::Loss);
 
     /// Every value that was read is in the current leader's log.
     pub const NO_READ_IS_UNDONE = invariant("no-read-is-undone", |view| {
         authorities(view).all(|leader| no_dirty_read(view.history(), |id| holds(leader, id)))
-    });
+    }).with_subject(Subject::Reads);
 
     /// Each epoch has at most one leader at a time.
     pub const ONE_LEADER_PER_EPOCH = invariant("one-leader-per-epoch", |view| {
@@ -75,21 +75,21 @@ properties! { for SingleLeader;
                 agree_up_to(left, right, left.commit_position.min(right.commit_position))
             })
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// A leader's log contains everything that earlier leaders committed.
     pub const LEADERS_ARE_COMPLETE = invariant("leaders-are-complete", |view| {
         view.every_two_running(|one, other| {
             both(one, other, |one, other| is_complete(one, other) && is_complete(other, one))
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// What a replica shows to readers is a prefix of the current leader's log.
     pub const READERS_SEE_A_PREFIX = invariant("readers-see-a-prefix", |view| {
         authorities(view).all(|leader| {
             replicas(view).all(|(_, replica)| shows_a_prefix(replica, leader))
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// Each request is in a log at most once.
     pub const REQUESTS_ARE_APPENDED_ONCE = invariant("requests-are-appended-once", |view| {
@@ -182,7 +182,7 @@ properties! { for SingleLeader;
                 holders.count() >= promised_disks(view)
             })
         }
-    );
+    ).with_subject(Subject::Loss);
 
     /// Every acknowledged write is on at least one disk.
     pub const SOMEBODY_HOLDS_EVERY_ACKNOWLEDGED_UPDATE = invariant(
@@ -192,7 +192,7 @@ properties! { for SingleLeader;
                 .acknowledged_updates()
                 .all(|(id, _)| view.ids().any(|replica| is_written(view, replica, id)))
         }
-    );
+    ).with_subject(Subject::Loss);
 
     /// A follower holds every entry that its leader believes it holds.
     pub const FOLLOWERS_HOLD_WHAT_LEADERS_BELIEVE = invariant(
@@ -246,12 +246,12 @@ properties! { for SingleLeader;
                     no_lost_acknowledged_write(view.history(), |id| holds(replica, id))
                 })
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// At rest with a leader, all running members hold the same and follow that leader.
     pub const QUIET_MEANS_CONVERGED = invariant("quiet-means-converged", |view| {
         has_converged(view) || authorities(view).next().is_none() || !view.is_quiescent()
-    });
+    }).with_subject(Subject::Rest);
 
     /// At rest, the leader waits for all running members.
     pub const QUIET_MEANS_WAITED_FOR = invariant("quiet-means-waited-for", |view| {
@@ -260,21 +260,21 @@ properties! { for SingleLeader;
                 .all(|(id, _)| leader.in_sync.contains(id) || !replica.members.contains(id)),
             Role::Follower | Role::Candidate(_) => true,
         }) || !view.is_quiescent()
-    });
+    }).with_subject(Subject::Rest);
 
     /// At rest, the replica that the registry names as leader leads, if it runs.
     pub const QUIET_MEANS_APPOINTED = invariant("quiet-means-appointed", |view| {
         appointed(view).is_none_or(|(registry, replica)| {
             leads(replica) && replica.durable.epoch == registry.epoch || !view.is_quiescent()
         })
-    });
+    }).with_subject(Subject::Rest);
 
     /// At rest, no leader waits for a decision of the registry.
     pub const QUIET_MEANS_DECIDED = invariant("quiet-means-decided", |view| {
         registry(view).is_none()
             || leaders(view).all(|(_, _, leader)| leader.registry.proposed.is_none())
             || !view.is_quiescent()
-    });
+    }).with_subject(Subject::Rest);
 
     /// At rest, the registry knows of every restart.
     pub const QUIET_MEANS_REGISTERED = invariant("quiet-means-registered", |view| {
@@ -283,7 +283,7 @@ properties! { for SingleLeader;
                 registry.incarnation(id) == replica.durable.incarnation
             }) || !view.is_quiescent()
         })
-    });
+    }).with_subject(Subject::Rest);
 
     /// All running members eventually hold and show the same and follow one leader, if the latest
     /// epoch has one.
@@ -333,7 +333,7 @@ properties! { for SingleLeader;
                 (Some(_), None) | (None, Some(_) | None) => true,
             })
         }
-    );
+    ).with_subject(Subject::Loss);
 }
 
 /// Invariants of acknowledged updates.

@@ -14,7 +14,7 @@ pub use super::probe::Replicated;
 use super::probe::{KEYS, Probe, Reads, passes};
 use super::{Calm, subsets};
 use crate::properties::view::{Check, CopyOf, Rules};
-use crate::{Property, View};
+use crate::{Property, Role, View};
 
 /// The name of [`Property::NO_ACKNOWLEDGED_WRITE_IS_LOST`], and what it says.
 pub const DURABILITY: (&str, &str) = (
@@ -141,11 +141,13 @@ fn visible(versions: Vec<Outcome>) -> Outcome {
 impl<P: Replicated> Property<P> {
     /// See [`DURABILITY`].
     pub const NO_ACKNOWLEDGED_WRITE_IS_LOST: Self =
-        Self::invariant(DURABILITY.0, DURABILITY.1, |view| passes(view, Check::Durability));
+        Self::invariant(DURABILITY.0, DURABILITY.1, |view| passes(view, Check::Durability))
+            .with_role(Role::SharedInvariant);
 
     /// See [`INTERSECTION`].
     pub const QUORUMS_INTERSECT: Self =
-        Self::invariant(INTERSECTION.0, INTERSECTION.1, |view| passes(view, Check::Intersection));
+        Self::invariant(INTERSECTION.0, INTERSECTION.1, |view| passes(view, Check::Intersection))
+            .with_role(Role::SharedInvariant);
 
     /// Convergence as a liveness property. Its scenario has to let replicas retransmit.
     pub const REPLICAS_CONVERGE: Self = Self::eventually(
@@ -156,7 +158,8 @@ impl<P: Replicated> Property<P> {
 
     /// Convergence where the search of every fair schedule is too large. See [`CONVERGENCE`].
     pub const REPLICAS_CONVERGE_WHEN_CALM: Self =
-        Self::invariant(CONVERGENCE.0, CONVERGENCE.1, |view| passes(view, Check::Convergence));
+        Self::invariant(CONVERGENCE.0, CONVERGENCE.1, |view| passes(view, Check::Convergence))
+            .with_role(Role::SharedInvariant);
 
     /// The three invariants, in the forms that suit any scenario.
     pub const INVARIANTS: &'static [Self] = &[

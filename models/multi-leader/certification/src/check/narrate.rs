@@ -2,14 +2,11 @@
 //! sequence diagrams.
 
 use super::predicates::{leads_to, memories};
-use super::properties::{
-    ABOUT_ACKNOWLEDGED, ABOUT_REST, ABOUT_TRANSACTIONS, ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED,
-    QUIET_MEANS_REMEMBERED,
-};
+use super::properties::ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED;
 use crate::{Certification, Message, Replica, Timer};
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::{
-    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds, named,
+    Description, Item, Narrate, Property, View, Violation, derived_kinds, named,
 };
 use holdfast_contract::vocabulary::{Author, Operation, ReplicaId, StateMachine};
 use holdfast_single_leader::{Remembered, SingleLeader};
@@ -21,13 +18,6 @@ impl Narrate for Certification {
     const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
     const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
     const SHARED_LIVENESS: Option<Property<Self>> = Some(Property::REPLICAS_CONVERGE);
-    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
-        (Subject::Loss, ABOUT_ACKNOWLEDGED),
-        (Subject::Transactions, ABOUT_TRANSACTIONS),
-        (Subject::Rest, ABOUT_REST),
-        (Subject::Rest, &[QUIET_MEANS_REMEMBERED]),
-    ];
-
     fn message(message: &Message) -> String {
         match message {
             Message::Log(message) => SingleLeader::message(message),

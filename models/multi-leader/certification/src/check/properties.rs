@@ -6,7 +6,7 @@ use super::predicates::{
 };
 use crate::Certification;
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, counted, is_counter, keys};
-use holdfast_cluster::{Property, common_properties, expect_that, properties};
+use holdfast_cluster::{Property, Subject, common_properties, expect_that, properties};
 use holdfast_contract::consistency::Anomaly;
 use holdfast_contract::vocabulary::{Author, Operation, Outcome};
 
@@ -51,7 +51,7 @@ properties! { for Certification;
     /// write.
     pub const ELECTIONS_MEET_WRITE_QUORUMS = invariant("elections-meet-write-quorums", |view| {
         holdfast_single_leader::properties::quorums_intersect(&view.protocol().log, view, |it| &it.log)
-    });
+    }).with_subject(Subject::Loss);
 
     /// Of two concurrent transactions in a log that write the same key, at most one commits.
     pub const FIRST_COMMITTER_WINS = invariant("first-committer-wins", |view| {
@@ -93,7 +93,7 @@ properties! { for Certification;
                 memories(view).any(|durable| leads_to(durable, id, record.outcome()))
             })
         }
-    );
+    ).with_subject(Subject::Loss);
 
     /// A replica's log is on its disk.
     pub const DISKS_HOLD_THE_LOG = invariant("disks-hold-the-log", |view| {
@@ -122,31 +122,31 @@ properties! { for Certification;
             })
         };
         !view.clients_are_done() || is_counted() || !view.is_quiescent()
-    });
+    }).with_subject(Subject::Rest);
 
     /// Where snapshot isolation holds, no two committed transactions each read a key that the other
     /// writes, and miss that write.
     pub const NO_WRITE_SKEW = invariant("no-write-skew", |view| {
         Anomaly::of(view.history()) != Some(Anomaly::WriteSkew)
-    });
+    }).with_subject(Subject::Transactions);
 
     /// Where snapshot isolation holds, no read-only transaction sees a state that no serial order
     /// of the writing transactions explains.
     pub const NO_READ_ONLY_ANOMALY = invariant("no-read-only-anomaly", |view| {
         Anomaly::of(view.history()) != Some(Anomaly::ReadOnlyAnomaly)
-    });
+    }).with_subject(Subject::Transactions);
 
     /// Where parallel snapshot isolation holds, all readers see transactions in the same order.
     pub const NO_LONG_FORK = invariant("no-long-fork", |view| {
         Anomaly::of(view.history()) != Some(Anomaly::LongFork)
-    });
+    }).with_subject(Subject::Transactions);
 
     /// At rest, some replica still has every unanswered request.
     pub const QUIET_MEANS_REMEMBERED = invariant("quiet-means-remembered", |view| {
         let mut operations = view.history().operations();
         operations.all(|(id, record)| record.returned.is_some() || is_in_hand(view, id))
             || !view.is_quiescent()
-    });
+    }).with_subject(Subject::Rest);
 
     /// The parts of a replica's state are consistent with each other.
     pub const PARTS_FIT_TOGETHER = invariant("parts-fit-together", |view| {

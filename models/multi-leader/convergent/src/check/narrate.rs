@@ -2,17 +2,12 @@
 //! sequence diagrams.
 
 use super::predicates::{applied_writes, gives_way_knowingly};
-use super::properties::{
-    NO_ADDITION_IS_REMOVED_UNSEEN, NO_WRITE_GIVES_WAY_UNSEEN, QUIET_MEANS_AGREED,
-    QUIET_MEANS_COUNTED, QUIET_MEANS_INCLUDED, QUIET_MEANS_MERGED, STOCK_IS_NEVER_OVERDRAWN,
-};
+use super::properties::NO_WRITE_GIVES_WAY_UNSEEN;
 use crate::machine::event::{Change, Event, Stamp};
 use crate::{Convergent, Durable, Message, Replica, Timer, Version};
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::judging::doubt_change;
-use holdfast_cluster::{
-    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds,
-};
+use holdfast_cluster::{Description, Item, Narrate, Property, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::Outcome;
 
 impl Narrate for Convergent {
@@ -22,17 +17,6 @@ impl Narrate for Convergent {
     const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
     const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
     const SHARED_LIVENESS: Option<Property<Self>> = Some(Property::REPLICAS_CONVERGE);
-    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] = &[
-        (
-            Subject::Loss,
-            &[NO_WRITE_GIVES_WAY_UNSEEN, NO_ADDITION_IS_REMOVED_UNSEEN, STOCK_IS_NEVER_OVERDRAWN],
-        ),
-        (
-            Subject::Rest,
-            &[QUIET_MEANS_AGREED, QUIET_MEANS_COUNTED, QUIET_MEANS_INCLUDED, QUIET_MEANS_MERGED],
-        ),
-    ];
-
     fn message(message: &Message) -> String {
         match message {
             Message::Events(events) => {

@@ -16,7 +16,7 @@ use crate::machine::generation::Generation;
 use crate::machine::reuse::is_marker;
 use crate::{Convergent, Replica, SetRule};
 use holdfast_cluster::judging::{acknowledged_total, asked_at_most, durable_of, keys};
-use holdfast_cluster::{Property, common_properties, expect_that, properties};
+use holdfast_cluster::{Property, Subject, common_properties, expect_that, properties};
 use holdfast_contract::vocabulary::{Operation, Outcome, Refusal};
 
 common_properties! { for Convergent;
@@ -62,7 +62,7 @@ properties! { for Convergent;
             let mut writes = applied_writes(view, replica);
             writes.all(|(dot, key)| gives_way_knowingly(replica, dot, key))
         })
-    });
+    }).with_subject(Subject::Loss);
 
     /// A write is replaced only by one whose client had seen it.
     pub const NO_WRITE_GIVES_WAY_UNSHOWN = invariant("no-write-gives-way-unshown", |view| {
@@ -159,7 +159,7 @@ properties! { for Convergent;
             })
         };
         !view.clients_are_done() || is_counted() || !view.is_quiescent()
-    });
+    }).with_subject(Subject::Rest);
 
     /// No replica repeats a request that it knows was carried out.
     pub const NOTHING_KNOWN_IS_DONE_AGAIN = invariant("nothing-known-is-done-again", |view| {
@@ -192,7 +192,7 @@ properties! { for Convergent;
     /// Clients never receive more than was put into stock.
     pub const STOCK_IS_NEVER_OVERDRAWN = invariant("stock-is-never-overdrawn", |view| {
         keys(view).all(|key| given_out(view, key) <= asked_at_most(view, key))
-    });
+    }).with_subject(Subject::Loss);
 
     /// Adding to a stock is never refused because too little is there.
     pub const WHOEVER_PUTS_IS_NOT_SHORT = invariant("whoever-puts-is-not-short", |view| {
@@ -271,7 +271,7 @@ properties! { for Convergent;
                 after.replica(id).is_none_or(|now| removes_knowingly(before, was, now))
             })
         }
-    );
+    ).with_subject(Subject::Loss);
 
     /// All replicas show the elements of a text in one common order.
     pub const ELEMENTS_STAND_IN_ONE_ORDER = invariant("elements-stand-in-one-order", |view| {
@@ -305,7 +305,7 @@ properties! { for Convergent;
             })
         };
         is_there() || !view.is_quiescent()
-    });
+    }).with_subject(Subject::Rest);
 
     /// A client erases only characters that it has seen at that place.
     pub const NOTHING_IS_ERASED_UNSEEN = invariant("nothing-is-erased-unseen", |view| {
@@ -329,5 +329,5 @@ properties! { for Convergent;
             versions.filter(|version| is_merge(view, version.author)).count() <= 1
         });
         is_merged || !view.is_quiescent()
-    });
+    }).with_subject(Subject::Rest);
 }

@@ -8,7 +8,7 @@ use crate::{Change, Entry, HomeRegion, ReadRule};
 use holdfast_cluster::judging::{
     acknowledged_at_least, asked_at_most, counted, durable_of, is_counter, keys,
 };
-use holdfast_cluster::{Property, common_properties, expect_that, properties};
+use holdfast_cluster::{Property, Subject, common_properties, expect_that, properties};
 
 common_properties! { for HomeRegion;
     NO_ACKNOWLEDGED_WRITE_IS_LOST QUORUMS_INTERSECT REPLICAS_CONVERGE REPLICAS_CONVERGE_WHEN_CALM
@@ -66,7 +66,7 @@ properties! { for HomeRegion;
                     .is_none_or(|home| counted(home.value()) >= acknowledged_at_least(view, key))
             })
         }
-    );
+    ).with_subject(Subject::Loss);
 
     /// No counter exceeds the sum of the requested additions.
     pub const COUNTERS_SHOW_NO_MORE_THAN_ASKED = invariant(

@@ -1,14 +1,11 @@
 //! Describes messages, timeouts and changes of state in words, for the model checker's traces and
 //! sequence diagrams.
 
-use super::properties::{ABOUT_ACKNOWLEDGED, ABOUT_REST};
 use crate::machine::state::Cell;
 use crate::{Durable, Locking, Message, Replica, Timer, Transaction};
 use holdfast_cluster::answers::Specified;
 use holdfast_cluster::judging::doubt_change;
-use holdfast_cluster::{
-    Description, Item, Narrate, Property, Subject, View, Violation, derived_kinds,
-};
+use holdfast_cluster::{Description, Item, Narrate, Property, View, Violation, derived_kinds};
 use holdfast_contract::vocabulary::ReplicaId;
 
 impl Narrate for Locking {
@@ -18,9 +15,6 @@ impl Narrate for Locking {
     const PROMISES: &'static [holdfast_cluster::Promise<Self>] = Self::GUARANTEES;
     const SHARED_INVARIANTS: &'static [Property<Self>] = Property::INVARIANTS;
     const SHARED_LIVENESS: Option<Property<Self>> = Some(Property::REPLICAS_CONVERGE);
-    const SUBJECTS: &'static [(Subject, &'static [Property<Self>])] =
-        &[(Subject::Loss, ABOUT_ACKNOWLEDGED), (Subject::Rest, ABOUT_REST)];
-
     fn violation(property: &str, view: &View<'_, Self>) -> Option<Violation> {
         holdfast_cluster::calm::violation(property, view)
     }
