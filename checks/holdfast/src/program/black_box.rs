@@ -1,7 +1,7 @@
 //! The adapter that lets the model checker treat a `Program` as a `Protocol`.
 //!
-//! The limits (budgets) that apply only to a wrapped `Program` are kept in the adapter, because
-//! adding them as fields would break the checker's public types.
+//! The adapter also limits each replica's timeouts and duplicates. Unlike a [`FaultBudget`], which
+//! the whole cluster shares, these limits belong to one replica and start anew with each boot.
 
 use std::fmt::{self, Debug};
 use std::hash::{Hash, Hasher};

@@ -1,8 +1,8 @@
 //! Directives, which are steps in a client's script that do more than send one request. A directive
 //! either prepares the initial state of the search, or retries a request that was refused.
 //!
-//! A directive is encoded as a custom request, and not as a new variant of the public enum `Step`.
-//! A new variant would break packages that match on that enum.
+//! A directive is encoded as a custom request, because scripts name it with `call`. That function
+//! is constant, so it cannot tell a directive from any other request.
 
 use std::fmt;
 
