@@ -72,9 +72,6 @@ pub enum Stage {
         /// How far it steps: ahead, or back if negative.
         by: i64,
     },
-    /// From now on, a disk that is replaced by its copy is kept, and may be put back in turn. It is
-    /// then a later backup, with data that the cluster has given up in the meantime.
-    KeepDisks,
     /// Clients send each update twice in a row, and the second copy may arrive at any later time.
     /// On ordered links, a crash of the receiver loses it. That is how a node's gateway retries: at
     /// the same replica, and only until that restarts.
@@ -128,7 +125,6 @@ impl Stage {
             Self::Isolate(replicas) => replicas.to_vec(),
             Self::Reconnect
             | Self::RestartAll
-            | Self::KeepDisks
             | Self::RepeatUpdates
             | Self::Wait(_)
             | Self::StartClocks(_) => Vec::new(),
@@ -158,7 +154,6 @@ impl fmt::Display for Stage {
             }
             Self::RestartAll => f.write_str("all replicas stop, and start again"),
             Self::Copy(replica) => write!(f, "the disk of replica {replica} is copied"),
-            Self::KeepDisks => f.write_str("disks that are replaced by their copies will be kept"),
             Self::RepeatUpdates => f.write_str("clients will send each update twice"),
             Self::Delay(from, to) => {
                 write!(f, "messages from replica {from} to replica {to} are delayed")

@@ -22,6 +22,10 @@ pub struct Environment {
     pub forgets: bool,
     /// Whether a disk that has lost synced data looks complete, so that its replica is not told.
     pub unnoticed: bool,
+    /// Whether a disk that is replaced by its copy is kept, and may be put back in turn. It is then
+    /// a later backup, with data that the cluster has given up in the meantime.
+    #[serde(skip)]
+    pub keeps_disks: bool,
     /// By how many ticks two clocks may differ at one moment.
     pub clock_skew: u64,
     /// By how many ticks a clock jumps when it is set: ahead, or back if negative.
@@ -51,6 +55,7 @@ impl Environment {
         crash_points: CrashPoints::BetweenSteps,
         forgets: false,
         unnoticed: false,
+        keeps_disks: false,
         clock_skew: 0,
         jump_ticks: -1,
         suspecting: ReplicaSet::first(ReplicaSet::CAPACITY),
@@ -96,6 +101,12 @@ impl Environment {
     #[must_use]
     pub const fn unnoticed(self) -> Self {
         Self { unnoticed: true, ..self }
+    }
+
+    /// The same, where a disk that is replaced by its copy may be put back later.
+    #[must_use]
+    pub const fn keeping_disks(self) -> Self {
+        Self { keeps_disks: true, ..self }
     }
 
     /// The same, where only these replicas suspect others.
@@ -172,6 +183,7 @@ impl fmt::Debug for Environment {
             crash_points,
             forgets,
             unnoticed,
+            keeps_disks,
             clock_skew,
             jump_ticks,
             suspecting,
@@ -198,6 +210,9 @@ impl fmt::Debug for Environment {
             .field("partition", partition);
         if *stability != Stability::NONE {
             written.field("stability", stability);
+        }
+        if *keeps_disks {
+            written.field("keeps_disks", keeps_disks);
         }
         written.finish()
     }

@@ -15,7 +15,7 @@ use crate::model::enabled::MOST_EFFECTS;
 use crate::model::handled::Begun;
 use crate::{
     Address, Body, Cluster, Crash, CrashPoints, Disk, Envelope, FaultBudget, NetworkKind, Place,
-    Process, Shared, Stage, State, preparation,
+    Process, Shared, State,
 };
 use holdfast_contract::protocol::{Effects, Input, Persist, Protocol, Purpose, SyncPolicy};
 use holdfast_contract::vocabulary::{ReplicaId, Timestamp};
@@ -251,7 +251,7 @@ impl<P: Protocol> Cluster<P> {
         // A copy pays for two restores, so the disk is kept only at every other one.
         let is_kept = crash == Crash::Forgetful
             && place.doubts.is_multiple_of(2)
-            && preparation(self.clients).contains(&Stage::KeepDisks);
+            && self.environment.keeps_disks;
         let replaced = place.disk.synced.clone().filter(|_| is_kept);
         place.crash(crash);
         place.disk.copied = replaced.or(place.disk.copied.take());

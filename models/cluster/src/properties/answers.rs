@@ -66,13 +66,7 @@ fn reference<P: Specified>(view: &View<'_, P>) -> Reference {
 /// any one clock if clocks tick separately, or if the preparation may have taken time.
 fn with_wall_clocks(reference: Reference, under: &Conditions) -> Reference {
     let takes_no_time = |it: &Stage| {
-        matches!(
-            it,
-            Stage::KeepDisks
-                | Stage::RepeatUpdates
-                | Stage::StartClocks(_)
-                | Stage::StepWallClock { .. }
-        )
+        matches!(it, Stage::RepeatUpdates | Stage::StartClocks(_) | Stage::StepWallClock { .. })
     };
     let is_exact =
         under.environment.clock_skew == 0 && preparation(under.clients).iter().all(takes_no_time);

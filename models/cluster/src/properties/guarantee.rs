@@ -120,7 +120,6 @@ impl Conditions {
                 Stage::Wait(ticks) => more(&mut faults.ticks, ticks),
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
                 Stage::Reconnect
-                | Stage::KeepDisks
                 | Stage::RepeatUpdates
                 | Stage::Delay(..)
                 | Stage::StartClocks(_)
@@ -133,7 +132,7 @@ impl Conditions {
             (Step::Next(..) | Step::Tell(_) | Step::HearFrom(_), _) => None,
         };
         operations.extend(clients.iter().flat_map(|client| client.script).filter_map(request));
-        if preparation(clients).contains(&Stage::KeepDisks) {
+        if environment.keeps_disks {
             faults.forgets = faults.forgets.saturating_mul(2);
         }
         environment.faults = faults;
@@ -218,7 +217,7 @@ impl Conditions {
     #[must_use]
     pub fn may_reorder_all_backups(&self, protocol: &impl Protocol) -> bool {
         let faults = self.for_limits_of(protocol);
-        preparation(self.clients).contains(&Stage::KeepDisks)
+        self.environment.keeps_disks
             && faults.restored_disks > protocol.replicas().into()
             && faults.spared.is_empty()
     }

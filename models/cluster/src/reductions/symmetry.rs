@@ -149,6 +149,7 @@ fn changed_by_renaming(environment: &Environment, renaming: &Renaming) -> Option
         crash_points,
         forgets: _,
         unnoticed: _,
+        keeps_disks: _,
         clock_skew: _,
         jump_ticks: _,
         suspecting,

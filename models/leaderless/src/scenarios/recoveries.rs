@@ -51,7 +51,6 @@ const HINTED_DOTS: &[Client] = &[client(&[
 const LATER_BACKUP: &[Client] = &[client(&[
     call(
         &Directive::Prepare(&[
-            Stage::KeepDisks,
             Stage::Copy(0),
             Stage::Succeed(Ask::Write("x", "1"), 0),
             Stage::Crash(0, Crash::Forgetful),
@@ -96,7 +95,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
 
     "quorums-meet-a-later-backup"
         "Does a write survive if a replica returns to a backup, and later to the disk that it had before?"
-        ALL_STORE, RESTORED.sparing(&[1, 2]), LATER_BACKUP;
+        ALL_STORE, RESTORED.sparing(&[1, 2]).keeping_disks(), LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 

@@ -41,7 +41,6 @@ const BOTH_ARE_REPLACED: &[Client] = &[client(&[
 /// Replica 1 recovers from a backup, and may then get its later disk back.
 const RESTORED_ONCE: &[Client] = &[client(&[call(
     &Directive::Prepare(&[
-        Stage::KeepDisks,
         Stage::Copy(1),
         Stage::Succeed(Ask::Write("x", "1"), 0),
         Stage::Crash(1, Crash::Forgetful),
@@ -612,6 +611,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
     "second-restore-goes-unnoticed"
         "Does a pair serve again if its follower recovers from a backup, and then gets its earlier disk back unnoticed?"
         SingleLeader { rejoin: Rejoin::Trusted, ..SingleLeader::majority(2) },
-        IN_ORDER.with_older_copies(1).unnoticed().sparing(&[0]), RESTORED_ONCE;
+        IN_ORDER.with_older_copies(1).unnoticed().sparing(&[0]).keeping_disks(), RESTORED_ONCE;
         claims HEALS;
 };

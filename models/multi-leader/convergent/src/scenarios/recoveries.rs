@@ -15,7 +15,6 @@ const RESTORED: Environment = IN_ORDER.with_older_copies(1);
 const LATER_BACKUP: &[Client] = &[client(&[
     call(
         &Directive::Prepare(&[
-            Stage::KeepDisks,
             Stage::Copy(0),
             Stage::Isolate(&[0]),
             Stage::Succeed(Ask::Write("x", "1"), 0),
@@ -51,7 +50,6 @@ const ALL_RESTORED: &[Client] = &[client(&[
 /// too, before replica 0 has asked it.
 const RESTORED_IN_TURN: &[Client] = &[client(&[call(
     &Directive::Prepare(&[
-        Stage::KeepDisks,
         Stage::Copy(0),
         Stage::Copy(1),
         Stage::Copy(2),
@@ -191,13 +189,13 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
 
     "merging-replicas-meet-a-later-backup"
         "Do replicas converge if one returns to a backup, and later to the disk that it had before?"
-        Convergent::keeping_all(2), RESTORED.sparing(&[1]), LATER_BACKUP;
+        Convergent::keeping_all(2), RESTORED.sparing(&[1]).keeping_disks(), LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
     "merging-replicas-are-restored-in-turn"
         "Does a write survive if all disks are restored in turn, and one backup has a write that an earlier recovery gave up?"
-        THREE, IN_ORDER, RESTORED_IN_TURN;
+        THREE, IN_ORDER.keeping_disks(), RESTORED_IN_TURN;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
         holds REPLICAS_CONVERGE_WHEN_CALM;

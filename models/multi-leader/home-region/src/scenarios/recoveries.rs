@@ -18,7 +18,6 @@ const RESTORED: Environment = IN_ORDER.with_older_copies(1);
 const LATER_BACKUP: &[Client] = &[client(&[
     call(
         &Directive::Prepare(&[
-            Stage::KeepDisks,
             Stage::Copy(0),
             Stage::Isolate(&[0]),
             Stage::Succeed(Ask::Write("y", "1"), 0),
@@ -106,7 +105,6 @@ const ONLY_THE_GENERATION: &[Client] = &[client(&[call(
 /// too, before region 0 has asked it.
 const RESTORED_IN_TURN: &[Client] = &[client(&[call(
     &Directive::Prepare(&[
-        Stage::KeepDisks,
         Stage::Copy(0),
         Stage::Copy(1),
         Stage::Copy(2),
@@ -175,13 +173,13 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
 
     "regions-meet-a-later-backup"
         "Do regions converge if one returns to a backup, and later to the disk that it had before?"
-        HomeRegion::fixed(2), RESTORED.sparing(&[1]), LATER_BACKUP;
+        HomeRegion::fixed(2), RESTORED.sparing(&[1]).keeping_disks(), LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
     "regions-are-restored-in-turn"
         "Does a write survive if all regions are restored in turn, and one backup has a write that an earlier recovery gave up?"
-        HomeRegion::fixed(3), IN_ORDER, RESTORED_IN_TURN;
+        HomeRegion::fixed(3), IN_ORDER.keeping_disks(), RESTORED_IN_TURN;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
         holds REPLICAS_CONVERGE_WHEN_CALM;

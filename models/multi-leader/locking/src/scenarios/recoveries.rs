@@ -15,7 +15,6 @@ const RESTORED: Environment = IN_ORDER.with_older_copies(1);
 const LATER_BACKUP: &[Client] = &[client(&[
     call(
         &Directive::Prepare(&[
-            Stage::KeepDisks,
             Stage::Copy(0),
             Stage::Succeed(Ask::Write("x", "1"), 0),
             Stage::Crash(0, Crash::Forgetful),
@@ -52,7 +51,7 @@ pub(super) const SECTION: Section<Locking> = scenarios! { "Recoveries";
 
     "locks-meet-a-later-backup"
         "Under locks, does a write survive if a replica returns to a backup, and later to the disk that it had before?"
-        Locking::wait_die(2), RESTORED.sparing(&[1]), LATER_BACKUP;
+        Locking::wait_die(2), RESTORED.sparing(&[1]).keeping_disks(), LATER_BACKUP;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_DOUBT_ENDS;
         holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM, EVERY_REPLICA_SERVES;
 
