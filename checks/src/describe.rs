@@ -37,12 +37,17 @@ pub fn faults(environment: &Environment) -> String {
         retries,
         give_ups,
     } = environment.faults;
+    let (restore, restores) = if environment.keeps_disks {
+        ("disk returned to an older or a later copy", "disks returned to older or later copies")
+    } else {
+        ("disk returned to an older copy", "disks returned to older copies")
+    };
     let budgets = [
         (suspicions, "suspicion", "suspicions"),
         (crashes, "crash", "crashes"),
         (unclean_crashes, "unclean crash", "unclean crashes"),
         (amnesias, "lost disk", "lost disks"),
-        (forgets, "disk returned to an older copy", "disks returned to older copies"),
+        (forgets, restore, restores),
         (permanent_crashes, "crash for good", "crashes for good"),
         (losses, "lost message", "lost messages"),
         (partitions, "partition", "partitions"),
@@ -73,6 +78,7 @@ fn standing(environment: &Environment) -> Vec<String> {
         crash_points,
         forgets: _,
         unnoticed,
+        keeps_disks: _,
         clock_skew,
         jump_ticks,
         suspecting,
