@@ -197,7 +197,7 @@ pub(super) const SECTION: Section<Convergent> = scenarios! { "Recoveries";
         "Does a write survive if all disks are restored in turn, and one backup has a write that an earlier recovery gave up?"
         THREE, IN_ORDER.keeping_disks(), RESTORED_IN_TURN;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 19;
         holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "merging-replicas-are-restored-together"

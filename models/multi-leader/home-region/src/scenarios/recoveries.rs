@@ -181,7 +181,7 @@ pub(super) const SECTION: Section<HomeRegion> = scenarios! { "Recoveries";
         "Does a write survive if all regions are restored in turn, and one backup has a write that an earlier recovery gave up?"
         HomeRegion::fixed(3), IN_ORDER.keeping_disks(), RESTORED_IN_TURN;
         reached AN_UPDATE_IS_ACKNOWLEDGED;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 20;
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 19;
         holds REPLICAS_CONVERGE_WHEN_CALM;
 
     "regions-are-restored-together"
