@@ -121,12 +121,7 @@ pub fn environment(environment: &Environment) -> Source {
     let faults = source(&environment.faults).over(&source(&FaultBudget::NONE), "FaultBudget::NONE");
     let calm =
         source(&Environment::CALM).with("faults", Source::Text("FaultBudget::NONE".to_owned()));
-    let mut whole = source(environment).with("faults", faults);
-    // This field is not serialized.
-    if let (Source::Fields(_, fields, _), true) = (&mut whole, environment.keeps_disks) {
-        fields.push(("keeps_disks", Source::Text("true".to_owned())));
-    }
-    whole.over(&calm, "Environment::CALM")
+    source(environment).with("faults", faults).over(&calm, "Environment::CALM")
 }
 
 /// The expression for `clients`, written with the functions of `holdfast_cluster::script`.

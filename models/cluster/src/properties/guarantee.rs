@@ -120,7 +120,6 @@ impl Conditions {
                 Stage::Wait(ticks) => more(&mut faults.ticks, ticks),
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
                 Stage::Reconnect
-                | Stage::RepeatUpdates
                 | Stage::Delay(..)
                 | Stage::StartClocks(_)
                 | Stage::StepWallClock { .. } => {}
@@ -266,7 +265,7 @@ impl Conditions {
     pub fn repeats_requests(&self) -> bool {
         self.faults().retries > 0
             || self.environment.network == NetworkKind::Datagram
-            || preparation(self.clients).contains(&Stage::RepeatUpdates)
+            || self.environment.repeats_updates
     }
 
     /// Whether a client may send one request to several replicas.

@@ -73,14 +73,6 @@ properties! { for Convergent;
         })
     });
 
-    /// Replicas have taken updates that others have not applied, in both directions.
-    pub const TWO_REPLICAS_DIFFER = witness("two-replicas-differ", |view| {
-        pairs(view).any(|(left, right)| {
-            let (left, right) = (&left.durable.delivered, &right.durable.delivered);
-            !left.is_subset(right) && !right.is_subset(left)
-        })
-    });
-
     /// A replica keeps two versions of one register.
     pub const TWO_VERSIONS_ARE_KEPT = witness("two-versions-are-kept", |view| {
         all_cells(view).any(|cell| cell.register.versions().len() >= 2)
