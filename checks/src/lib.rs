@@ -42,7 +42,6 @@ mod since;
 #[cfg(feature = "documents")]
 pub mod staleness;
 mod syntax;
-#[doc(hidden)]
 pub mod vectors;
 
 use std::ffi::OsString;
@@ -56,7 +55,6 @@ pub use holdfast_family::{
 };
 pub use holdfast_search::team as scale_out;
 // Used by the instrumented copy of a package that `faults` builds for mutation testing.
-#[doc(hidden)]
 pub use holdfast_switch as switch;
 
 use catalog::Family;

@@ -12,7 +12,7 @@ use crate::units::{duration, size};
 
 /// A selection of scenarios, by how long they take.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub enum Tiers {
+pub(crate) enum Tiers {
     /// Scenarios that take seconds.
     #[default]
     Quick,
@@ -25,7 +25,7 @@ pub enum Tiers {
 impl Tiers {
     /// Whether the selection includes `tier`.
     #[must_use]
-    pub fn include(self, tier: Tier) -> bool {
+    pub(crate) fn include(self, tier: Tier) -> bool {
         match (self, tier) {
             (Self::All, _) | (Self::Quick, Tier::Quick) | (Self::Thorough, Tier::Thorough) => true,
             (Self::Quick, Tier::Thorough) | (Self::Thorough, Tier::Quick) => false,

@@ -10,19 +10,19 @@ pub const MAX_VALUE: usize = 1 << 20;
 
 /// The length of values that every protocol supports with any policies: see
 /// [`Cluster::longest_value`](crate::config::Cluster::longest_value).
-pub const LEAST_VALUE: usize = 30_000;
+pub(crate) const LEAST_VALUE: usize = 30_000;
 
 /// The maximum number of concurrent operations of a gateway's own connections.
 pub const OWN_CLIENTS: u32 = 4096;
 
 /// The number of ids for native clients of one replica. After that, ids are reused.
-pub const NATIVE_CLIENTS: u32 = 4096;
+pub(crate) const NATIVE_CLIENTS: u32 = 4096;
 
 /// The maximum number of entries in the client table for one replica.
-pub const CLIENTS_OF_A_REPLICA: u32 = OWN_CLIENTS + NATIVE_CLIENTS;
+pub(crate) const CLIENTS_OF_A_REPLICA: u32 = OWN_CLIENTS + NATIVE_CLIENTS;
 
 /// Whether one of `replicas` replicas issues this client id.
 #[must_use]
-pub fn is_given_out(ClientId(id): ClientId, replicas: usize) -> bool {
+pub(crate) fn is_given_out(ClientId(id): ClientId, replicas: usize) -> bool {
     id >> 32 < replicas as u64 && id & u64::from(u32::MAX) < u64::from(CLIENTS_OF_A_REPLICA)
 }

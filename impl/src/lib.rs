@@ -46,7 +46,6 @@ mod refusals;
 
 mod socket_buffer;
 pub mod submission;
-#[doc(hidden)]
 pub mod time;
 pub mod tls;
 pub mod trace;

@@ -35,7 +35,7 @@ pub type Inspection = Box<dyn FnOnce(Contents) + Send>;
 pub type Announcer = Box<dyn Fn() + Send + Sync>;
 
 /// Forwards replies to clients that wait at another replica.
-pub type Forwarder = Box<dyn Fn(ClientId, Reply) + Send + Sync>;
+pub(crate) type Forwarder = Box<dyn Fn(ClientId, Reply) + Send + Sync>;
 
 /// A request of a client.
 pub struct Submission {
@@ -184,7 +184,7 @@ impl Submitter {
     ///
     /// # Errors
     /// If the queue is full or the node is stopping: the request will have no effect.
-    pub fn submit_one_of_several(&self, submission: Submission) -> Result<(), Busy> {
+    pub(crate) fn submit_one_of_several(&self, submission: Submission) -> Result<(), Busy> {
         self.put(Submitted::Request(submission))
     }
 
@@ -216,27 +216,27 @@ impl Submitter {
 
     /// Sets the function that is called after answers of a driver that announces them. Later calls
     /// have no effect.
-    pub fn announce_by(&self, announcer: Announcer) {
+    pub(crate) fn announce_by(&self, announcer: Announcer) {
         let _ = self.shared.announcer.set(announcer);
     }
 
     /// Whether the driver announces its answers. Otherwise each has to wake the thread that waits
     /// for it.
     #[must_use]
-    pub fn is_announcing(&self) -> bool {
+    pub(crate) fn is_announcing(&self) -> bool {
         self.shared.is_announcing.load(Ordering::Relaxed)
     }
 
     /// Announces the answers that were given since the last call. Called by the driver, from its
     /// start on.
-    pub fn announce(&self) {
+    pub(crate) fn announce(&self) {
         self.shared.is_announcing.store(true, Ordering::Relaxed);
         self.shared.announcer.get().into_iter().for_each(|announce| announce());
     }
 
     /// Sets the forwarder for replies to clients that wait at another replica. Later calls have no
     /// effect.
-    pub fn forward_by(&self, forwarder: Forwarder) {
+    pub(crate) fn forward_by(&self, forwarder: Forwarder) {
         let _ = self.shared.forwarder.set(forwarder);
     }
 
@@ -268,7 +268,7 @@ impl Submitter {
 
     /// The addresses of `replica` for clients, if it exists.
     #[must_use]
-    pub fn redirect(&self, replica: ReplicaId) -> Option<Addresses> {
+    pub(crate) fn redirect(&self, replica: ReplicaId) -> Option<Addresses> {
         self.directory().get(usize::from(replica.0)).copied()
     }
 
@@ -330,12 +330,12 @@ impl Submitter {
     }
 
     /// Sets the number of unanswered requests above which the node is busy.
-    pub fn limit_waiting(&self, at_most: usize) {
+    pub(crate) fn limit_waiting(&self, at_most: usize) {
         self.shared.waiting_at_most.store(at_most, Ordering::Relaxed);
     }
 
     /// Sets the number of unanswered requests. Called by the driver.
-    pub fn set_waiting(&self, waiting: usize) {
+    pub(crate) fn set_waiting(&self, waiting: usize) {
         self.shared.waiting.store(waiting, Ordering::Relaxed);
     }
 

@@ -11,7 +11,6 @@ pub const SECTION: &str = "Replicas alone";
 
 /// The suffix of a family's name that selects its single-replica check. One scenario is named
 /// `FAMILY:alone/NAME`.
-#[doc(hidden)]
 pub const ALONE: &str = ":alone";
 
 /// A selection of a family's single-replica scenarios.

@@ -35,7 +35,6 @@ impl Case {
 
     /// The same case with the invariant `name` as its first property. `None` if it has a property
     /// of that name, or if its protocol has no such invariant.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_invariant(&self, name: &str, is_liveness: bool) -> Option<Self> {
         self.statements.iter().all(|it| it.name != name).then_some(())?;

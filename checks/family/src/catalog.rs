@@ -4,9 +4,7 @@
 
 mod by_flags;
 
-#[doc(hidden)]
 pub mod runs;
-#[doc(hidden)]
 pub mod variant;
 
 use clap::ArgMatches;

@@ -136,7 +136,6 @@ impl Entry {
     }
 
     /// The indices of the guarantees and invariants that it claims to hold.
-    #[doc(hidden)]
     #[must_use]
     pub fn promised(&self) -> Vec<usize> {
         let is_promised = |at: &usize| {
@@ -160,7 +159,6 @@ impl Entry {
     /// A failed postcondition ends a path, and a message that is wrongly declared obsolete is never
     /// delivered. Both can hide real harm, so this scenario skips postconditions and keeps every
     /// message.
-    #[doc(hidden)]
     #[must_use]
     pub fn relaxed(&self) -> Option<Self> {
         let is_kept = |at: &usize| match self.claims[*at] {
@@ -186,7 +184,6 @@ impl Entry {
 
     /// A copy of this scenario that also checks the invariant `name`. `None` if it does so anyway,
     /// or if its protocol has no such invariant.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_invariant(&self, name: &str) -> Option<Self> {
         // Only a scenario that was written for liveness is fair to it.
@@ -220,7 +217,6 @@ impl Entry {
     }
 
     /// Like [`Self::property`], without the reason for a failure.
-    #[doc(hidden)]
     #[must_use]
     pub fn selected(&self, name: &str) -> Option<usize> {
         let mut names = self.claims.iter().map(|(statement, _)| statement.name);

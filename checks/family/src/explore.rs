@@ -7,9 +7,7 @@ pub use holdfast_search::storage::{Checkpointing, Kept, Storage};
 pub use holdfast_search::supervisor::{Cause, Patience, Supervisor, Ticket};
 pub(crate) use holdfast_space::any::AnyCluster;
 pub use holdfast_space::explore::{End, Engine, Explorable, Exploration, SearchOptions, Shrunk};
-#[doc(hidden)]
 pub use holdfast_space::explore::{Merging, Reductions};
-#[doc(hidden)]
 pub use holdfast_space::guided::{Guided, Strategy};
 pub use holdfast_space::trace::Trace;
 pub use holdfast_space::walk::{Random, Walked, Walking};

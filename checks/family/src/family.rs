@@ -13,7 +13,8 @@ use holdfast_cluster::{
 use holdfast_contract::settings::{self, Deployment, Table};
 use holdfast_prove::theorem::Theorem;
 
-pub use crate::ask::{EVERYBODY_WRITES, Triggers};
+pub use crate::ask::Triggers;
+
 use crate::ask::{Question, Witnesses, World};
 use crate::error::Failure;
 use crate::flags::said;
@@ -55,7 +56,6 @@ pub trait Protocols: Narrate {
     const DESIGNS: Designs<Self> = Designs::NONE;
     /// Whether it is a user's protocol. Its scenarios are then started before any search, so that a
     /// mistake in one is reported as such.
-    #[doc(hidden)]
     const IS_OWN: bool = false;
     /// Known facts that no scenario shows, with reasons.
     const LEFT_OUT: &'static [(&'static str, &'static str)];

@@ -88,7 +88,6 @@ impl Invariant {
 }
 
 /// The sentence that names the invariant which `lemma` serves, if it is a lemma.
-#[doc(hidden)]
 #[must_use]
 pub fn served(lemma: &str) -> Option<String> {
     // These keep a write in every later leader's log, but cannot stand in for the invariant.

@@ -19,9 +19,7 @@ pub mod explore;
 pub mod family;
 mod flags;
 pub mod generated;
-#[doc(hidden)]
 pub mod guided;
-#[doc(hidden)]
 pub mod invariants;
 pub mod literature;
 mod order;
@@ -44,5 +42,4 @@ pub mod walks;
 
 pub use holdfast_search::error;
 
-#[doc(hidden)]
 pub use catalog::runs;

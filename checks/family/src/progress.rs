@@ -19,7 +19,6 @@ const INTERVAL: Duration = Duration::from_secs(10);
 static STAGE: Mutex<Option<ProgressBar>> = Mutex::new(None);
 
 /// Runs `work` under a bar with this `label`, which all its searches share.
-#[doc(hidden)]
 pub fn labelled<T>(label: &'static str, work: impl FnOnce() -> T) -> T {
     let set = |bar| *STAGE.lock().unwrap_or_else(PoisonError::into_inner) = bar;
     let bar = new_bar(label);
@@ -34,7 +33,6 @@ pub fn labelled<T>(label: &'static str, work: impl FnOnce() -> T) -> T {
 }
 
 /// Lets the stage's bar count `count` pieces of work. Call the result after each.
-#[doc(hidden)]
 pub fn counting(subject: &'static str, count: usize) -> impl Fn() + Sync {
     let bar =
         of_the_stage().unwrap_or_else(ProgressBar::hidden).with_message(subject).with_position(0);
@@ -43,7 +41,6 @@ pub fn counting(subject: &'static str, count: usize) -> impl Fn() + Sync {
 }
 
 /// Writes a line that stays above the bar.
-#[doc(hidden)]
 pub fn announce(line: &str) {
     above(&of_the_stage().unwrap_or_else(ProgressBar::hidden), line);
 }

@@ -113,7 +113,6 @@ pub trait Observer {
 impl Observer for () {}
 
 /// Callbacks with which the caller controls how jobs run. Jobs are identified by their index.
-#[doc(hidden)]
 pub trait Caller: Sync {
     /// Whether this result ends the run, if [`Resources::fail_fast`] is set.
     fn is_failure(&self, job: usize, judgement: &Judgement) -> bool {
@@ -178,7 +177,6 @@ pub fn run(
 }
 
 /// The number of threads that this machine runs at once.
-#[doc(hidden)]
 #[must_use]
 pub fn cores() -> usize {
     thread::available_parallelism().map_or(1, usize::from)
@@ -196,7 +194,6 @@ pub fn on_threads<T: Sync, R: Send>(
 
 /// Like [`on_threads`], but each thread keeps a value of its own from one item to the next, which
 /// `new` makes.
-#[doc(hidden)]
 pub fn on_threads_with<T: Sync, W, R: Send>(
     items: &[T],
     threads: usize,

@@ -21,7 +21,7 @@ use crate::ask::{Data, Promises, Question, Workload, World, modifies, stake, wor
 use crate::error::Failure;
 use crate::family::{Protocols, SIZES, Setting};
 use crate::order::sort_few;
-pub use mixtures::mixtures;
+pub(crate) use mixtures::mixtures;
 pub use ways::{Way, tried};
 
 /// The maximum number of properties of one search: each has a bit, and two are reserved.

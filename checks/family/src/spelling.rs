@@ -39,7 +39,7 @@ pub fn links(text: &str) -> Result<Vec<(u8, u8)>, String> {
 
 /// The name of a variant in kebab case.
 #[must_use]
-pub fn kebab_case(variant: &str) -> String {
+pub(crate) fn kebab_case(variant: &str) -> String {
     let mut name = String::new();
     for letter in variant.chars() {
         if letter.is_uppercase() && !name.is_empty() {

@@ -33,13 +33,13 @@ pub struct Measurement {
 impl Measurement {
     /// Steps a second of processor time.
     #[must_use]
-    pub fn computed_rate(&self) -> f64 {
+    pub(crate) fn computed_rate(&self) -> f64 {
         self.steps as f64 / self.computed
     }
 
     /// Steps a second of elapsed time.
     #[must_use]
-    pub fn wall_rate(&self) -> f64 {
+    pub(crate) fn wall_rate(&self) -> f64 {
         self.steps as f64 / self.wall
     }
 

@@ -79,7 +79,7 @@ impl Plan {
 
     /// The number of measuring processes.
     #[must_use]
-    pub fn measurements(&self) -> usize {
+    pub(crate) fn measurements(&self) -> usize {
         let of_one = |it: &Comparison| it.searches.len() + usize::from(it.floor);
         let others = usize::from(self.quick_tier) + usize::from(self.start);
         let verdicts = if self.quick_tier { Verdicts::SEARCHES.len() } else { 0 };

@@ -29,7 +29,7 @@ impl Processes {
     ///
     /// # Errors
     /// If its path is unknown.
-    pub fn of_this_program() -> Result<Self, Failure> {
+    pub(crate) fn of_this_program() -> Result<Self, Failure> {
         let program = std::env::current_exe();
         program.map(Self::of).map_err(Failure::while_doing("finding this program"))
     }
@@ -54,7 +54,7 @@ impl Processes {
     ///
     /// # Errors
     /// If the process cannot be started, or a verdict differs from its claim.
-    pub fn start_to_verdict(&self) -> Result<Duration, Failure> {
+    pub(crate) fn start_to_verdict(&self) -> Result<Duration, Failure> {
         let mut command = Command::new(&self.program);
         command.args(["run", SMALL]).stdin(Stdio::null()).stdout(Stdio::null());
         let begun = Instant::now();

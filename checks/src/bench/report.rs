@@ -108,7 +108,7 @@ impl Verdicts {
     /// Stateright's time as a multiple of Holdfast's. It is a lower bound if Stateright did not
     /// finish all scenarios.
     #[must_use]
-    pub fn times(&self) -> f64 {
+    pub(crate) fn times(&self) -> f64 {
         self.by_stateright / self.seconds
     }
 }
@@ -116,7 +116,7 @@ impl Verdicts {
 impl Report {
     /// Whether all searches of the same scenario have the same result.
     #[must_use]
-    pub fn agrees(&self) -> bool {
+    pub(crate) fn agrees(&self) -> bool {
         self.compared.iter().all(|compared| compared.agree)
     }
 
@@ -130,14 +130,14 @@ impl Report {
 
     /// The scenario with the most states among those that `search` has explored.
     #[must_use]
-    pub fn largest(&self, search: Search) -> Option<&Compared> {
+    pub(crate) fn largest(&self, search: Search) -> Option<&Compared> {
         let explored = self.compared.iter().filter(|compared| compared.row(search).is_some());
         explored.max_by_key(|compared| compared.states)
     }
 
     /// The row with the greatest spread of speeds, with its scenario.
     #[must_use]
-    pub fn noisiest(&self) -> Option<(&Compared, &Row)> {
+    pub(crate) fn noisiest(&self) -> Option<(&Compared, &Row)> {
         let rows = self.compared.iter().flat_map(|it| it.rows.iter().map(move |row| (it, row)));
         rows.max_by(|(_, one), (_, other)| one.rate.spread().total_cmp(&other.rate.spread()))
     }

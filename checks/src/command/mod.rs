@@ -43,9 +43,9 @@ use holdfast_family::generated::GENERATED;
 use crate::catalog::{entries, families, is_own, program};
 use crate::error::Failure;
 use crate::filter::search;
-pub use crate::resources::{Limits, Tiers};
+pub use crate::resources::Limits;
+pub(crate) use crate::resources::Tiers;
 use crate::verdict::Status;
-#[doc(hidden)]
 pub use groups::grouped;
 
 const ABOUT: &str = "Model-checks replication protocols: which guarantees hold under which faults?

@@ -22,7 +22,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Options of a search by several processes.
 #[derive(Args, Debug, Default)]
-pub struct Together {
+pub(crate) struct Together {
     /// Distributes the search of one scenario over several processes of this program, on one or
     /// more machines. All processes get the same FILE, which has one line host:port for each
     /// process. Give each process its own --process, and all of them the same --threads [default:

@@ -1,10 +1,8 @@
 //! The parts of mutation testing that `check` itself uses. All other parts are in the folder
 //! `checks/mutation`, whose README lists them.
 
-#[doc(hidden)]
 pub mod bounded;
 pub(crate) mod edits;
 pub mod recorded;
-#[doc(hidden)]
 pub mod worker;
 pub mod written;

@@ -132,7 +132,6 @@ pub fn build(copy: &Path, target: &Path, arguments: &[&str]) -> Result<Option<Fa
 ///
 /// # Errors
 /// If a file cannot be read or written.
-#[doc(hidden)]
 pub fn mirror(
     from: &Path,
     to: &Path,

@@ -16,7 +16,7 @@ const LEAST_WORDS: usize = 16;
 /// A diagram of `story` with lines of at most `width` characters. `finding` is printed at the step
 /// that it concerns, between two rules.
 #[must_use]
-pub fn draw(story: &Story, width: usize, finding: &str) -> String {
+pub(crate) fn draw(story: &Story, width: usize, finding: &str) -> String {
     let mut canvas = Canvas::new(story, width.clamp(NARROWEST, WIDEST));
     canvas.titles(story);
     for (step, moment) in story.moments.iter().enumerate() {

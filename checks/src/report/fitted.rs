@@ -6,7 +6,7 @@ use super::terminal_width;
 
 /// A writer that wraps long lines between words and keeps their indentation. Table rows get a
 /// hanging indent, and diagrams are not wrapped.
-pub struct Fitted<'a> {
+pub(crate) struct Fitted<'a> {
     out: &'a mut dyn Write,
     /// The width of the terminal, or `None` if the output is not a terminal.
     width: Option<usize>,
@@ -18,7 +18,7 @@ impl<'a> Fitted<'a> {
     /// Creates a writer to `out`. It wraps lines only if `is_terminal`, so that files and programs
     /// receive them unchanged.
     #[must_use]
-    pub fn new(out: &'a mut dyn Write, is_terminal: bool) -> Self {
+    pub(crate) fn new(out: &'a mut dyn Write, is_terminal: bool) -> Self {
         let width = terminal_width().filter(|_| is_terminal);
         Self { out, width, line: Vec::new() }
     }

@@ -36,8 +36,8 @@ use clap::ValueEnum;
 
 pub(crate) use columns::columns;
 pub use coverage::{Covered, coverage, covered};
-pub use diagram::draw;
-pub use fitted::Fitted;
+pub(crate) use diagram::draw;
+pub(crate) use fitted::Fitted;
 pub use holdfast_family::progress::Progress;
 pub use html::{page, site};
 pub(crate) use itf::itf;
@@ -49,7 +49,7 @@ pub use markdown::{states, verdict, verdicts};
 pub(crate) use summary::Remarks;
 pub(crate) use summary::in_full;
 pub use summary::summary;
-pub use tone::{Tone, styled};
+pub(crate) use tone::{Tone, styled};
 pub(crate) use trace::replicas;
 pub use trace::{list, steps, steps_to};
 
@@ -71,7 +71,7 @@ pub fn wrap(words: &str, width: usize) -> Vec<String> {
 
 /// Like [`wrap`], but a longer word, such as a name, stays whole on a line of its own.
 #[must_use]
-pub fn wrap_whole(words: &str, width: usize) -> Vec<String> {
+pub(crate) fn wrap_whole(words: &str, width: usize) -> Vec<String> {
     holdfast_text::wrap_whole(words, width)
 }
 
@@ -118,7 +118,7 @@ pub(crate) fn write_results(
 
 /// The width of the terminal, if there is one.
 #[must_use]
-pub fn terminal_width() -> Option<usize> {
+pub(crate) fn terminal_width() -> Option<usize> {
     terminal_size::terminal_size().map(|(width, _)| width.0.into())
 }
 

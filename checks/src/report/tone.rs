@@ -5,7 +5,7 @@ use crate::verdict::Status;
 /// The meaning of a text, which decides its colour. Colours are removed if the output is not a
 /// terminal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tone {
+pub(crate) enum Tone {
     /// As expected.
     Good,
     /// Not as expected.
@@ -30,7 +30,7 @@ impl Tone {
 
 /// `words` in the colour of `tone`.
 #[must_use]
-pub fn styled(tone: Tone, words: &str) -> String {
+pub(crate) fn styled(tone: Tone, words: &str) -> String {
     let style = match tone {
         Tone::Good => holdfast_text::GOOD,
         Tone::Bad => holdfast_text::BAD,

@@ -2,7 +2,6 @@
 //! folders do.
 
 /// Each spelling of the model checker, with that of cluster files.
-#[doc(hidden)]
 pub const OTHER_SPELLINGS: [(&str, &str); 5] = [
     ("multi-leader", "multi-leader/convergent"),
     ("multi-leader-convergent", "multi-leader/convergent"),
@@ -12,7 +11,6 @@ pub const OTHER_SPELLINGS: [(&str, &str); 5] = [
 ];
 
 /// The name of a protocol as cluster files spell it.
-#[doc(hidden)]
 #[must_use]
 pub fn protocol_name(spelt: &str) -> &str {
     OTHER_SPELLINGS.iter().find(|(other, _)| *other == spelt).map_or(spelt, |(_, own)| own)

@@ -33,7 +33,7 @@ pub fn serve(listener: TcpListener, board: Arc<Board>, submitter: Submitter) -> 
 ///
 /// # Errors
 /// If the threads cannot be started.
-pub fn serve_encrypted(
+pub(crate) fn serve_encrypted(
     listener: TcpListener,
     board: Arc<Board>,
     submitter: Submitter,

@@ -7,7 +7,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
-pub use http::{serve, serve_encrypted};
+pub use http::serve;
+pub(crate) use http::serve_encrypted;
 
 use crate::driver::{Audience, Report};
 use crate::gateway;
@@ -40,7 +41,7 @@ impl Board {
     }
 
     /// Sets the host names of other replicas that have had no address yet.
-    pub fn await_names(&self, names: Vec<String>) {
+    pub(crate) fn await_names(&self, names: Vec<String>) {
         *self.awaited.lock().unwrap_or_else(PoisonError::into_inner) = names;
     }
 

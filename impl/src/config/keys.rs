@@ -160,7 +160,7 @@ impl Keys {
 
     /// The secret that is shared with `other`.
     #[must_use]
-    pub fn shared_with(&self, other: ReplicaId) -> Option<&Secret> {
+    pub(crate) fn shared_with(&self, other: ReplicaId) -> Option<&Secret> {
         match self {
             Self::Cluster(secret) => Some(secret),
             Self::Pairs(secrets) => secrets.get(&other),
@@ -171,7 +171,7 @@ impl Keys {
     ///
     /// # Errors
     /// If it cannot be read, or has secrets for pairs of replicas.
-    pub fn load_one(path: &Path) -> Result<Secret, ConfigError> {
+    pub(crate) fn load_one(path: &Path) -> Result<Secret, ConfigError> {
         match Self::load(path, ReplicaId(0), 1)? {
             Self::Cluster(secret) => Ok(secret),
             Self::Pairs(_) => {
@@ -195,7 +195,7 @@ impl Keys {
     ///
     /// # Errors
     /// If one of them exists or cannot be written.
-    pub fn generate_pairs(folder: &Path, replicas: u8) -> std::io::Result<()> {
+    pub(crate) fn generate_pairs(folder: &Path, replicas: u8) -> std::io::Result<()> {
         let mut files = vec!["[pairs]\n".to_owned(); usize::from(replicas)];
         for low in 0..replicas {
             for high in low + 1..replicas {

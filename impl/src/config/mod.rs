@@ -173,7 +173,7 @@ pub struct Tls {
 }
 
 /// The maximum value of `datagram`, in bytes.
-pub const LONGEST_DATAGRAM: usize = 65_000;
+pub(crate) const LONGEST_DATAGRAM: usize = 65_000;
 
 /// Bounds on a replica's work. Beyond them, clients get `busy` and datagrams are dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -310,7 +310,7 @@ impl<F> Cluster<F> {
 }
 
 /// The value of `access` that gives all clients access.
-pub const ANYBODY: &str = "anybody-without-a-password";
+pub(crate) const ANYBODY: &str = "anybody-without-a-password";
 
 fn clients(source: &Source<'_>, table: &ClientTable) -> Result<Clients, ConfigError> {
     let folder = source.path.parent().unwrap_or(Path::new(""));

@@ -97,7 +97,7 @@ impl Cluster {
 impl<F: Chosen> Cluster<F> {
     /// Formats this configuration as a cluster file, with the given table of policies.
     #[must_use]
-    pub fn written_with(&self, policies: &str) -> String {
+    pub(crate) fn written_with(&self, policies: &str) -> String {
         let mut text = format!(
             "# cluster {:016x}\n# configuration {:016x}: nodes exchange messages only if it is the same\n",
             self.id(),

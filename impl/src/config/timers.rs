@@ -45,7 +45,7 @@ pub struct Timers {
 impl Timers {
     /// Converts `duration` to ticks.
     #[must_use]
-    pub fn in_ticks(&self, duration: Duration) -> u64 {
+    pub(crate) fn in_ticks(&self, duration: Duration) -> u64 {
         let ticks = duration.as_nanos() / self.tick.as_nanos().max(1);
         u64::try_from(ticks).unwrap_or(u64::MAX)
     }

@@ -102,7 +102,7 @@ impl Users {
 
     /// The permissions of an unauthenticated client.
     #[must_use]
-    pub fn unnamed(&self) -> Option<Rights> {
+    pub(crate) fn unnamed(&self) -> Option<Rights> {
         self.0.get(DEFAULT).filter(|user| user.password.is_none()).map(|user| user.rights)
     }
 
@@ -115,7 +115,11 @@ impl Users {
 
     /// Like [`Self::rights`], but also returns the user's name.
     #[must_use]
-    pub fn authenticate(&self, name: Option<&[u8]>, password: &[u8]) -> Option<(&str, Rights)> {
+    pub(crate) fn authenticate(
+        &self,
+        name: Option<&[u8]>,
+        password: &[u8],
+    ) -> Option<(&str, Rights)> {
         let name = std::str::from_utf8(name.unwrap_or(DEFAULT.as_bytes())).ok()?;
         let (name, user) = self.0.get_key_value(name)?;
         let is_right = user.password.is_none_or(|expected| expected.ct_eq(&hash(password)).into());
@@ -124,7 +128,7 @@ impl Users {
 
     /// The permissions of a user who has authenticated before.
     #[must_use]
-    pub fn rights_of(&self, name: &str) -> Option<Rights> {
+    pub(crate) fn rights_of(&self, name: &str) -> Option<Rights> {
         self.0.get(name).map(|user| user.rights)
     }
 }

@@ -52,7 +52,7 @@ impl Directory {
 
     /// Removes the files of a replica that could not start for the first time, and the folder if
     /// nothing else is in it.
-    pub fn abandon(self) {
+    pub(crate) fn abandon(self) {
         let is_ours = |name: &&String| {
             [IDENTITY, BOOT, LABEL, LOCK, SYNCED].contains(&name.as_str())
                 || is_content(name)

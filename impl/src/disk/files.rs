@@ -8,7 +8,7 @@ use super::record::{Found, find_record, write_record};
 use super::{Disk, DiskError};
 
 /// The version of the disk format.
-pub const FORMAT: u32 = 2;
+pub(crate) const FORMAT: u32 = 2;
 
 /// The version of snapshots of several records. Earlier releases refuse it by its number.
 pub(super) const LONG_FORMAT: u32 = 3;

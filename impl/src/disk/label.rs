@@ -28,7 +28,7 @@ const WITNESS: &str = "witness";
 ///
 /// # Errors
 /// If another protocol wrote the folder, or the label cannot be read or written.
-pub fn label<D: Disk>(disk: &D, protocol: &str) -> Result<(), DiskError> {
+pub(crate) fn label<D: Disk>(disk: &D, protocol: &str) -> Result<(), DiskError> {
     let names = disk.list().map_err(DiskError::failed("listing", "the folder"))?;
     if !names.iter().any(|name| name == LABEL) {
         return replace(disk, LABEL, format!("{protocol}\n{GUARDED}\n").as_bytes());
@@ -50,7 +50,7 @@ pub fn label<D: Disk>(disk: &D, protocol: &str) -> Result<(), DiskError> {
 ///
 /// # Errors
 /// If the label cannot be read or written.
-pub fn label_members<D: Disk>(
+pub(crate) fn label_members<D: Disk>(
     disk: &D,
     members: ReplicaSet,
     is_witness: bool,
@@ -69,7 +69,7 @@ pub fn label_members<D: Disk>(
 ///
 /// # Errors
 /// If the label cannot be read or written.
-pub fn label_heard<D: Disk>(disk: &D, heard: ReplicaSet) -> Result<(), DiskError> {
+pub(crate) fn label_heard<D: Disk>(disk: &D, heard: ReplicaSet) -> Result<(), DiskError> {
     change(disk, |lines| {
         let earlier = lines.extract_if(.., |line| line.starts_with(HEARD));
         let all = earlier.filter_map(|line| replicas(&line, HEARD)).fold(heard, ReplicaSet::union);

@@ -49,23 +49,24 @@ use std::io;
 pub use directory::Directory;
 pub use error::DiskError;
 pub use evidence::Evidence;
-#[doc(hidden)]
 pub use evidence::mark_as_copy;
 pub use faulty::{CrashDamage, FaultyDisk, Injected, Operation};
+pub use files::DiskIdentity;
 #[cfg(any(test, fuzzing))]
 pub(crate) use files::snapshot_of;
-pub use files::{DiskIdentity, FORMAT};
+
 pub use inspect::{Inspected, inspect};
 pub use journal::{
     CellsChange, Change, DurableChange, Journal, LockChange, RegionChange, RegistersChange,
     RememberedChange,
 };
 pub(crate) use label::{LABEL, first_members, heard, lacks_data};
-pub use label::{label, label_heard, label_members};
+pub(crate) use label::{label, label_heard, label_members};
 pub use log_thread::Writing;
-pub use record::RECORD_HEADER_LENGTH;
+
 pub(crate) use record::{Found, find_record, write_record};
-pub use recovery::{is_unused, succeed};
+pub(crate) use recovery::is_unused;
+pub use recovery::succeed;
 pub use store::{Progress, Store};
 
 /// A folder of files. Every thread that writes has its own clone of the handle.

@@ -16,7 +16,7 @@
 use super::DiskError;
 
 /// The length of a record's header.
-pub const RECORD_HEADER_LENGTH: usize = 32;
+pub(crate) const RECORD_HEADER_LENGTH: usize = 32;
 
 const MAGIC: [u8; 4] = *b"HFRC";
 

@@ -59,7 +59,7 @@ pub(super) struct Starts {
 ///
 /// # Errors
 /// If the disk cannot be read.
-pub fn is_unused<D: Disk>(disk: &D) -> Result<bool, DiskError> {
+pub(crate) fn is_unused<D: Disk>(disk: &D) -> Result<bool, DiskError> {
     Ok(!list(disk)?.iter().any(|name| name == IDENTITY || is_content(name)))
 }
 

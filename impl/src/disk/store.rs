@@ -31,7 +31,7 @@ pub struct Progress {
 impl Progress {
     /// Whether this is at least as far as `needed`.
     #[must_use]
-    pub const fn reaches(self, needed: Self) -> bool {
+    pub(crate) const fn reaches(self, needed: Self) -> bool {
         needed.written <= self.written && needed.synced <= self.synced
     }
 }

@@ -38,7 +38,6 @@ impl Clock {
     }
 
     /// The clock of a process that begins at these readings of its machine's clocks.
-    #[doc(hidden)]
     #[must_use]
     pub const fn beginning(since_boot: Duration, time_of_day: Duration) -> Self {
         Self { since_boot, time_of_day }
@@ -51,7 +50,6 @@ impl Clock {
     }
 
     /// The reading when the machine has been up for `since_boot`.
-    #[doc(hidden)]
     #[must_use]
     pub fn at(&self, since_boot: Duration) -> Moment {
         Moment(0) + self.time_of_day + since_boot.saturating_sub(self.since_boot)

@@ -56,7 +56,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     ///
     /// # Errors
     /// As [`Self::commit`].
-    pub fn commit_all(
+    pub(crate) fn commit_all(
         &mut self,
         now: Moment,
         mut transmit: impl FnMut(ReplicaId, &[u8]),

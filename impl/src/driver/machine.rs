@@ -166,7 +166,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     /// Passes each further input of the state machine to `observe`. Only the simulation does that.
-    #[doc(hidden)]
     pub fn observe_inputs(&mut self, observe: fn(&Input<P>, Readings)) {
         self.machine.on_input = Some(observe);
     }

@@ -50,7 +50,6 @@ pub use alarms::ALL;
 #[cfg(any(test, fuzzing))]
 pub(crate) use bulk::Envelope;
 pub use clock::Clock;
-#[doc(hidden)]
 pub use event_loop::{EventLoop, Host};
 pub use observing::{Report, Stored, Work};
 pub use peers::Messages;
@@ -218,7 +217,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Removes the replies to clients that wait at another replica, for
     /// [`Submitter::pass_on`](crate::submission::Submitter::pass_on).
-    pub fn take_strays(&mut self) -> Vec<(ClientId, Reply)> {
+    pub(crate) fn take_strays(&mut self) -> Vec<(ClientId, Reply)> {
         self.clients.take_strays()
     }
 
@@ -228,7 +227,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     }
 
     /// Holds every timer until its name is received, in the format of `Debug`, or [`ALL`].
-    pub fn hold_timers(&mut self, names: Receiver<String>) {
+    pub(crate) fn hold_timers(&mut self, names: Receiver<String>) {
         self.alarms.hold(names);
     }
 
@@ -295,7 +294,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Whether clients wait for answers, or messages are delayed or wait for the disk.
     #[must_use]
-    pub fn has_more_to_say(&self) -> bool {
+    pub(crate) fn has_more_to_say(&self) -> bool {
         self.clients.count() > 0 || self.sender.deadline().is_some() || !self.outbox.is_empty()
     }
 }

@@ -181,7 +181,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// The bytes of messages that the loop has decoded, and of records that it has written. A
     /// simulation charges time for them.
-    #[doc(hidden)]
     #[must_use]
     pub const fn bytes_handled(&self) -> (u64, u64) {
         (self.peers.bytes_received(), self.storage.store.written())
@@ -195,7 +194,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Whether some peer has found nothing missing on this disk, and so accepts this replica's
     /// messages.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_trusted_by_a_peer(&self) -> bool {
         !self.peers.wire.connected().is_empty()

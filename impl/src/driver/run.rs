@@ -99,7 +99,7 @@ impl Sockets {
 
     /// A function that wakes the driver from another thread, after that thread has submitted
     /// something.
-    pub fn waker(&self) -> impl Fn() + Send + Sync + 'static {
+    pub(crate) fn waker(&self) -> impl Fn() + Send + Sync + 'static {
         let (waker, is_woken) = (Arc::clone(&self.waker), Arc::clone(&self.is_woken));
         move || {
             // One wake-up is enough until the driver looks at submissions.
@@ -111,7 +111,7 @@ impl Sockets {
     }
 
     /// A function that changes the address of a replica.
-    pub fn relocator(&self) -> impl Fn(ReplicaId, SocketAddr) + Send + 'static {
+    pub(crate) fn relocator(&self) -> impl Fn(ReplicaId, SocketAddr) + Send + 'static {
         let addresses = Arc::clone(&self.addresses);
         move |replica, address| {
             let mut addresses = addresses.lock().unwrap_or_else(PoisonError::into_inner);

@@ -98,7 +98,7 @@ impl Counters {
 
     /// The latencies of operations, from their submission to their answer or timeout.
     #[must_use]
-    pub const fn latencies(&self) -> &Latencies {
+    pub(crate) const fn latencies(&self) -> &Latencies {
         &self.latencies
     }
 

@@ -11,7 +11,7 @@ const BOUNDS: [u64; 14] = [
 
 /// A histogram of latencies.
 #[derive(Debug, Default)]
-pub struct Latencies {
+pub(crate) struct Latencies {
     /// The number of operations in each bucket, and above the last bound.
     counts: [AtomicU64; BOUNDS.len() + 1],
     microseconds: AtomicU64,
@@ -27,7 +27,7 @@ impl Latencies {
 
     /// Each bound in seconds, with the number of operations up to it. The last bound is infinite.
     #[must_use]
-    pub fn cumulated(&self) -> Vec<(String, u64)> {
+    pub(crate) fn cumulated(&self) -> Vec<(String, u64)> {
         let bounds = BOUNDS.iter().map(|bound| (*bound as f64 / 1e6).to_string());
         let mut sum = 0;
         let counts = self.counts.iter().map(|count| count.load(Ordering::Relaxed));
@@ -43,7 +43,7 @@ impl Latencies {
 
     /// The sum of all latencies, in seconds.
     #[must_use]
-    pub fn seconds(&self) -> f64 {
+    pub(crate) fn seconds(&self) -> f64 {
         self.microseconds.load(Ordering::Relaxed) as f64 / 1e6
     }
 }

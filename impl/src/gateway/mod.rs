@@ -51,14 +51,11 @@ use crate::redis::lua::STACK;
 use crate::submission::Submitter;
 use crate::tls::Certificates;
 
-pub use crate::bounds::{CLIENTS_OF_A_REPLICA, is_given_out};
 pub(crate) use clients::latest_start;
 pub use counters::{Counter, Counters};
-pub use latencies::Latencies;
-#[doc(hidden)]
+pub(crate) use latencies::Latencies;
 pub use native::Datagrams;
 pub use seals::Seals;
-#[doc(hidden)]
 pub use server::{Ready, Server, Surroundings};
 
 /// The settings of a gateway.

@@ -260,7 +260,7 @@ impl Contents {
     /// Keys with a value after `key`, or all if there is none, in ascending order, with their Redis
     /// types. Takes no time for earlier keys.
     #[must_use]
-    pub fn keys_after<'a>(
+    pub(crate) fn keys_after<'a>(
         &'a self,
         key: Option<&Key>,
     ) -> Box<dyn Iterator<Item = (&'a Key, &'static str)> + 'a> {

@@ -380,7 +380,6 @@ pub trait Hosted:
     fn observe(&self, replica: &Self::Replica, observer: &mut Self::Observer) -> Observation;
 
     /// Which replicas are in charge of each key, if a dead one stops only some requests.
-    #[doc(hidden)]
     fn placement(&self, _replica: &Self::Replica) -> Option<Placement> {
         None
     }

@@ -24,7 +24,7 @@ pub fn context_token(key: &Key, context: &Context) -> String {
 /// # Errors
 /// If the token is malformed or belongs to another key. A write with such a token would overwrite
 /// siblings that its author has never seen.
-pub fn known_by(key: &Key, token: &str) -> Result<Context, &'static str> {
+pub(crate) fn known_by(key: &Key, token: &str) -> Result<Context, &'static str> {
     let wrong = "no context token of this key";
     let digits = |at: usize| {
         let pair = token.get(at..at + 2)?;

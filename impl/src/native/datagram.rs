@@ -27,7 +27,7 @@ use crate::hosted::Coordination;
 
 /// The longest UDP datagram over IPv4. Longer messages than the network's MTU may be split: see
 /// `parcels`.
-pub const MAX_DATAGRAM: usize = 65_507;
+pub(crate) const MAX_DATAGRAM: usize = 65_507;
 
 /// The longest encoded outcome, in bytes.
 pub const MAX_OUTCOME: usize = 2 * MAX_VALUE + (64 << 10);
@@ -150,7 +150,7 @@ pub fn fits(operation: &Operation) -> bool {
 
 /// Like [`fits`], but limits values to `longest` bytes.
 #[must_use]
-pub fn fits_within(operation: &Operation, longest: usize) -> bool {
+pub(crate) fn fits_within(operation: &Operation, longest: usize) -> bool {
     let length = |value: &Value| value.as_bytes().len();
     if let Some(Timed { key, value, .. }) = Timed::of(operation) {
         let is_short = value.is_none_or(|value| length(&value) <= longest);
@@ -189,7 +189,7 @@ pub fn fits_within(operation: &Operation, longest: usize) -> bool {
 
 /// Whether an outcome is within the limit.
 #[must_use]
-pub fn fits_answer(outcome: &Outcome) -> bool {
+pub(crate) fn fits_answer(outcome: &Outcome) -> bool {
     let length = postcard::serialize_with_flavor(outcome, Size::default());
     length.is_ok_and(|length| length <= MAX_OUTCOME)
 }

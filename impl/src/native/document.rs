@@ -98,12 +98,12 @@ impl Document {
 
     /// The cursor's place. It stays with its neighbouring elements when others edit.
     #[must_use]
-    pub const fn cursor(&self) -> usize {
+    pub(crate) const fn cursor(&self) -> usize {
         self.cursor.place
     }
 
     /// Moves the cursor to `place`, or to the end.
-    pub fn go_to(&mut self, place: usize) {
+    pub(crate) fn go_to(&mut self, place: usize) {
         self.cursor = Cursor::moved_to(place.min(self.screen.len()));
     }
 

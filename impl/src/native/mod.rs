@@ -19,14 +19,16 @@ mod sealing;
 mod turn;
 
 pub use crate::bounds::{MAX_KEY, MAX_VALUE};
-pub use attempts::{Attempts, Next, Way};
+pub(crate) use attempts::Way;
+pub use attempts::{Attempts, Next};
 pub use blocking::{Client, Heard};
-pub use context::{context_token, known_by};
+pub use context::context_token;
+pub(crate) use context::known_by;
 pub(crate) use datagram::NAMED_BESIDE;
-pub use datagram::{Body, MAX_DATAGRAM, MAX_OUTCOME, fits, fits_answer, fits_within};
+pub use datagram::{Body, MAX_OUTCOME, fits};
+pub(crate) use datagram::{MAX_DATAGRAM, fits_answer, fits_within};
 pub use document::{Document, Typed};
 pub use failure::{ClientError, Failure};
-#[doc(hidden)]
 pub use membership::{Operator, Procedure};
 pub use numbers::Numbers;
 pub(crate) use parcels::{Parcels, Sending, Whom};

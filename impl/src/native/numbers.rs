@@ -29,7 +29,7 @@ impl Numbers {
 
     /// Whether all numbers are used.
     #[must_use]
-    pub const fn are_used_up(&self) -> bool {
+    pub(crate) const fn are_used_up(&self) -> bool {
         self.left == 0
     }
 

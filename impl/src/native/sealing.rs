@@ -104,7 +104,7 @@ impl ClientKey {
     /// Sets whether the key encrypts the bodies that it seals. A client key opens both
     /// encrypted and plain datagrams.
     #[must_use]
-    pub fn encrypting(self, encrypts: bool) -> Self {
+    pub(crate) fn encrypting(self, encrypts: bool) -> Self {
         Self { encrypts, ..self }
     }
 

@@ -7,7 +7,6 @@ mod greeting;
 mod members;
 mod names;
 mod rejoin;
-#[doc(hidden)]
 pub mod restoring;
 mod starting;
 
@@ -20,11 +19,9 @@ use std::time::Duration;
 
 use holdfast_models::vocabulary::ReplicaId;
 
-#[doc(hidden)]
 pub use clients::gateway_config;
 pub use error::StartError;
 pub(crate) use rejoin::RESTORED;
-#[doc(hidden)]
 pub use starting::{Origin, Started, Starting};
 
 use crate::admin::{Board, serve_encrypted};

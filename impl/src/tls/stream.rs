@@ -39,12 +39,12 @@ impl<S: Read + Write> Stream<S> {
 
     /// Whether the connection uses TLS. If so, one read of the socket may supply several reads of
     /// this stream.
-    pub const fn is_encrypted(&self) -> bool {
+    pub(crate) const fn is_encrypted(&self) -> bool {
         self.tls.is_some()
     }
 
     /// Whether output is still buffered, either from [`Write::write`] or from TLS itself.
-    pub fn is_pending(&self) -> bool {
+    pub(crate) fn is_pending(&self) -> bool {
         self.tls.as_ref().is_some_and(|tls| tls.wants_write())
     }
 

@@ -5,7 +5,7 @@ use holdfast_models::vocabulary::ReplicaId;
 use super::Dropped;
 
 /// The version of the layout of datagrams, frames and messages.
-pub const VERSION: u8 = 7;
+pub(crate) const VERSION: u8 = 7;
 
 /// The version in the headers of release 0.7.0 until it has heard from the receiver. The first
 /// frame of such a datagram announces the version that its sender really has.
@@ -15,7 +15,7 @@ pub(super) const UNANNOUNCED: u8 = 0;
 pub const HEADER_LENGTH: usize = 48;
 
 /// The length of the authentication tag.
-pub const TAG_LENGTH: usize = 16;
+pub(crate) const TAG_LENGTH: usize = 16;
 
 const MAGIC: [u8; 4] = *b"HFST";
 

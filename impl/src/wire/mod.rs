@@ -45,9 +45,10 @@ use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
 pub(crate) use arriving::Arriving;
 pub use counters::{Counters, Dropped};
 pub(crate) use header::GREETED_AT;
-pub use header::{Boot, HEADER_LENGTH, Header, TAG_LENGTH, VERSION};
+pub use header::{Boot, HEADER_LENGTH, Header};
+pub(crate) use header::{TAG_LENGTH, VERSION};
 pub(crate) use transfer::{Leaving, Ticket};
-pub use window::{REPLAY_WINDOW, ReplayWindow};
+pub use window::REPLAY_WINDOW;
 
 #[cfg(any(test, fuzzing))]
 use crate::config::Secret;
@@ -251,7 +252,7 @@ impl Wire {
     }
 
     /// Notes that replicas were heard before this boot.
-    pub fn remember(&mut self, heard: ReplicaSet) {
+    pub(crate) fn remember(&mut self, heard: ReplicaSet) {
         for replica in heard.iter() {
             let link = self.links.get_mut(usize::from(replica.0)).and_then(Option::as_mut);
             link.into_iter().for_each(|link| link.acquaintance.is_known = true);
@@ -304,7 +305,7 @@ impl Wire {
 
     /// The longest message that fits into one datagram.
     #[must_use]
-    pub const fn room(&self) -> usize {
+    pub(crate) const fn room(&self) -> usize {
         self.datagram_limit - HEADER_LENGTH - TAG_LENGTH - FRAME_OVERHEAD
     }
 
@@ -336,19 +337,13 @@ impl Wire {
 
     /// Whether a bulky message to `to` would be dropped, because another is in flight.
     #[must_use]
-    pub fn is_bulk_under_way(&self, to: ReplicaId) -> bool {
+    pub(crate) fn is_bulk_under_way(&self, to: ReplicaId) -> bool {
         self.leaving(to).is_some_and(Leaving::has_bulk)
-    }
-
-    /// Whether `to` has not received all pieces of a long message that is not bulky.
-    #[must_use]
-    pub fn is_busy(&self, to: ReplicaId) -> bool {
-        self.leaving(to).is_some_and(Leaving::is_busy)
     }
 
     /// Whether pieces of a long message that is not bulky wait for their first transmission.
     #[must_use]
-    pub fn has_backlog(&self, to: ReplicaId) -> bool {
+    pub(crate) fn has_backlog(&self, to: ReplicaId) -> bool {
         self.leaving(to).is_some_and(Leaving::has_backlog)
     }
 
@@ -370,7 +365,7 @@ impl Wire {
 
     /// The longest round-trip time to any peer.
     #[must_use]
-    pub fn slowest_round_trip(&self) -> Duration {
+    pub(crate) fn slowest_round_trip(&self) -> Duration {
         let links = self.links.iter().flatten();
         links.map(|link| link.leaving().round_trip()).max().unwrap_or_default()
     }

@@ -9,7 +9,7 @@ const WORDS: usize = (REPLAY_WINDOW / 64) as usize;
 
 /// The sequence numbers that have arrived.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ReplayWindow {
+pub(crate) struct ReplayWindow {
     highest: u64,
     /// Bit `n % REPLAY_WINDOW` is set if sequence number `n` was received, for each `n` in the
     /// window.
@@ -27,7 +27,7 @@ impl ReplayWindow {
     ///
     /// # Errors
     /// If it has arrived, or is too old to know. Numbers start at 1.
-    pub const fn check(&self, sequence: u64) -> Result<(), Dropped> {
+    pub(crate) const fn check(&self, sequence: u64) -> Result<(), Dropped> {
         if sequence > self.highest {
             return Ok(());
         }
@@ -38,7 +38,7 @@ impl ReplayWindow {
     }
 
     /// Records `sequence`, after it was checked.
-    pub fn mark(&mut self, sequence: u64) {
+    pub(crate) fn mark(&mut self, sequence: u64) {
         if sequence > self.highest {
             let passed = (sequence - self.highest).min(REPLAY_WINDOW);
             for skipped in sequence - passed + 1..=sequence {

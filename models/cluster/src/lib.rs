@@ -21,7 +21,6 @@
 //! | `erased/` | one protocol type that stands in for all, so that the tools are compiled once | `Erased` |
 
 mod clients;
-#[doc(hidden)]
 pub mod erased;
 mod faults;
 mod inspection;
@@ -51,7 +50,6 @@ pub use faults::budget::FaultBudget;
 pub use faults::crash::Crash;
 pub use faults::environment::{CrashPoints, Environment, Links, NetworkKind, Symmetry};
 pub use faults::stability::Stability;
-#[doc(hidden)]
 pub use holdfast_contract::protocol::Kinds;
 pub use inspection::describe::{Description, Field, Item};
 pub use inspection::notes::{expect_that, probe};
@@ -59,7 +57,6 @@ pub use model::action::{Action, Stimulus};
 pub use model::enabled::possible;
 pub use model::handled::{Handled, demand};
 pub use model::kind::Kind;
-#[doc(hidden)]
 pub use model::losses::LostBy;
 pub use model::network::{Address, Body, Envelope, Network};
 pub use model::peers::{Peers, Scripts};
@@ -70,31 +67,23 @@ pub use properties::calm;
 pub use properties::calm::invariants;
 pub use properties::guarantee::{Conditions, Promise};
 pub use properties::judging;
-#[doc(hidden)]
 pub use properties::narrate::variant;
 pub use properties::narrate::{Narrate, Past, Violation, interned};
 pub use properties::property::{Judge, Property};
 pub use properties::role::{Role, Strictness};
 pub use properties::subject::Subject;
 pub use properties::view::{Memory, Seen, View, Watch};
-#[doc(hidden)]
 pub use reductions::dropped;
 pub use reductions::renaming::{renamed_envelope, renamed_place};
 pub use scenarios::cost::{Cost, costs};
-#[doc(hidden)]
 pub use scenarios::designs;
 pub use scenarios::designs::Designs;
-#[doc(hidden)]
 pub use scenarios::latency;
 pub use scenarios::scenario::{Scenario, Section, Tier, Verdict};
-#[doc(hidden)]
 pub use scenarios::table::claimed;
-#[doc(hidden)]
 pub use scenarios::traffic;
 pub use single_replica::Alone;
-#[doc(hidden)]
 pub use traces::calm::finish;
-#[doc(hidden)]
 pub use traces::diagnosis;
 pub use traces::frame::{Choice, Film, Frame};
 pub use traces::growth::growth;

@@ -127,7 +127,6 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Whether the cluster explores one replica among simulated peers.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_single_replica(&self) -> bool {
         self.isolation().is_some()

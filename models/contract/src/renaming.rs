@@ -3,4 +3,4 @@
 //! protocol.
 
 pub use crate::protocol::Renamer;
-pub use crate::vocabulary::{Rename, Renaming, renamed_map};
+pub use crate::vocabulary::{Rename, Renaming};

@@ -10,7 +10,6 @@
 //! checks the protocol's invariants.
 
 pub mod generate;
-#[doc(hidden)]
 pub mod shape;
 
 use std::cell::Cell;

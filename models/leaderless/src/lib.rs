@@ -61,7 +61,6 @@ mod config;
 mod machine;
 
 #[cfg(feature = "model-checking")]
-#[doc(hidden)]
 pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
@@ -84,7 +83,7 @@ pub use config::policy::{
 pub use config::safeguard::{Safeguard, Safeguards};
 pub use config::spelling;
 pub use config::staleness;
-pub use machine::membership::KEEPER;
+pub(crate) use machine::membership::KEEPER;
 pub use machine::message::{Message, Part};
 pub use machine::state::{
     Cell, Durable, Hint, Homes, Owed, Pending, Piece, Reaping, Recovery, Register, Replica, Stage,

@@ -58,7 +58,6 @@ impl Reference {
 
     /// Like [`Self::check`], where `replica_of` knows who has answered some requests although the
     /// history has no details.
-    #[doc(hidden)]
     #[must_use]
     pub fn check_answered_by(
         &self,

@@ -86,7 +86,6 @@ mod config;
 mod machine;
 
 #[cfg(feature = "model-checking")]
-#[doc(hidden)]
 pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
@@ -111,7 +110,6 @@ pub use config::safeguard::{Safeguard, Safeguards};
 pub use config::spelling;
 pub use config::validity::NeverAcknowledged;
 pub use machine::message::Message;
-#[doc(hidden)]
 pub use machine::recovery::lost_disk::REMINDER;
 pub use machine::recovery::saving::{Part, SAVING_ORDER};
 pub use machine::replay::Replayed;

@@ -17,7 +17,6 @@ use holdfast_contract::settings::limits::{
 use holdfast_contract::vocabulary::Operation;
 
 /// The condition of the guarantees whose exceptions `config/limits.rs` lists.
-#[doc(hidden)]
 pub const UNLESS_LIMITED: &str = "where no limit applies";
 
 const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no key expires, and either no disk loses synced data or such a \
@@ -248,7 +247,6 @@ impl Specified for SingleLeader {
 
 impl SingleLeader {
     /// Whether all safeguards are on, and no limit withholds `guarantee`.
-    #[doc(hidden)]
     #[must_use]
     pub fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
         self.runs_as_on_nodes(under)
@@ -285,7 +283,6 @@ impl SingleLeader {
 
     /// The reference for this log if it may lose updates. Where replicas can diverge, one may apply
     /// an entry to another state than its leader did, so that a refused condition holds there.
-    #[doc(hidden)]
     #[must_use]
     pub fn lossy(&self, under: &Conditions) -> Reference {
         if self.may_diverge(under) {
@@ -305,7 +302,6 @@ impl SingleLeader {
     }
 
     /// Whether every leader continues the acknowledged updates of its predecessors.
-    #[doc(hidden)]
     #[must_use]
     pub fn orders_updates(&self, under: &Conditions) -> bool {
         self.runs_as_on_nodes(under) && !self.loses_commits(&under.for_limits(self.members))
@@ -333,7 +329,7 @@ impl SingleLeader {
     /// Whether each epoch has one leader, followers take its log, and a replica that restarts still
     /// has its votes and acknowledged entries, or goes through recovery.
     #[must_use]
-    pub fn keeps_logs(&self, under: &Conditions) -> bool {
+    pub(crate) fn keeps_logs(&self, under: &Conditions) -> bool {
         // These are the limits that remain if no write could be lost in a failover.
         let careful = Self {
             ack: AckRule::Majority,
@@ -366,7 +362,6 @@ impl SingleLeader {
 
     /// Whether the property `elections-meet-write-quorums` holds. It counts the members that a
     /// candidate's whole log names.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_intersecting_quorums(&self, under: &Conditions) -> bool {
         self.keeps_commits(under)
@@ -376,13 +371,13 @@ impl SingleLeader {
 
     /// Whether readers see only entries that every later leader has.
     #[must_use]
-    pub fn shows_commits(&self, under: &Conditions) -> bool {
+    pub(crate) fn shows_commits(&self, under: &Conditions) -> bool {
         self.keeps_commits(under) && !self.reads_dirty() && self.ack_means != AckMeans::Applied
     }
 
     /// Whether the property `linearizable` holds, which knows only keys without a TTL.
     #[must_use]
-    pub fn reads_linearizably(&self, under: &Conditions) -> bool {
+    pub(crate) fn reads_linearizably(&self, under: &Conditions) -> bool {
         self.reads_the_latest(under) && !under.expires_keys()
     }
 
@@ -406,7 +401,6 @@ impl SingleLeader {
     }
 
     /// Whether the replicas catch up with each other once faults end, if enough of them run.
-    #[doc(hidden)]
     #[must_use]
     pub fn promises_recovery(&self, under: &Conditions) -> bool {
         self.promises_progress(under) && !self.may_diverge(under)

@@ -4,7 +4,6 @@ use std::io::{self, ErrorKind, Write};
 
 /// A writer that discards its output once the reader has closed the pipe. A command therefore runs
 /// to its end, and its exit code reports its result.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct UntilClosed<W>(pub W);
 

@@ -143,7 +143,7 @@ fn begins_with(value: &Value, names: &[&str]) -> bool {
 /// # Errors
 ///
 /// If clients called an unknown operation.
-pub fn infer(history: &History) -> Result<Data, Unusable> {
+pub(crate) fn infer(history: &History) -> Result<Data, Unusable> {
     if !history.revisions.is_empty() || holds(history, |value| value.field("Txn").is_some()) {
         return Ok(Data::Revisions);
     }
@@ -221,7 +221,7 @@ fn is_bare_read(operation: &Operation) -> bool {
 }
 
 /// Separates independent keys from values: `[k v]` becomes `v` at key `k`. Returns whether it did.
-pub fn separate_keys(history: &mut History, wanted: Option<bool>) -> bool {
+pub(crate) fn separate_keys(history: &mut History, wanted: Option<bool>) -> bool {
     let pair = |value: &Value| match value {
         Value::List(pair) if pair.len() == 2 && pair[0].elements().is_none() => {
             Some((pair[0].clone(), pair[1].clone()))

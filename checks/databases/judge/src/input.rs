@@ -260,7 +260,7 @@ pub(crate) fn left_out(lines: &[u32], which: &str) -> Option<String> {
 
 /// A piece of a line, short enough for a message.
 #[must_use]
-pub fn excerpt(text: &str) -> String {
+pub(crate) fn excerpt(text: &str) -> String {
     const SHOWN: usize = 60;
     shortened(text.lines().next().unwrap_or_default().trim_end(), SHOWN)
 }

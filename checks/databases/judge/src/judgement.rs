@@ -118,7 +118,7 @@ impl Judgement {
 
     /// The strongest guarantees that are kept: no other kept one implies them.
     #[must_use]
-    pub fn strongest_kept(&self) -> Vec<Guarantee> {
+    pub(crate) fn strongest_kept(&self) -> Vec<Guarantee> {
         let kept: Vec<Guarantee> = self.with(|verdict| matches!(verdict, Verdict::Kept));
         let is_implied =
             |one: &Guarantee| kept.iter().any(|other| other != one && other.implies(*one));

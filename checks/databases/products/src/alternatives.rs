@@ -3,7 +3,6 @@
 
 use super::{Chosen, Setting};
 
-#[doc(hidden)]
 impl Chosen<'_> {
     /// The other values of `setting`. For a number or a text, these are its defaults, its safest
     /// value, and small and adjacent numbers.

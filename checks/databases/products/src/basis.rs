@@ -68,7 +68,6 @@ impl Chosen<'_> {
     }
 
     /// The oldest and the newest release that the translation covers. A hosted service has none.
-    #[doc(hidden)]
     #[must_use]
     pub fn covered_releases(&self) -> Option<(&'static str, &'static str)> {
         self.releases()
@@ -158,7 +157,6 @@ impl Chosen<'_> {
 
     /// Whether the release is known not to have the setting `name`, and the setting has its
     /// default.
-    #[doc(hidden)]
     #[must_use]
     pub fn lacks(&self, name: &str) -> bool {
         let is_absent = match (self.product.name, name) {
@@ -171,7 +169,6 @@ impl Chosen<'_> {
 
     /// Describes a known bug that can make reads stale in this exact release. It turns a *yes*
     /// about reads into *not decided*.
-    #[doc(hidden)]
     #[must_use]
     pub fn bug_in_reads(&self) -> Option<&'static str> {
         let is_unfixed =

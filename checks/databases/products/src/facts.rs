@@ -43,7 +43,6 @@ impl Setting {
 
 impl Product {
     /// The facts that it has beside its [settings](Self::settings).
-    #[doc(hidden)]
     pub fn common_facts(&self) -> impl Iterator<Item = &'static Setting> {
         COMMON.iter().filter(|fact| fact.name != MEMBERS || self.count().0 == MEMBERS)
     }
@@ -55,7 +54,6 @@ impl Product {
     }
 }
 
-#[doc(hidden)]
 impl Chosen<'_> {
     /// The facts that an answer about these settings depends on, beside the release.
     #[must_use]

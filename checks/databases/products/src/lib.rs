@@ -31,7 +31,8 @@ mod words;
 pub use change::Change;
 pub use observed::{Observation, Outcome};
 pub use recipe::{Part, Recipe};
-pub use setting::{SWITCH, Setting, TEXT, is_same};
+pub(crate) use setting::{SWITCH, TEXT};
+pub use setting::{Setting, is_same};
 pub use translation::{Chosen, Translation, is_switch};
 pub use words::{Promise, Words};
 

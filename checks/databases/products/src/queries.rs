@@ -167,7 +167,6 @@ const QUERIES: &[(&str, &str, &str)] = &[
 
 impl Product {
     /// Where the user finds the value of a fact, a setting or `release`.
-    #[doc(hidden)]
     #[must_use]
     pub fn query(&self, fact: &str) -> &'static str {
         static PLAIN: LazyLock<Vec<String>> =
@@ -177,7 +176,6 @@ impl Product {
     }
 
     /// The command in the [query](Self::query) for `fact`, between the words before and after it.
-    #[doc(hidden)]
     #[must_use]
     pub fn command_in_query(&self, fact: &str) -> Option<[&'static str; 3]> {
         Vec::from_iter(QUERIES[self.row_of(fact)?].2.split('`')).try_into().ok()
@@ -193,7 +191,6 @@ impl Product {
 
     /// The release in what the query for it prints, such as `3.0.2` in `patroni 3.0.2`. The name of
     /// a relative stays: `valkey-8`.
-    #[doc(hidden)]
     #[must_use]
     pub fn release_in(&self, output: &str) -> String {
         // TiDB begins with the release of MySQL that it imitates.

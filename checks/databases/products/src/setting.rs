@@ -37,9 +37,9 @@ pub struct Setting {
 }
 
 /// The values of a setting that is on or off.
-pub const SWITCH: &[&str] = &["false", "true"];
+pub(crate) const SWITCH: &[&str] = &["false", "true"];
 /// The values of a setting that accepts any text.
-pub const TEXT: &[&str] = &[];
+pub(crate) const TEXT: &[&str] = &[];
 
 /// A fact about how a product is run: one of `choices`, or any text.
 pub(crate) const fn fact(
@@ -75,7 +75,7 @@ impl Setting {
 
     /// The default in `release`, if it differs from the current default.
     #[must_use]
-    pub fn usual_in(&self, release: &str) -> Option<&'static str> {
+    pub(crate) fn usual_in(&self, release: &str) -> Option<&'static str> {
         let (since, usual) = self.older?;
         let (mut release, since) = (numbers(release), numbers(since));
         if release.is_empty() {
@@ -93,7 +93,7 @@ impl Setting {
 
     /// Whether `name` means this setting, in any letter case, with underscores, dots or dashes.
     #[must_use]
-    pub fn is_called(&self, name: &str) -> bool {
+    pub(crate) fn is_called(&self, name: &str) -> bool {
         std::iter::once(&self.name).chain(self.also).any(|own| is_same(own, name))
     }
 

@@ -29,7 +29,6 @@ mod merge;
 mod search;
 pub mod error;
 pub mod found;
-#[doc(hidden)]
 pub mod graph;
 pub mod interrupt;
 #[cfg(feature = "scale-out")]
@@ -52,7 +51,6 @@ pub use search::{search, search_merging};
 pub use space::{NewSpace, Space};
 pub use step::expand::TICK;
 pub use store::intern::{Answers, Interner};
-#[doc(hidden)]
 pub use store::{bits::ones, cache::Cache};
 pub use symmetry::audit::WRONG as NO_SYMMETRY;
 pub use symmetry::orbit::{Orbits, Representatives};

@@ -108,7 +108,6 @@ pub trait Space: Sync {
 
     /// Whether some renaming changes a step of this node of replica `me`. The search asks only
     /// after it has computed the node's steps.
-    #[doc(hidden)]
     fn is_asymmetric(&self, me: usize, node: u32) -> bool {
         let _ = (me, node);
         false

@@ -202,14 +202,12 @@ impl Ticket {
 
     /// Ends the search as out of time once it has explored more than `states`. On one thread, it
     /// always ends at the same state.
-    #[doc(hidden)]
     pub fn limit_states(&self, states: usize) {
         self.most_states.store(states, Ordering::Relaxed);
     }
 
     /// Makes the search call `work` with its state count after each level. The counts do not depend
     /// on the number of threads.
-    #[doc(hidden)]
     pub fn between_levels(&self, work: Box<Work>) {
         *self.interlude.lock().unwrap_or_else(PoisonError::into_inner) = Some(BetweenLevels(work));
     }
@@ -257,13 +255,13 @@ impl Ticket {
 
     /// Whether states have to move to disk.
     #[must_use]
-    pub fn has_to_spill(&self) -> bool {
+    pub(crate) fn has_to_spill(&self) -> bool {
         self.storage.room.is_some() || self.spills.load(Ordering::Relaxed)
     }
 
     /// Reports that states have moved to disk, which took `held` bytes in memory. Returns the
     /// memory for successors that wait for comparison.
-    pub fn has_spilled(&self, held: usize) -> usize {
+    pub(crate) fn has_spilled(&self, held: usize) -> usize {
         self.spilled.store(true, Ordering::Relaxed);
         let others = resident().saturating_sub(held as u64);
         let left = self.enough().saturating_sub(others);

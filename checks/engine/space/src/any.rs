@@ -93,7 +93,6 @@ impl AnyCluster {
     }
 
     /// See [`holdfast_cluster::latency::write_latency`].
-    #[doc(hidden)]
     #[must_use]
     pub fn write_latency(&self, site: u8) -> Option<std::ops::RangeInclusive<u64>> {
         unless_it_panics(|| holdfast_cluster::latency::write_latency(&self.0.protocol, site))
@@ -140,7 +139,6 @@ impl AnyCluster {
 
 impl dyn Explorable + '_ {
     /// The cluster itself, for the searches that [`Explorable`] has no method for.
-    #[doc(hidden)]
     #[must_use]
     pub fn any(&self) -> Option<&AnyCluster> {
         self.erased()?.downcast_ref()

@@ -8,7 +8,6 @@ use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::traffic::Traffic;
 use holdfast_cluster::{Act, Choice, Client, Cost, Environment, FaultBudget, Film, Frame};
 use holdfast_contract::consistency::History;
-#[doc(hidden)]
 pub use holdfast_search::Merging;
 use holdfast_search::error::Failure;
 use holdfast_search::found::Sought;
@@ -23,7 +22,6 @@ use crate::walk::{Walked, Walking};
 const MOST_REMEMBERED: usize = 100_000;
 
 /// The reductions that a search may use.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reductions {
     /// The search visits every state.
@@ -153,14 +151,12 @@ pub trait Explorable: Send + Sync {
 
     /// Tries approximately `steps` steps in seeded random runs, each of which continues from a
     /// state with new behaviour. Stops at the first panic or violation.
-    #[doc(hidden)]
     fn walk_guided(&self, steps: u64, ticket: &Arc<Ticket>) -> Walked {
         let _ = (steps, ticket);
         Walked::default()
     }
 
     /// The cluster itself, for the searches that need no method here.
-    #[doc(hidden)]
     fn erased(&self) -> Option<&dyn std::any::Any> {
         None
     }
@@ -202,7 +198,6 @@ pub trait Explorable: Send + Sync {
 
     /// Classifies the violation of `property` at the end of `path`. Without a path, returns the
     /// most serious class that is possible.
-    #[doc(hidden)]
     fn concern(&self, property: usize, path: Option<&[usize]>) -> Concern {
         let _ = (property, path);
         Concern::Guarantee
@@ -210,7 +205,6 @@ pub trait Explorable: Send + Sync {
 
     /// The diagnosis of the violation of `property` at the end of `path`, or of the panic there if
     /// `property` is `None`.
-    #[doc(hidden)]
     fn diagnosis(&self, property: Option<usize>, path: &[usize]) -> Diagnosis {
         let _ = (property, path);
         Diagnosis::default()
@@ -218,7 +212,6 @@ pub trait Explorable: Send + Sync {
 
     /// Returns the cluster with only the properties `kept`. That cluster skips postconditions, and
     /// drops no message as obsolete.
-    #[doc(hidden)]
     fn relaxed(&self, kept: &[usize]) -> Option<Arc<dyn Explorable>> {
         let _ = kept;
         None
@@ -226,27 +219,23 @@ pub trait Explorable: Send + Sync {
 
     /// Returns the cluster with one fault or request fewer, or `None` if none can be removed. Its
     /// runs are also runs of this cluster.
-    #[doc(hidden)]
     fn smaller(&self) -> Option<Shrunk> {
         None
     }
 
     /// Returns the cluster with the fault budget `faults`.
-    #[doc(hidden)]
     fn with_faults(&self, faults: FaultBudget) -> Option<Arc<dyn Explorable>> {
         let _ = faults;
         None
     }
 
     /// Returns the cluster with a single property: a quiescent state always stays reachable.
-    #[doc(hidden)]
     fn coming_to_rest(&self) -> Option<Arc<dyn Explorable>> {
         None
     }
 
     /// Takes the steps of `path`, which is a path of the cluster `smaller`, in this cluster. `None`
     /// unless they violate `property` here too, or end in a panic if there is no `property`.
-    #[doc(hidden)]
     fn replayed(&self, smaller: &Shrunk, path: &[usize], property: Option<usize>) -> Option<Trace> {
         let _ = (smaller, path, property);
         None

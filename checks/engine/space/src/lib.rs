@@ -15,15 +15,12 @@
 //! tests check this assumption against Stateright's search, which uses whole states.
 
 mod action;
-#[doc(hidden)]
 pub mod any;
-#[doc(hidden)]
 pub mod backlog;
 pub mod explore;
 mod corpus;
 mod typed;
 mod found;
-#[doc(hidden)]
 pub mod guided;
 mod inboxes;
 mod judge;
@@ -32,11 +29,9 @@ mod losses;
 mod model;
 mod obsolete;
 mod parts;
-#[doc(hidden)]
 pub mod random;
 mod renamed;
 mod renaming;
-#[doc(hidden)]
 pub mod shrinker;
 mod shrunk;
 mod space;

@@ -9,30 +9,19 @@
 //! types. `spec-docs/specification/vectors.md` describes the files. Only those files are a stable
 //! interface. The Rust items here exist for `check` and `seed-faults`, and may change.
 
-#[doc(hidden)]
 pub mod case;
-#[doc(hidden)]
 pub mod choose;
 mod cluster;
-#[doc(hidden)]
 pub mod eager;
-#[doc(hidden)]
 pub mod encoding;
-#[doc(hidden)]
 pub mod json;
 mod machine;
-#[doc(hidden)]
 pub mod random;
-#[doc(hidden)]
 pub mod replay;
 mod replica;
-#[doc(hidden)]
 pub mod shrink;
 mod specification;
 
-#[doc(hidden)]
 pub use case::Case;
-#[doc(hidden)]
 pub use machine::Recordable;
-#[doc(hidden)]
 pub use specification::{Configuration, Description, Section, Specification};

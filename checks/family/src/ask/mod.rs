@@ -133,7 +133,7 @@ impl<P: Narrate> Question<P> {
 }
 
 /// The [`Places`] of a protocol in which every replica accepts updates.
-pub const EVERYBODY_WRITES: Places = Places {
+pub(crate) const EVERYBODY_WRITES: Places = Places {
     first: "reads-at-the-writer",
     another: "reads-elsewhere",
     // The first replica may have updates that the others lack.

@@ -33,9 +33,13 @@ const STEPS: usize = 200;
 /// A design with the settings that were changed in it, of which there may be none.
 #[derive(Clone, Debug)]
 pub struct Variant<'a> {
+    /// The protocol.
     pub family: &'a Family,
+    /// The row of the table.
     pub origin: &'a Design<Vec<Setting>>,
+    /// The settings that differ from that row.
     pub changes: Vec<Setting>,
+    /// All its settings.
     pub configuration: Configuration,
 }
 

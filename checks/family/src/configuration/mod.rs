@@ -144,7 +144,6 @@ impl Configuration {
 
     /// The same leaderless configuration with three replicas, if it has more, and reads and writes
     /// use majorities of all of them. Any two majorities intersect, whatever their size.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_majorities_of_three(&self) -> Option<(u8, Self)> {
         let choices = self.choices();
@@ -213,7 +212,6 @@ impl Configuration {
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
-    #[doc(hidden)]
     pub fn row(&self, properties: &[&'static str]) -> Result<Vec<Workload>, Failure> {
         self.0.row(properties)
     }

@@ -16,7 +16,6 @@ mod events;
 mod features;
 mod generator;
 mod plan;
-#[doc(hidden)]
 pub mod random;
 mod setup;
 mod sketch;
@@ -160,7 +159,6 @@ impl Generated {
 /// One named configuration of `replicas` replicas for each value of each setting that nodes accept.
 /// Each also has the other settings that the value needs in order to take effect.
 #[must_use]
-#[doc(hidden)]
 pub fn with_each_setting<P: Protocols>(replicas: u8) -> Vec<(String, P)> {
     let Some(typed) = Typed::<P>::new() else { return Vec::new() };
     let configured =

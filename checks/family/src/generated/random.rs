@@ -41,21 +41,18 @@ pub fn seed(text: &str) -> Option<Result<u64, Failure>> {
 
 impl Generated {
     /// Whether `property` can be checked in the run of `seed`.
-    #[doc(hidden)]
     #[must_use]
     pub fn checks(&self, seed: u64, property: &str) -> bool {
         self.drawn(seed, Judging::Only(&[property])).property(property).is_ok()
     }
 
     /// Runs `backlog`, if the protocol has the shared invariants. See [`Backlog::run`].
-    #[doc(hidden)]
     #[must_use]
     pub fn backlog(&self, backlog: Backlog) -> Option<Result<usize, BacklogFailure>> {
         self.0.backlog(backlog)
     }
 
     /// Takes the random run of `seed`.
-    #[doc(hidden)]
     #[must_use]
     pub fn run(&self, seed: u64, options: Options<'_>) -> Run {
         self.0.drawn(seed, options.judging()).run(seed, Mix::of(seed).steps(options.steps))
@@ -63,7 +60,6 @@ impl Generated {
 
     /// Shrinks the run of `seed`, if it fails. Returns a scenario with only the necessary requests
     /// and faults, the index of the violated property (`None` for a panic), and the trace.
-    #[doc(hidden)]
     #[must_use]
     pub fn counterexample(
         &self,

@@ -30,7 +30,7 @@ const MOST: usize = 24;
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub fn mixtures<P: Protocols>(
+pub(crate) fn mixtures<P: Protocols>(
     world: &World,
     question: &Question<P>,
 ) -> Result<Vec<Workload>, Failure> {

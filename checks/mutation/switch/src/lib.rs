@@ -6,7 +6,6 @@
 //! for the whole process. While the process records which mutants a scenario reaches, all mutants
 //! are switched off.
 
-#[doc(hidden)]
 pub mod counters;
 
 use std::io::{self, Write};

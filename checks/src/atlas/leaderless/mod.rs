@@ -79,7 +79,7 @@ impl Cell {
     /// A cell with the same behaviour: with r = 1 no replica lags behind the single answer, so
     /// kinds of read repair that only update lagging replicas are equal.
     #[must_use]
-    pub fn representative(self) -> Self {
+    pub(crate) fn representative(self) -> Self {
         let repairs_those_behind = !["nobody", "write-quorum"].contains(&self.write_back);
         let write_back =
             if self.r == 1 && repairs_those_behind { "nobody" } else { self.write_back };
@@ -88,13 +88,13 @@ impl Cell {
 
     /// The question about reads: one writer, one reader.
     #[must_use]
-    pub fn about_reads(&self) -> Vec<String> {
+    pub(crate) fn about_reads(&self) -> Vec<String> {
         self.flags(&self.w.to_string(), &self.r.to_string(), self.write_back, ONE_WRITER)
     }
 
     /// The question about writes, without readers.
     #[must_use]
-    pub fn about_writes(&self) -> Vec<String> {
+    pub(crate) fn about_writes(&self) -> Vec<String> {
         let writers = if self.versions == SINGLE_WRITER { 1 } else { 2 };
         let clients = format!("--writers {writers} --readers 0 --network at-most-once");
         self.flags(&self.w.to_string(), &self.r.to_string(), self.write_back, &clients)

@@ -44,7 +44,7 @@ pub struct Row {
 
 impl Chart {
     /// The names of the flags on all axes, in the order of a line's values.
-    pub fn varied(&self) -> impl Iterator<Item = &'static str> {
+    pub(crate) fn varied(&self) -> impl Iterator<Item = &'static str> {
         self.axes.iter().flat_map(|axis| axis.flags.iter().copied())
     }
 

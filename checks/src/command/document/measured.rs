@@ -18,7 +18,10 @@ pub(super) const MEASURED: &str = "measured";
 ///
 /// # Errors
 /// If a file cannot be read, parsed or written.
-pub fn record_measured(root: Option<&Path>, report: &Report) -> Result<Vec<PathBuf>, Failure> {
+pub(crate) fn record_measured(
+    root: Option<&Path>,
+    report: &Report,
+) -> Result<Vec<PathBuf>, Failure> {
     let root = root.map_or_else(nearest_root, |root| Ok(root.to_path_buf()))?;
     let pages = pages(&root)?;
     let file = root.join(FILE);

@@ -32,7 +32,7 @@ use crate::verdict::Status;
 use generate::Generator;
 pub(crate) use mapped::{Mapped, record_atlases};
 use markers::{Page, Section};
-pub use measured::record_measured;
+pub(crate) use measured::record_measured;
 pub use recorded::Records;
 
 /// The command that updates the documents.

@@ -13,7 +13,9 @@ use holdfast_models::single_leader::SingleLeader;
 /// The protocol of a demo.
 #[derive(Clone, Debug)]
 pub struct Chosen {
+    /// The number of nodes.
     pub replicas: u8,
+    /// The value of `protocol` in the cluster file.
     pub protocol: String,
     /// The lines of the cluster file under `[policies]`.
     pub policies: String,
@@ -38,6 +40,7 @@ impl Chosen {
     }
 }
 
+/// The designs of all protocols.
 #[must_use]
 pub fn all() -> Vec<Design<Chosen>> {
     [

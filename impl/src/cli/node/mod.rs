@@ -2,7 +2,6 @@
 
 mod backup;
 mod demo;
-#[doc(hidden)]
 pub mod designs;
 mod files;
 mod lag;

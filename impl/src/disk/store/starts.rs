@@ -22,7 +22,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     ///
     /// # Errors
     /// If it cannot be written.
-    pub fn count_from(&mut self, at_least: u64) -> Result<(), DiskError> {
+    pub(crate) fn count_from(&mut self, at_least: u64) -> Result<(), DiskError> {
         if self.starts.count < at_least {
             self.starts.count = at_least;
             self.write_starts()?;
@@ -121,7 +121,6 @@ impl<D: Disk, J: Journal> Store<D, J> {
     }
 
     /// The peers that the latest recorded boot has worked with.
-    #[doc(hidden)]
     #[must_use]
     pub fn reached_peers(&self) -> ReplicaSet {
         self.starts.runs.connected().unwrap_or_default()

@@ -13,7 +13,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     }
 
     /// Sets a function that the log thread calls after each sync. Later calls have no effect.
-    pub fn wake_by(&self, wake: impl Fn() + Send + Sync + 'static) {
+    pub(crate) fn wake_by(&self, wake: impl Fn() + Send + Sync + 'static) {
         let _ = self.wake.set(Box::new(wake));
     }
 
@@ -38,23 +38,14 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// Whether there is unsynced data.
     #[must_use]
-    pub const fn is_dirty(&self) -> bool {
+    pub(crate) const fn is_dirty(&self) -> bool {
         self.safe < self.sequence
     }
 
     /// Whether everything that was written is synced.
     #[must_use]
-    pub const fn is_synced(&self) -> bool {
+    pub(crate) const fn is_synced(&self) -> bool {
         !self.is_dirty()
-    }
-
-    /// Calls [`Self::begin_sync`], which cannot fail.
-    ///
-    /// # Errors
-    /// Never. A failed sync is reported by [`Self::hear`].
-    pub fn sync_aside(&mut self) -> Result<(), DiskError> {
-        self.begin_sync();
-        Ok(())
     }
 
     /// Begins to sync all records, unless a sync is under way.

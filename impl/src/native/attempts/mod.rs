@@ -26,7 +26,7 @@ const MOST_REDIRECTIONS: u8 = 3;
 
 /// How a request reaches a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Way {
+pub(crate) enum Way {
     /// Within the process: it arrives exactly once.
     Within,
     /// Over the network, which may duplicate and delay it.
@@ -101,7 +101,7 @@ impl Attempts {
 
     /// Whether a copy within the process is unanswered.
     #[must_use]
-    pub const fn waits_within(&self) -> bool {
+    pub(crate) const fn waits_within(&self) -> bool {
         self.unanswered > 0
     }
 
@@ -118,12 +118,12 @@ impl Attempts {
     }
 
     /// Sends the request to another replica from now on.
-    pub const fn turn_to(&mut self, whom: ReplicaId) {
+    pub(crate) const fn turn_to(&mut self, whom: ReplicaId) {
         self.whom = whom;
     }
 
     /// Notes that the request was sent.
-    pub fn on_asked(&mut self, way: Way, now: Instant) {
+    pub(crate) fn on_asked(&mut self, way: Way, now: Instant) {
         let doublings = self.asked.min(MOST_DOUBLINGS);
         self.asked += 1;
         // A new leader may be elected late, so the last waits before the deadline get shorter
@@ -137,7 +137,7 @@ impl Attempts {
     }
 
     /// Handles the answer of replica `from`.
-    pub fn on_answer(&mut self, from: ReplicaId, outcome: Outcome, now: Instant) -> Next {
+    pub(crate) fn on_answer(&mut self, from: ReplicaId, outcome: Outcome, now: Instant) -> Next {
         match outcome {
             Outcome::Indeterminate if self.retries_aborts => {
                 self.exposed = true;
@@ -174,7 +174,7 @@ impl Attempts {
 
     /// Whether the request may be sent to any replica.
     #[must_use]
-    pub const fn may_move(&self) -> bool {
+    pub(crate) const fn may_move(&self) -> bool {
         match self.coordination {
             Coordination::Leader => true,
             Coordination::Anyone | Coordination::Keeper => !self.is_update,
@@ -226,7 +226,7 @@ impl Attempts {
     }
 
     /// Handles a node without room for the request. Without an earlier copy, the request ends here.
-    pub fn on_busy(&mut self, now: Instant) -> Next {
+    pub(crate) fn on_busy(&mut self, now: Instant) -> Next {
         if self.asked == 0 {
             return Next::Finish(Err(Failure::Busy));
         }
@@ -236,7 +236,7 @@ impl Attempts {
 
     /// Handles a full local queue. The queue soon has room again, so the request is retried until
     /// the deadline.
-    pub fn on_full(&mut self, now: Instant) {
+    pub(crate) fn on_full(&mut self, now: Instant) {
         self.pause(now);
     }
 
@@ -248,7 +248,7 @@ impl Attempts {
 
     /// Handles the passing of time.
     #[must_use]
-    pub fn on_time(&self, now: Instant) -> Next {
+    pub(crate) fn on_time(&self, now: Instant) -> Next {
         if now >= self.deadline {
             Next::Finish(Err(self.failure()))
         } else if now >= self.due {

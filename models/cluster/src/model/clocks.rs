@@ -47,7 +47,6 @@ pub(crate) fn wall_clock_range(clients: &[Client]) -> Option<(i64, i64)> {
 
 impl<P: Protocol> Cluster<P> {
     /// What the clocks of `replica` show at its `place`.
-    #[doc(hidden)]
     #[must_use]
     pub fn readings(&self, replica: ReplicaId, place: &Place<P>) -> Readings {
         let wall = wall_offset(self.clients, replica, place.clock.0);

@@ -10,7 +10,6 @@ use crate::{Action, Address, Cluster, Envelope, Network, NetworkKind, Shared, St
 use holdfast_contract::protocol::Protocol;
 
 /// What loses a message.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum LostBy {
     /// The network, which loses all copies of the message.

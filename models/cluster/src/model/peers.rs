@@ -25,7 +25,6 @@ pub trait Peers<P: Protocol>: Send + Sync {
 
 /// The clients of a replica in isolation. Each sends its requests in order, each once the one
 /// before is taken up, and any number of times.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
 pub struct Scripts(Vec<Vec<Request>>);
 

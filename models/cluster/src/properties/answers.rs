@@ -2,7 +2,6 @@
 
 pub use holdfast_reference::{Consistency, Freshness, Overwrites, Reference, is_special};
 
-#[doc(hidden)]
 pub use crate::properties::wrong_answer::noting_undecided;
 
 use crate::inspection::notes;

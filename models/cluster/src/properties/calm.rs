@@ -195,7 +195,6 @@ fn reach_with<P: Recovering>(
 impl<P: Protocol> Cluster<P> {
     /// Whether the property with number `index` is true of a run that ends in `state`. A calm
     /// period begins by losing the messages in flight, so it can follow any state.
-    #[doc(hidden)]
     #[must_use]
     pub fn judge_end(&self, index: usize, state: &State<P>) -> bool {
         if !self.properties[index].needs_calm_period() {

@@ -125,19 +125,12 @@ pub fn asked_at_most<P: Protocol>(view: &View<'_, P>, key: &Key) -> i128 {
 }
 
 /// The smallest possible sum of the additions at `key` that includes all acknowledged ones.
-#[doc(hidden)]
 pub fn acknowledged_at_least<P: Protocol>(view: &View<'_, P>, key: &Key) -> i128 {
     let open = records(view).filter(|record| !record.is_acknowledged());
     acknowledged_total(view, key) + open.map(|it| addition(&it.operation, key).min(0)).sum::<i128>()
 }
 
-/// Whether clients only count up at `key`.
-pub fn only_counts<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
-    is_counter(view, key) && records(view).all(|record| addition(&record.operation, key) >= 0)
-}
-
 /// Whether clients change `key` only by additions, which may be negative.
-#[doc(hidden)]
 pub fn is_counter<P: Protocol>(view: &View<'_, P>, key: &Key) -> bool {
     records(view).all(|record| match &record.operation {
         Operation::Add { .. }
@@ -205,7 +198,7 @@ pub fn is_expired(history: &History, gone: &Record) -> bool {
 
 /// Whether no read finds a value after another one had found the key expired.
 #[must_use]
-pub fn expired_keys_stay_gone(history: &History) -> bool {
+pub(crate) fn expired_keys_stay_gone(history: &History) -> bool {
     let records = || history.operations().map(|(_, record)| record);
     records().filter(|gone| is_expired(history, gone)).all(|gone| {
         records().all(|later| {
@@ -216,7 +209,7 @@ pub fn expired_keys_stay_gone(history: &History) -> bool {
 
 /// Whether every read finds the value after its deadline was extended beyond all ticks of a model.
 #[must_use]
-pub fn extended_keys_stay(history: &History) -> bool {
+pub(crate) fn extended_keys_stay(history: &History) -> bool {
     let records = || history.operations().map(|(_, record)| record);
     let is_extended = |record: &&Record| {
         let until = Timed::of(&record.operation).map(|timed| timed.until);
@@ -242,7 +235,6 @@ pub(crate) fn shortest_ttl(history: &History, read: &Record) -> Option<u64> {
 
 /// What a single store makes of `operation` on a register with `value`: the next value, and the
 /// outcome.
-#[doc(hidden)]
 #[must_use]
 pub fn executed(operation: &Operation, value: Option<Value>) -> (Option<Value>, Outcome) {
     let (mut store, key) = (StateMachine::default(), operation.key());

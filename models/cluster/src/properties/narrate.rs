@@ -227,7 +227,6 @@ pub struct Violation {
 }
 
 /// The name of a value's variant, in lower case with hyphens.
-#[doc(hidden)]
 pub fn variant(value: &impl Debug) -> &'static str {
     let printed = format!("{value:?}");
     let name = printed.split(|c: char| !c.is_alphanumeric() && c != '_').next().unwrap_or_default();

@@ -1,6 +1,5 @@
 //! The reductions of the state space, and test helpers which check that they change no verdict.
 
-#[doc(hidden)]
 pub mod dropped;
 pub(crate) mod equivalence;
 pub(crate) mod renaming;

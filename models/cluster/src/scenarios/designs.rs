@@ -10,18 +10,23 @@ use holdfast_contract::settings::Design;
 /// The title of the section with these scenarios in each protocol.
 pub const DESIGNS: &str = "Well-known designs";
 
-/// The names of the properties that the table has beside the three invariants.
+/// The name of the property behind the column on fresh reads.
 pub const FRESH: &str = "regular";
+/// The same for writes to all keys.
 pub const WRITABLE: &str = "every-key-stays-writable";
+/// The same for writes to some key.
 pub const PARTLY_WRITABLE: &str = "some-key-stays-writable";
 
+/// Clients and faults under which every design is explored.
 #[derive(Debug)]
 pub struct Trial {
     /// The end of its scenarios' names.
     pub name: &'static str,
     /// The beginning of their questions.
     pub question: &'static str,
+    /// The network and its faults.
     pub environment: Environment,
+    /// The clients with their scripts.
     pub clients: &'static [Client],
     /// The names of the properties for whose columns it counts.
     pub properties: &'static [&'static str],
@@ -195,7 +200,6 @@ impl<P: Replicated> Designs<P> {
 /// ```
 ///
 /// The constant has to be named after its design, because `--accept` finds the claims by that name.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! designs {
     ($($design:ident $condition:literal {$(

@@ -32,7 +32,6 @@ impl<P: Protocol> Cluster<P> {
 
     /// Why the first state is not the one that the scenario describes. Unlike [`Self::problem`],
     /// this runs the protocol.
-    #[doc(hidden)]
     #[must_use]
     pub fn problem_at_start(&self) -> Option<String> {
         let Some(first) = self.prepared_state() else {

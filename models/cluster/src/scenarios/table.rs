@@ -86,22 +86,25 @@ macro_rules! claims {
 
 /// The words of [`claims!`](crate::claims). As functions, they make the compiler say what is
 /// misspelt or missing.
-#[doc(hidden)]
 pub mod claimed {
     use crate::Verdict;
 
+    /// The property is true in every state.
     pub const fn holds() -> Verdict {
         Verdict::Holds
     }
 
+    /// The shortest counterexample has so many steps.
     pub const fn violated(steps: u16) -> Verdict {
         Verdict::Violated { steps }
     }
 
+    /// The property is true in some state.
     pub const fn reached() -> Verdict {
         Verdict::Reached
     }
 
+    /// The property is true in no state.
     pub const fn unreachable() -> Verdict {
         Verdict::Unreachable
     }

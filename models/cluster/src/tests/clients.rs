@@ -159,6 +159,6 @@ fn a_subtraction_ends_counting_at_its_own_key_only() {
     cluster.clients = &[Client { session: Session::Plain, script: &[SUBTRACT] }];
     let states = all(&cluster);
     let asked = states.iter().find(|state| first(state).is_some()).expect("the client asks");
-    let counts = |key| judging::only_counts(&View::new(&cluster, asked), &Key::from(key));
+    let counts = |key| judging::is_counter(&View::new(&cluster, asked), &Key::from(key));
     assert_eq!((counts("x"), counts("y")), (false, true));
 }

@@ -26,7 +26,6 @@ pub struct FirstWrong {
 
 impl Cluster<Erased> {
     /// The first wrong step that a replica takes in `path`, if a check can single one out.
-    #[doc(hidden)]
     #[must_use]
     pub fn first_wrong(&self, path: &Steps<Erased>) -> Option<FirstWrong> {
         if self.isolation().is_some() {

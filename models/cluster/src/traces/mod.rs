@@ -3,7 +3,6 @@
 
 pub(crate) mod calm;
 pub(crate) mod cause;
-#[doc(hidden)]
 pub mod diagnosis;
 pub(crate) mod diagram;
 pub(crate) mod first_wrong;

@@ -36,7 +36,7 @@ pub use persistent::{Map, Sequence};
 pub use quorum::{is_majority, majority, quorums_meet};
 pub use refusal::Refusal;
 #[cfg(feature = "model-checking")]
-pub use renaming::{Rename, Renaming, renamed_map};
+pub use renaming::{Rename, Renaming};
 pub use request::{Reply, Request, Terms, Token};
 pub use reserved::Reserved;
 pub use store::{Answered, Content, StateMachine, deadline_in};

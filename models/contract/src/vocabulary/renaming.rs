@@ -123,7 +123,7 @@ impl<K: Rename + Ord + Clone, V: Rename + Clone> Rename for Map<K, V> {
 }
 
 /// A copy of `map` with `rename` applied to each entry.
-pub fn renamed_map<K: Ord + Clone, V: Clone>(
+pub(crate) fn renamed_map<K: Ord + Clone, V: Clone>(
     map: &Map<K, V>,
     rename: impl Fn(&K, &V) -> (K, V),
 ) -> Map<K, V> {

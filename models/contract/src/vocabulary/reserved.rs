@@ -52,7 +52,6 @@ impl Reserved<'_> {
     /// One reserved key of each kind, from which the model checker draws its requests. A new kind
     /// does not compile until it is listed here.
     #[cfg(feature = "model-checking")]
-    #[doc(hidden)]
     pub fn examples(key: &Key) -> impl Iterator<Item = Reserved<'_>> {
         std::iter::successors(Some(Reserved::Deadline(key)), |last| match last {
             Reserved::Deadline(_) => Some(Reserved::ClusterTime),

@@ -23,7 +23,7 @@ EVERY_REPLICA_SERVES EVERY_REQUEST_IS_ANSWERED DOUBTS_END }
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem
 /// for its way of reading.
-pub const STEPS_ARE_PROVED: Property<Leaderless> = Property {
+pub(crate) const STEPS_ARE_PROVED: Property<Leaderless> = Property {
     name: "steps-are-proved",
     ..Property::refinement(|view| view.every_step(Leaderless::theorem_allows))
 };
@@ -249,7 +249,7 @@ properties! { for Leaderless;
 }
 
 /// Invariants of acknowledged updates.
-pub const ABOUT_ACKNOWLEDGED: &[Property<Leaderless>] = &[
+pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<Leaderless>] = &[
     NO_ACKNOWLEDGED_UPDATE_IS_LOST,
     READ_QUORUMS_MEET_WRITE_QUORUMS,
     ACKNOWLEDGED_UPDATES_ARE_STORED,

@@ -26,7 +26,7 @@ pub fn versions(text: &str) -> Result<Versions, String> {
 
 /// Formats a value of the setting `versions` as a user would write it.
 #[must_use]
-pub fn versions_spelt(versions: Versions) -> String {
+pub(crate) fn versions_spelt(versions: Versions) -> String {
     match versions {
         Versions::SingleWriter => "single-writer".to_owned(),
         Versions::Query => "query".to_owned(),

@@ -22,7 +22,7 @@ use holdfast_contract::vocabulary::{
 
 /// The replica that manages the membership, whether or not it is a member itself. Operators send
 /// their membership changes to it.
-pub const KEEPER: ReplicaId = ReplicaId(0);
+pub(crate) const KEEPER: ReplicaId = ReplicaId(0);
 
 impl Leaderless {
     /// The initial members. The set is empty if the membership is fixed, because consistent hashing

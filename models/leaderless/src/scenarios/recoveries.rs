@@ -104,7 +104,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
     "retry-outlives-a-crash"
         "Are writes linearizable if a retry may reach its coordinator after a restart, which nodes prevent?"
         Leaderless::majority(2), ONCE.with_crashes(1).sparing(&[1]).repeating_updates(), RETRIED_WRITE;
-        violated LINEARIZABLE 31;
+        violated LINEARIZABLE 30;
 
     "dots-are-recovered"
         "Does a sibling survive if its coordinator, which does not store the key, was restored from a backup?"

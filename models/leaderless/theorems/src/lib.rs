@@ -12,12 +12,9 @@
 //! answered if replicas take their required actions.
 
 mod actions;
-#[doc(hidden)]
 pub mod progress;
-#[doc(hidden)]
 pub mod recovery;
 mod statements;
-#[doc(hidden)]
 pub mod state;
 
 use holdfast_prove::prelude::*;

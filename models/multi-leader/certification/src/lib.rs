@@ -60,7 +60,6 @@ mod config;
 mod machine;
 
 #[cfg(feature = "model-checking")]
-#[doc(hidden)]
 pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;

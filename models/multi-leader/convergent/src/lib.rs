@@ -52,7 +52,6 @@ mod config;
 mod machine;
 
 #[cfg(feature = "model-checking")]
-#[doc(hidden)]
 pub mod single_replica;
 #[cfg(feature = "model-checking")]
 mod check;
@@ -87,7 +86,6 @@ pub use machine::state::{Answered, Durable, Recovery, Replica, Timer};
 pub use machine::text::{Element, Text};
 
 /// Private items that the tests in `models/tests` need.
-#[doc(hidden)]
 pub mod internals {
     #[cfg(feature = "model-checking")]
     pub use crate::check::elements::{runs_backwards, runs_forwards};

@@ -136,7 +136,7 @@ impl Stamp {
 
     /// The highest timestamp that has the clock reading `time`.
     #[must_use]
-    pub const fn last_of(time: Timestamp) -> Self {
+    pub(crate) const fn last_of(time: Timestamp) -> Self {
         Self { time, count: u64::MAX }
     }
 

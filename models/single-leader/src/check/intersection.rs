@@ -29,7 +29,6 @@ struct Voter<'a> {
 
 /// Checks `elections-meet-write-quorums` for any protocol that is built on this `log`.
 /// `participant` selects the log's part of a replica.
-#[doc(hidden)]
 pub fn quorums_intersect<P: Protocol<Durable = Remembered>>(
     log: &SingleLeader,
     view: &View<'_, P>,

@@ -120,7 +120,6 @@ impl Deployed for SingleLeader {
 
 impl SingleLeader {
     /// The default settings for the same nodes and members. A controller becomes a member.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_defaults(&self) -> Self {
         let members = self.members.iter().chain(self.controller()).collect();
@@ -130,7 +129,6 @@ impl SingleLeader {
     }
 
     /// What operators expect a cluster to survive, each together with failovers.
-    #[doc(hidden)]
     #[must_use]
     pub fn usual_troubles(&self) -> Vec<Faults> {
         let (mut usual, all) = (Faults::failovers(self.members), ReplicaSet::first(self.replicas));

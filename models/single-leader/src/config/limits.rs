@@ -336,7 +336,7 @@ impl SingleLeader {
 
     /// Whether a later leader can lack an acknowledged write.
     #[must_use]
-    pub fn loses_commits(&self, faults: &Faults) -> bool {
+    pub(crate) fn loses_commits(&self, faults: &Faults) -> bool {
         LOSSES.iter().any(|it| (it.applies)(self, faults))
     }
 

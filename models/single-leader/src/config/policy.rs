@@ -136,7 +136,7 @@ impl SingleLeader {
     /// Whether members change by joint consensus. That setting takes effect only if both commits
     /// and elections use majorities.
     #[must_use]
-    pub const fn changes_jointly(&self) -> bool {
+    pub(crate) const fn changes_jointly(&self) -> bool {
         !matches!(self.changing, Changing::OneByOne)
             && self.commits_by_majority()
             && self.elects_by_majority()
@@ -151,7 +151,7 @@ impl SingleLeader {
     /// then remove entries from the leader that followers already have. That is safe only if the
     /// leader cannot resume its epoch, and write different entries at the same positions.
     #[must_use]
-    pub const fn can_send_first(&self) -> bool {
+    pub(crate) const fn can_send_first(&self) -> bool {
         matches!(self.ack, AckRule::Majority) && self.elects_by_majority()
     }
 
@@ -164,7 +164,7 @@ impl SingleLeader {
     /// Whether a leader counts its own copy of an entry only after its disk has reported the sync,
     /// as it does for a follower's copy.
     #[must_use]
-    pub const fn awaits_own_disk(&self) -> bool {
+    pub(crate) const fn awaits_own_disk(&self) -> bool {
         matches!(self.persistence, Persistence::InParallel)
     }
 
@@ -184,7 +184,7 @@ impl SingleLeader {
 
     /// Whether these settings allow a restart to lose entries that the replica has acknowledged.
     #[must_use]
-    pub const fn may_forget(&self) -> bool {
+    pub(crate) const fn may_forget(&self) -> bool {
         matches!(self.persistence, Persistence::Lazy | Persistence::EpochOnly)
             || matches!(self.ack_means, AckMeans::Received)
             || matches!(self.truncation, Truncation::HighWatermark)

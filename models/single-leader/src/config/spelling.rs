@@ -18,7 +18,7 @@ pub const ELECTIONS: &[(&str, Election)] = &[
 ///
 /// # Errors
 /// If `text` is not a valid rule. The message says what is wrong, or lists the valid forms.
-pub fn ack_rule(text: &str) -> Result<AckRule, String> {
+pub(crate) fn ack_rule(text: &str) -> Result<AckRule, String> {
     match text.split_once('=') {
         None if text == "async" => Ok(AckRule::Asynchronous),
         None if text == "semi-sync" => Ok(AckRule::Followers(1)),
@@ -38,7 +38,7 @@ pub fn ack_rule(text: &str) -> Result<AckRule, String> {
 
 /// The text form of an acknowledgement rule, which `ack_rule` parses.
 #[must_use]
-pub fn ack_rule_spelt(rule: AckRule) -> String {
+pub(crate) fn ack_rule_spelt(rule: AckRule) -> String {
     match rule {
         AckRule::Asynchronous => "async".to_owned(),
         AckRule::Followers(count) => format!("k={count}"),
@@ -69,7 +69,7 @@ pub fn read_rule(text: &str) -> Result<ReadRule, String> {
 
 /// The text form of a read rule, which `read_rule` parses.
 #[must_use]
-pub fn read_rule_spelt(rule: ReadRule) -> String {
+pub(crate) fn read_rule_spelt(rule: ReadRule) -> String {
     match rule {
         ReadRule::LeaderLocal => "leader".to_owned(),
         ReadRule::Lease { duration, promise } => format!("lease={duration}/{promise}"),

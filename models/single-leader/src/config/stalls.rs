@@ -160,7 +160,6 @@ impl SingleLeader {
     }
 
     /// Whether two leaders of one epoch can lose their only follower, and both stay in office.
-    #[doc(hidden)]
     #[must_use]
     pub fn strands_rivals(&self, faults: &Faults) -> bool {
         self.forgets_votes(faults) && faults.lost_disks() > 0 && self.election == Election::Majority

@@ -56,7 +56,6 @@ impl holdfast_contract::renaming::Rename for Replayed {
 #[cfg(feature = "model-checking")]
 impl Replayed {
     /// Whether the replica knows an offset to the cluster time. Only tests ask.
-    #[doc(hidden)]
     pub const fn has_anchor(&self) -> bool {
         self.anchor.is_some()
     }
@@ -81,7 +80,6 @@ impl Replayed {
 
     /// The key-value state that was replayed at the restart, if its position is after `from` and at
     /// most `target`. The caller can then start from it instead of applying those entries again.
-    #[doc(hidden)]
     pub fn between(&self, from: LogPosition, target: LogPosition) -> Option<&StateMachine> {
         let store = self.store.as_ref();
         store.filter(|store| from < store.applied.position && store.applied.position <= target)

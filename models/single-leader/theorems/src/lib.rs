@@ -23,20 +23,13 @@
 
 pub mod in_sync;
 pub mod joint;
-#[doc(hidden)]
 pub mod log;
 mod outline;
-#[doc(hidden)]
 pub mod progress;
-#[doc(hidden)]
 pub mod raft;
-#[doc(hidden)]
 pub mod recovery;
-#[doc(hidden)]
 pub mod replicated_log;
-#[doc(hidden)]
 pub mod synchronous;
-#[doc(hidden)]
 pub mod vocabulary;
 
 pub use replicated_log::REPLICATED_LOG;

@@ -31,7 +31,6 @@ impl Decision {
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
-    #[doc(hidden)]
     pub fn cross_checked(
         self,
         family: &Family,
@@ -62,7 +61,6 @@ impl Decision {
 
     /// The theorem that was said to cover the configuration, although a search violates its
     /// guarantee.
-    #[doc(hidden)]
     #[must_use]
     pub const fn contradicted(&self) -> Option<&'static str> {
         self.contradicted

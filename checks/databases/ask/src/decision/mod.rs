@@ -90,7 +90,6 @@ impl Decision {
     ///
     /// # Errors
     /// If a limit names a replica that does not exist.
-    #[doc(hidden)]
     pub fn with_row(mut self, configuration: &Configuration) -> Result<Self, Failure> {
         let smaller = configuration.with_enough_replicas();
         let smaller = smaller.or_else(|| configuration.with_majorities_of_three());

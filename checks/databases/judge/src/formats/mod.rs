@@ -110,7 +110,7 @@ pub fn read(path: &Path) -> Result<History, Unusable> {
 /// # Errors
 ///
 /// If the format is unknown, or the file is invalid.
-pub fn read_as(path: &Path, options: &Options) -> Result<History, Unusable> {
+pub(crate) fn read_as(path: &Path, options: &Options) -> Result<History, Unusable> {
     Source::open(path, input::Limit::default())?.history(options, &mut Meanings::default())
 }
 

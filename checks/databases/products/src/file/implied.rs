@@ -75,7 +75,6 @@ impl Implication {
 impl Chosen<'_> {
     /// What the value of a modelled setting implies. It depends on the value that counts in the
     /// end, so no single file shows it.
-    #[doc(hidden)]
     #[must_use]
     pub fn implied_by(&self, name: &str) -> Vec<(&'static str, Claim)> {
         let (count, one) = self.product.count();

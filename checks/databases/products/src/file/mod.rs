@@ -17,7 +17,6 @@ mod tree;
 
 pub use implied::{Claim, Implication};
 pub use lines::pasted;
-#[doc(hidden)]
 pub use {foreign::foreign_format, listings::names_a_standby, role::Role};
 
 use super::{Product, Setting};

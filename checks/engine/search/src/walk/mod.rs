@@ -15,7 +15,6 @@ mod known;
 mod random;
 mod walkable;
 
-#[doc(hidden)]
 pub use guided::{Guide, Strategy};
 pub use random::Random;
 pub use walkable::{Letter, Medium, Nature, Offer, Properties, Reacted, Terrain};

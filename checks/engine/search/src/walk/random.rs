@@ -21,7 +21,6 @@ impl Random {
     }
 
     /// Like [`Self::pick`], for items that cannot be copied.
-    #[doc(hidden)]
     pub fn choose<'a, T>(&mut self, items: &'a [T]) -> &'a T {
         &items[self.below(items.len())]
     }

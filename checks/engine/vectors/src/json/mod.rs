@@ -53,7 +53,7 @@ impl ser::Error for Error {
 ///
 /// # Panics
 /// If its implementation of `Serialize` fails, which a derived one does not.
-pub fn to_json<T: Serialize + ?Sized>(value: &T) -> Value {
+pub(crate) fn to_json<T: Serialize + ?Sized>(value: &T) -> Value {
     value.serialize(write::Writer).expect("the values of protocols are plain data")
 }
 
@@ -61,7 +61,7 @@ pub fn to_json<T: Serialize + ?Sized>(value: &T) -> Value {
 ///
 /// # Errors
 /// If it has another shape than `T`.
-pub fn from_json<T: DeserializeOwned>(json: &Value) -> Result<T, Error> {
+pub(crate) fn from_json<T: DeserializeOwned>(json: &Value) -> Result<T, Error> {
     T::deserialize(read::Reader(Some(json)))
 }
 

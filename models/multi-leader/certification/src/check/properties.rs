@@ -20,7 +20,7 @@ common_properties! { for Certification;
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the
 /// theorem.
-pub const STEPS_ARE_PROVED: Property<Certification> = Property {
+pub(crate) const STEPS_ARE_PROVED: Property<Certification> = Property {
     name: "steps-are-proved",
     ..Property::refinement(|view| view.every_step(Certification::proof_allows))
 };
@@ -159,12 +159,13 @@ properties! { for Certification;
 }
 
 /// Invariants of acknowledged updates.
-pub const ABOUT_ACKNOWLEDGED: &[Property<Certification>] =
+pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<Certification>] =
     &[ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, ELECTIONS_MEET_WRITE_QUORUMS];
 
 /// Anomalies that transactions over several registers must not show.
-pub const ABOUT_TRANSACTIONS: &[Property<Certification>] =
+pub(crate) const ABOUT_TRANSACTIONS: &[Property<Certification>] =
     &[NO_WRITE_SKEW, NO_READ_ONLY_ANOMALY, NO_LONG_FORK];
 
 /// Invariants of a cluster at rest.
-pub const ABOUT_REST: &[Property<Certification>] = &[QUIET_MEANS_AGREED, QUIET_MEANS_COUNTED];
+pub(crate) const ABOUT_REST: &[Property<Certification>] =
+    &[QUIET_MEANS_AGREED, QUIET_MEANS_COUNTED];

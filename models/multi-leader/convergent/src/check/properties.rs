@@ -31,7 +31,7 @@ common_properties! { for Convergent;
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the theorem
 /// `convergence`.
-pub const STEPS_ARE_PROVED: Property<Convergent> = Property {
+pub(crate) const STEPS_ARE_PROVED: Property<Convergent> = Property {
     name: "steps-are-proved",
     ..Property::refinement(|view| view.every_step(Convergent::theorem_allows))
 };

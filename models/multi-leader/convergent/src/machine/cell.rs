@@ -132,7 +132,6 @@ impl Cell {
     }
 
     /// Merges another replica's cell for the same key into this cell.
-    #[doc(hidden)]
     pub fn merge(
         &mut self,
         policy: &Convergent,

@@ -110,7 +110,6 @@ impl Counter {
 
     /// Adds `amount` to the sum of `replica`. This is not idempotent, so the caller must filter out
     /// duplicates.
-    #[doc(hidden)]
     pub fn add(&mut self, replica: ReplicaId, amount: i64) {
         self.sums.insert(replica, self.of(replica).with(amount));
     }
@@ -124,7 +123,6 @@ impl Counter {
     }
 
     /// Merges another replica's copy of this counter into this one.
-    #[doc(hidden)]
     pub fn merge(&mut self, rule: CounterRule, other: &Self) {
         for ((from, to), rights) in &other.given {
             self.give(*from, *to, *rights);

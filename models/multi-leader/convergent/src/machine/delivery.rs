@@ -260,7 +260,6 @@ impl Durable {
     }
 
     /// A snapshot of this state for other replicas to merge.
-    #[doc(hidden)]
     pub fn told(&self) -> Told {
         Told {
             delivered: self.delivered.clone(),

@@ -80,7 +80,7 @@ pub enum Change {
 impl Change {
     /// Whether this change inserts an element into a text.
     #[must_use]
-    pub const fn is_insertion(&self) -> bool {
+    pub(crate) const fn is_insertion(&self) -> bool {
         match self {
             Self::Insert { .. } => true,
             Self::Write(_)

@@ -69,7 +69,7 @@ impl Register {
 
     /// The ids of the versions that a client with the causal context `known` has not seen.
     #[must_use]
-    pub fn unknown_to(&self, known: &Context) -> BTreeSet<Dot> {
+    pub(crate) fn unknown_to(&self, known: &Context) -> BTreeSet<Dot> {
         self.0.iter().map(|version| version.dot).filter(|dot| !known.contains(*dot)).collect()
     }
 

@@ -43,7 +43,7 @@ impl Set {
 
     /// The ids of the updates that added `element` and have not been removed, in ascending order.
     #[must_use]
-    pub fn additions_of(&self, element: &Value) -> Vec<Dot> {
+    pub(crate) fn additions_of(&self, element: &Value) -> Vec<Dot> {
         self.0.get(element).into_iter().flatten().copied().collect()
     }
 

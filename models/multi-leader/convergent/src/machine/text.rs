@@ -66,7 +66,7 @@ impl Text {
 
     /// Whether the causal context `known` contains every insertion and every erasure of this text.
     #[must_use]
-    pub fn is_known_to(&self, known: &Context) -> bool {
+    pub(crate) fn is_known_to(&self, known: &Context) -> bool {
         let is_known = |dot: &Dot| known.contains(*dot);
         self.0
             .iter()
@@ -77,7 +77,7 @@ impl Text {
     /// causal context `known` sees are counted. Without a context, all elements that are not erased
     /// count.
     #[must_use]
-    pub fn shown_at(&self, place: usize, known: Option<&Context>) -> Option<&Element> {
+    pub(crate) fn shown_at(&self, place: usize, known: Option<&Context>) -> Option<&Element> {
         self.0.iter().filter(|element| element.is_shown_to(known)).nth(place)
     }
 

@@ -24,7 +24,7 @@ impl Convergent {
     /// The replicas to which `me` forwards an update. Replica `maker` created the update, and `me`
     /// received it from replica `from`.
     #[must_use]
-    pub fn passes_on(&self, me: ReplicaId, from: ReplicaId, maker: ReplicaId) -> ReplicaSet {
+    pub(crate) fn passes_on(&self, me: ReplicaId, from: ReplicaId, maker: ReplicaId) -> ReplicaSet {
         match self.topology {
             // No forwarding is needed, because the replica that created the update sends it to all
             // others.

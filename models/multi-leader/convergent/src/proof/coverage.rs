@@ -18,7 +18,6 @@ use crate::{
 impl Convergent {
     /// The theorem from which `property` follows with this configuration in `environment`, for any
     /// number of replicas.
-    #[doc(hidden)]
     pub fn proved(
         &self,
         property: &str,

@@ -15,9 +15,7 @@
 //! protocol's `proof/refinement/` checks the steps of the real state machine against the actions.
 
 mod actions;
-#[doc(hidden)]
 pub mod recovery;
-#[doc(hidden)]
 pub mod state;
 mod statements;
 

@@ -21,7 +21,7 @@ common_properties! { for HomeRegion;
 
 /// Every step of a replica, with its messages and replies, is allowed by the actions of the
 /// theorem.
-pub const STEPS_ARE_PROVED: Property<HomeRegion> = Property {
+pub(crate) const STEPS_ARE_PROVED: Property<HomeRegion> = Property {
     name: "steps-are-proved",
     ..Property::refinement(|view| view.every_step(HomeRegion::proof_allows))
 };
@@ -202,7 +202,7 @@ properties! { for HomeRegion;
 }
 
 /// Invariants of acknowledged updates.
-pub const ABOUT_ACKNOWLEDGED: &[Property<HomeRegion>] = &[HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED];
+pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<HomeRegion>] = &[HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED];
 
 /// Invariants of a cluster at rest.
-pub const ABOUT_REST: &[Property<HomeRegion>] = &[QUIET_MEANS_AGREED];
+pub(crate) const ABOUT_REST: &[Property<HomeRegion>] = &[QUIET_MEANS_AGREED];

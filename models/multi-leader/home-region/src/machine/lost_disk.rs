@@ -288,7 +288,6 @@ impl Turn<'_> {
 
 impl Durable {
     /// A snapshot of this state for other regions to merge.
-    #[doc(hidden)]
     pub fn told(&self) -> Told {
         let Self { time, applied, closed, records, answered, entries: _, doubt: _ } = self.clone();
         Told { time, applied, closed, records, answered }

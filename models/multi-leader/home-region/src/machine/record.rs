@@ -62,7 +62,6 @@ impl Record {
     /// Records that `home` is the key's home region from `epoch` on, unless a later epoch is
     /// already known. If two regions took the key over in the same epoch, the one with the higher
     /// id wins, so that all regions agree.
-    #[doc(hidden)]
     pub fn move_to(&mut self, epoch: Epoch, home: ReplicaId) {
         if (epoch, home) > (self.epoch, self.home) {
             (self.epoch, self.home) = (epoch, home);
@@ -71,7 +70,6 @@ impl Record {
 
     /// Adds a version. Only a key's home region writes versions, so the version's timestamp also
     /// shows which region was the key's home in that epoch.
-    #[doc(hidden)]
     pub fn put(&mut self, stamp: Stamp, value: Option<Value>) {
         self.move_to(stamp.epoch, stamp.home);
         self.versions.insert(stamp, value);
@@ -79,7 +77,6 @@ impl Record {
 
     /// Drops the versions that no snapshot at `time` or later needs. If `time` is `None`, keeps
     /// only the latest version.
-    #[doc(hidden)]
     pub fn forget_before(&mut self, time: Option<u64>) {
         let first = match time {
             Some(time) => self.at(time),

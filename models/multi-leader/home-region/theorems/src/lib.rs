@@ -7,7 +7,6 @@
 //! machine into the theorem's actions. Regions recover from a loss of data as convergent replicas
 //! do, so the theorem `merging-recovery` covers their recovery.
 
-#[doc(hidden)]
 pub mod theorem;
 
 pub use theorem::ONE_HOME;

@@ -183,7 +183,6 @@ impl Durable {
     /// Records an applied update as its client's last one, unless a later update of that client is
     /// already recorded. That can happen because the decisions about two different keys may arrive
     /// in either order.
-    #[doc(hidden)]
     pub fn note(&mut self, author: Author, outcome: Outcome) {
         let Author { client, request } = author;
         if self.answered.get(&client).is_none_or(|last| last.request < request) {

@@ -9,9 +9,7 @@
 //! takes the action. The protocol's `proof/refinement.rs` maps each step of the real state machine
 //! to those actions.
 
-#[doc(hidden)]
 pub mod recovery;
-#[doc(hidden)]
 pub mod theorem;
 
 pub use theorem::{Key, Replica, TWO_PHASE_LOCKING, Transaction};

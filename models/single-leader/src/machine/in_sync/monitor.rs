@@ -14,7 +14,7 @@ impl SingleLeader {
     /// The id of the second monitor, which watches the leader alongside the controller. `None` if
     /// the settings have no such monitor.
     #[must_use]
-    pub fn second_monitor(&self) -> Option<ReplicaId> {
+    pub(crate) fn second_monitor(&self) -> Option<ReplicaId> {
         let controller = self.controller().filter(|_| self.monitors == Monitors::Two);
         controller.map(|controller| ReplicaId(controller.0 + 1))
     }

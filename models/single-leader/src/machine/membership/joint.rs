@@ -72,7 +72,6 @@ impl Durable {
 impl SingleLeader {
     /// The old members of the joint-consensus change that is in progress at the end of the log, or
     /// the empty set if there is none.
-    #[doc(hidden)]
     pub fn outgoing(&self, durable: &Durable) -> ReplicaSet {
         self.outgoing_at(durable, durable.log.last_position())
     }
@@ -105,7 +104,6 @@ impl SingleLeader {
 
     /// All replicas whose votes count at `replica`: the members and, during joint consensus, the
     /// old members too.
-    #[doc(hidden)]
     pub fn voters(&self, replica: &Replica) -> ReplicaSet {
         let (members, outgoing) = self.counted(replica);
         members.union(outgoing)

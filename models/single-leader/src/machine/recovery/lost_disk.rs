@@ -46,7 +46,7 @@ impl SingleLeader {
     /// quorums and at least three replicas. All replicas count here, because any of them may become
     /// a member.
     #[must_use]
-    pub fn can_doubt(&self) -> bool {
+    pub(crate) fn can_doubt(&self) -> bool {
         // A recovery ends when a special log entry is committed. A witness stores no entries, so it
         // could not see that happen.
         self.ack == AckRule::Majority
@@ -60,7 +60,7 @@ impl SingleLeader {
     /// skipped. A cluster that began with three or more members never skips it: there the replica's
     /// log may just end in the middle of replacing a member.
     #[must_use]
-    pub const fn is_indispensable(&self, me: ReplicaId, members: ReplicaSet) -> bool {
+    pub(crate) const fn is_indispensable(&self, me: ReplicaId, members: ReplicaSet) -> bool {
         self.members.len() < 3 && members.len() < 3 && members.contains(me)
     }
 

@@ -107,7 +107,6 @@ impl fmt::Display for SavedWrite {
 #[cfg(feature = "model-checking")]
 impl SavedWrite {
     /// The same update of a counter, set or text in the format of release 0.3.0.
-    #[doc(hidden)]
     pub fn as_released(&self, last_request: RequestId) -> Option<Self> {
         let kind = Kind::Other { update: self.update()?.clone(), last_request: Some(last_request) };
         Some(Self { kind, ..self.clone() })
