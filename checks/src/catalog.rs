@@ -29,7 +29,7 @@ pub fn program() -> &'static str {
 
 /// Whether this is a program outside this project.
 #[must_use]
-pub fn is_own() -> bool {
+pub(crate) fn is_own() -> bool {
     OWN.get().is_some()
 }
 

@@ -15,11 +15,6 @@ pub(crate) fn table(
     format!("{}|{rule}\n{rows}", line(&heads))
 }
 
-/// One row of a table.
-pub fn row<const COLUMNS: usize>(cells: [String; COLUMNS]) -> String {
-    line(&cells)
-}
-
 fn line(cells: &[String]) -> String {
     format!("| {} |\n", cells.join(" | "))
 }

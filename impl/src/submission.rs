@@ -192,7 +192,7 @@ impl Submitter {
     ///
     /// # Errors
     /// If the queue is full or the node is stopping.
-    pub fn inspect(&self, inspection: Inspection) -> Result<(), Busy> {
+    pub(crate) fn inspect(&self, inspection: Inspection) -> Result<(), Busy> {
         self.put(Submitted::Inspection(inspection)).inspect(|()| self.wake())
     }
 
@@ -314,7 +314,7 @@ impl Submitter {
 
     /// Whether the node was asked to stop. Gateways then accept no new connections.
     #[must_use]
-    pub fn is_stopping(&self) -> bool {
+    pub(crate) fn is_stopping(&self) -> bool {
         self.shared.is_stopping.load(Ordering::Acquire)
     }
 

@@ -22,7 +22,8 @@ use crate::error::Failure;
 use crate::family::{Protocols, SIZES, Setting};
 use crate::order::sort_few;
 pub(crate) use mixtures::mixtures;
-pub use ways::{Way, tried};
+pub use ways::Way;
+pub(crate) use ways::tried;
 
 /// The maximum number of properties of one search: each has a bit, and two are reserved.
 const MOST_JUDGED: usize = 30;
@@ -49,7 +50,7 @@ struct Situation<P: Protocols> {
 ///
 /// # Errors
 /// If the flags name a replica that does not exist.
-pub fn situations<P: Protocols>(
+pub(crate) fn situations<P: Protocols>(
     world: &World,
     question: &Question<P>,
     except: Option<&str>,
@@ -82,7 +83,7 @@ pub fn situations<P: Protocols>(
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub fn grown<P: Protocols>(
+pub(crate) fn grown<P: Protocols>(
     world: &World,
     question: &Question<P>,
 ) -> Result<Vec<Workload>, Failure> {

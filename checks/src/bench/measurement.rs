@@ -45,7 +45,7 @@ impl Measurement {
 
     /// The share of the time in which the threads had a processor each.
     #[must_use]
-    pub fn share(&self, threads: usize) -> f64 {
+    pub(crate) fn share(&self, threads: usize) -> f64 {
         (self.computed / (self.wall * threads as f64)).min(1.0)
     }
 }

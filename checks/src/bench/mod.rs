@@ -22,7 +22,7 @@ pub use bar::{Bar, Verdict};
 pub use machine::Machine;
 pub use measurement::Measurement;
 pub use plan::{Comparison, Plan};
-pub use process::{Processes, SMALL};
+pub use process::Processes;
 pub use report::{Compared, Report, Row, Tier, Verdicts};
 pub use sample::Sample;
 pub use task::{Request, Search, Task};

@@ -31,14 +31,14 @@ pub struct Comparison {
 impl Comparison {
     /// All searches that are compared in speed.
     #[must_use]
-    pub fn in_speed(scenario: &str) -> Self {
+    pub(crate) fn in_speed(scenario: &str) -> Self {
         Self { scenario: scenario.to_owned(), searches: Search::IN_SPEED.into(), floor: true }
     }
 
     /// All searches that are compared in memory, for a scenario that may be too large for
     /// Stateright.
     #[must_use]
-    pub fn in_memory(scenario: &str) -> Self {
+    pub(crate) fn in_memory(scenario: &str) -> Self {
         Self { scenario: scenario.to_owned(), searches: Search::IN_MEMORY.into(), floor: false }
     }
 }

@@ -10,7 +10,7 @@ use crate::error::Failure;
 use crate::files::failed;
 
 /// A scenario with few states, where startup dominates.
-pub const SMALL: &str = "asynchronous-failover";
+pub(crate) const SMALL: &str = "asynchronous-failover";
 
 /// Starts a child process for each measurement.
 #[derive(Debug)]
@@ -38,7 +38,7 @@ impl Processes {
     ///
     /// # Errors
     /// If the process cannot be started, or returns no measurement.
-    pub fn measure(&self, request: &Request) -> Result<Measurement, Failure> {
+    pub(crate) fn measure(&self, request: &Request) -> Result<Measurement, Failure> {
         let asked = serde_json::to_string(request);
         let asked = asked.map_err(|error| Failure::Usage(format!("{}: {error}", request.task)))?;
         let mut command = Command::new(&self.program);

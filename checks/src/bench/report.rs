@@ -122,7 +122,7 @@ impl Report {
 
     /// Why a measurement ended early, if one did.
     #[must_use]
-    pub fn truncated(&self) -> Option<Cause> {
+    pub(crate) fn truncated(&self) -> Option<Cause> {
         let rows = self.compared.iter().flat_map(|compared| &compared.rows);
         let tier = self.quick_tier.iter().filter_map(|tier| tier.truncated.clone());
         rows.filter_map(|row| row.truncated.clone()).chain(tier).next()
@@ -144,7 +144,7 @@ impl Report {
 
     /// The share of the time in which one thread had a processor, over all searches.
     #[must_use]
-    pub fn share(&self) -> Option<Sample> {
+    pub(crate) fn share(&self) -> Option<Sample> {
         let rows = self.compared.iter().flat_map(|compared| &compared.rows);
         // Very short measurements are not meaningful.
         let long = rows.filter(|row| row.seconds.median > 0.1);
@@ -196,7 +196,7 @@ impl Compared {
 
     /// The row of a search.
     #[must_use]
-    pub fn row(&self, search: Search) -> Option<&Row> {
+    pub(crate) fn row(&self, search: Search) -> Option<&Row> {
         self.rows.iter().find(|row| row.search == Some(search))
     }
 }

@@ -83,7 +83,7 @@ impl Request {
     ///
     /// # Errors
     /// If there is no such scenario, or the search panicked.
-    pub fn measure(&self) -> Result<Measurement, Failure> {
+    pub(crate) fn measure(&self) -> Result<Measurement, Failure> {
         match &self.task {
             Task::Explore { scenario, search } => {
                 let families = families();

@@ -78,7 +78,7 @@ pub fn listed(file: &Path) -> Result<Vec<Fault>, String> {
 ///
 /// # Errors
 /// If a name matches no mutant.
-pub fn selected(faults: Vec<Fault>, wanted: &[String]) -> Result<Vec<Fault>, String> {
+pub(crate) fn selected(faults: Vec<Fault>, wanted: &[String]) -> Result<Vec<Fault>, String> {
     let is_variant = |fault: &Fault, name: &str| {
         fault.id.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
     };

@@ -53,8 +53,8 @@ pub(crate) use tone::{Tone, styled};
 pub(crate) use trace::replicas;
 pub use trace::{list, steps, steps_to};
 
+pub use crate::markdown::cell;
 pub(crate) use crate::markdown::table as markdown_table;
-pub use crate::markdown::{cell, row as markdown_row};
 pub use crate::outcome::{Outcome, happened, marked, rule, status};
 use crate::run::findings::Findings;
 use crate::run::stages::generated::GeneratedResult;
@@ -124,7 +124,7 @@ pub(crate) fn terminal_width() -> Option<usize> {
 
 /// The width for text: that of the terminal, or the default.
 #[must_use]
-pub fn width() -> usize {
+pub(crate) fn width() -> usize {
     terminal_width().unwrap_or(USUAL_WIDTH)
 }
 

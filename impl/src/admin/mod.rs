@@ -35,7 +35,7 @@ const REFRESHED_WITHIN: Duration = Duration::from_millis(500);
 
 impl Board {
     /// Adds the gateway's counters to the pages.
-    pub fn watch(&self, counters: &Arc<gateway::Counters>) {
+    pub(crate) fn watch(&self, counters: &Arc<gateway::Counters>) {
         // A second call has no effect: there is one gateway.
         let _ = self.gateway.set(Arc::clone(counters));
     }

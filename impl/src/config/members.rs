@@ -151,14 +151,14 @@ pub enum Port {
 impl Named {
     /// The name with its port, as in the cluster file.
     #[must_use]
-    pub fn host(&self) -> &str {
+    pub(crate) fn host(&self) -> &str {
         &self.host
     }
 
     /// Whether the name ever had an address since the file was read. Until then nothing is sent to
     /// it.
     #[must_use]
-    pub const fn is_found(&self) -> bool {
+    pub(crate) const fn is_found(&self) -> bool {
         self.address.is_some()
     }
 

@@ -304,7 +304,7 @@ impl<F> Cluster<F> {
 
     /// The addresses of `replica`, if it exists.
     #[must_use]
-    pub fn member(&self, replica: ReplicaId) -> Option<&Member> {
+    pub(crate) fn member(&self, replica: ReplicaId) -> Option<&Member> {
         self.members.get(usize::from(replica.0))
     }
 }

@@ -113,7 +113,8 @@ impl FaultyDisk {
     }
 
     /// Limits the disk to `capacity` bytes.
-    pub fn limit(&self, capacity: usize) {
+    #[cfg(test)]
+    pub(crate) fn limit(&self, capacity: usize) {
         self.inside().capacity = Some(capacity);
     }
 
@@ -136,7 +137,8 @@ impl FaultyDisk {
     }
 
     /// Flips one bit of synced data.
-    pub fn flip(&self, name: &str, offset: usize, bit: u8) {
+    #[cfg(test)]
+    pub(crate) fn flip(&self, name: &str, offset: usize, bit: u8) {
         let mut inside = self.inside();
         let Some(file) = inside.names.get(name).copied() else { return };
         if let Some(content) = inside.files.get_mut(&file)

@@ -11,7 +11,7 @@ use super::{Disk, DiskError};
 
 /// A description of a disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Inspected {
+pub(crate) struct Inspected {
     /// The owner of the disk, if it can be read.
     pub identity: Option<DiskIdentity>,
     /// Each file with a description of its content.
@@ -37,7 +37,7 @@ impl fmt::Display for Inspected {
 ///
 /// # Errors
 /// If a file cannot be read.
-pub fn inspect<D: Disk>(disk: &D) -> Result<Inspected, DiskError> {
+pub(crate) fn inspect<D: Disk>(disk: &D) -> Result<Inspected, DiskError> {
     let names = list(disk)?;
     let identity = match names.iter().find(|name| *name == IDENTITY) {
         Some(name) => head(&read(disk, name)?).map(|head| head.identity),

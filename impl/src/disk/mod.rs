@@ -55,7 +55,7 @@ pub use files::DiskIdentity;
 #[cfg(any(test, fuzzing))]
 pub(crate) use files::snapshot_of;
 
-pub use inspect::{Inspected, inspect};
+pub(crate) use inspect::inspect;
 pub use journal::{
     CellsChange, Change, DurableChange, Journal, LockChange, RegionChange, RegistersChange,
     RememberedChange,

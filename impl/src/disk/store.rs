@@ -173,7 +173,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// The length of a torn record that was cut off at this boot.
     #[must_use]
-    pub const fn cut(&self) -> u64 {
+    pub(crate) const fn cut(&self) -> u64 {
         self.cut
     }
 
@@ -185,7 +185,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// The thread that writes snapshots.
     #[must_use]
-    pub const fn writing(&self) -> Writing {
+    pub(crate) const fn writing(&self) -> Writing {
         self.writing
     }
 

@@ -177,7 +177,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     ///
     /// # Errors
     /// If the disk fails.
-    pub fn close(mut self) -> Result<(), DiskError> {
+    pub(crate) fn close(mut self) -> Result<(), DiskError> {
         self.machine.tracer.iter_mut().for_each(Tracer::flush);
         self.annotate(self.alarms.checked_at());
         self.storage.store.close()
@@ -187,7 +187,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
     ///
     /// # Errors
     /// If the disk fails.
-    pub fn idle(&mut self) -> Result<(), DiskError> {
+    pub(crate) fn idle(&mut self) -> Result<(), DiskError> {
         self.storage.store.mark()
     }
 }

@@ -145,7 +145,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// Calls `inspection` with the replica's store. Drops it instead if the replica is not a
     /// member, or has not caught up with its state from before the restart.
-    pub fn inspect(&self, inspection: Inspection) {
+    pub(crate) fn inspect(&self, inspection: Inspection) {
         let is_member = || !is_outside(&self.machine.observe().facts, self.settings.me);
         if self.recovery.has_caught_up() && !self.machine.is_in_doubt() && is_member() {
             inspection(
@@ -175,7 +175,7 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
 
     /// The driver's counters.
     #[must_use]
-    pub const fn work(&self) -> Work {
+    pub(crate) const fn work(&self) -> Work {
         self.work
     }
 

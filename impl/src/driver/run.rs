@@ -86,7 +86,7 @@ impl Sockets {
     ///
     /// # Errors
     /// If it cannot be bound.
-    pub fn bind(own: SocketAddr, addresses: Vec<Option<SocketAddr>>) -> io::Result<Self> {
+    pub(crate) fn bind(own: SocketAddr, addresses: Vec<Option<SocketAddr>>) -> io::Result<Self> {
         let poll = Poll::new()?;
         let mut peers = UdpSocket::bind(own)?;
         make_room(&peers);

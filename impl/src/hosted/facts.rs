@@ -189,7 +189,7 @@ impl Facts {
 
     /// Whether the replica is recovering, because its disk may have lost synced data.
     #[must_use]
-    pub const fn in_doubt(&self) -> bool {
+    pub(crate) const fn in_doubt(&self) -> bool {
         match self {
             Self::Log(facts) => facts.in_doubt,
             Self::Order(facts) => facts.log.in_doubt,

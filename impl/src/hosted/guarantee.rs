@@ -6,7 +6,7 @@ use holdfast_models::vocabulary::majority;
 
 /// The number of followers that hold every acknowledged update, in any run.
 #[must_use]
-pub fn guaranteed_followers(policy: &SingleLeader) -> usize {
+pub(crate) fn guaranteed_followers(policy: &SingleLeader) -> usize {
     if policy.ack_timeout == AckTimeout::Degrade {
         return 0;
     }

@@ -37,7 +37,6 @@ pub use printed::Printed;
 
 pub use variants::{variant, variants};
 
-pub use guarantee::guaranteed_followers;
 pub use observer::Observer;
 
 use crate::config::{Patience, Timers};

@@ -92,7 +92,7 @@ impl Document {
 
     /// The elements on the screen.
     #[must_use]
-    pub fn elements(&self) -> &[Value] {
+    pub(crate) fn elements(&self) -> &[Value] {
         &self.screen
     }
 

@@ -19,8 +19,9 @@ mod sealing;
 mod turn;
 
 pub use crate::bounds::{MAX_KEY, MAX_VALUE};
+pub use attempts::Attempts;
+pub(crate) use attempts::Next;
 pub(crate) use attempts::Way;
-pub use attempts::{Attempts, Next};
 pub use blocking::{Client, Heard};
 pub use context::context_token;
 pub(crate) use context::known_by;

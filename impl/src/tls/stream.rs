@@ -32,11 +32,6 @@ impl<S: Read + Write> Stream<S> {
         Ok(Self { socket, tls, has_begun: false })
     }
 
-    /// The underlying socket. Reading from it or writing to it bypasses TLS.
-    pub const fn socket(&mut self) -> &mut S {
-        &mut self.socket
-    }
-
     /// Whether the connection uses TLS. If so, one read of the socket may supply several reads of
     /// this stream.
     pub(crate) const fn is_encrypted(&self) -> bool {
@@ -49,7 +44,7 @@ impl<S: Read + Write> Stream<S> {
     }
 
     /// Whether requests can arrive: the TLS handshake is over, if there is one.
-    pub fn is_open(&self) -> bool {
+    pub(crate) fn is_open(&self) -> bool {
         self.tls.as_ref().is_none_or(|tls| !tls.is_handshaking())
     }
 

@@ -359,7 +359,7 @@ impl Wire {
 
     /// The time until `to` acknowledges a piece; zero if none was sent.
     #[must_use]
-    pub fn round_trip(&self, to: ReplicaId) -> Duration {
+    pub(crate) fn round_trip(&self, to: ReplicaId) -> Duration {
         self.leaving(to).map_or(Duration::ZERO, Leaving::round_trip)
     }
 
@@ -387,7 +387,7 @@ impl Wire {
 
     /// When [`Self::flush`] has to be called next, if nothing happens before.
     #[must_use]
-    pub fn deadline(&self) -> Option<Moment> {
+    pub(crate) fn deadline(&self) -> Option<Moment> {
         let links =
             self.links.iter().zip(0..).filter(|(_, id)| !self.held.contains(ReplicaId(*id)));
         links.filter_map(|(link, _)| link.as_ref()?.deadline()).min()

@@ -83,6 +83,7 @@ pub use config::policy::{
 pub use config::safeguard::{Safeguard, Safeguards};
 pub use config::spelling;
 pub use config::staleness;
+#[cfg(feature = "model-checking")]
 pub(crate) use machine::membership::KEEPER;
 pub use machine::message::{Message, Part};
 pub use machine::state::{

@@ -179,7 +179,7 @@ impl<'a> Search<'a> {
     }
 
     /// Whether the guarantee is shown to hold for `configuration` within the time limit.
-    pub fn keeps(&self, configuration: &Configuration) -> bool {
+    pub(crate) fn keeps(&self, configuration: &Configuration) -> bool {
         self.may_keep(configuration) && self.is_decided_so(configuration)
     }
 

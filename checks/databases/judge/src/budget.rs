@@ -49,7 +49,7 @@ impl Budget {
     /// Whether the time limit has passed. Every call reads the clock, so tight loops should use
     /// [`Self::is_spent`].
     #[must_use]
-    pub fn is_over(&self) -> bool {
+    pub(crate) fn is_over(&self) -> bool {
         if self.end.is_some_and(|end| Instant::now() >= end) {
             self.spent.set(true);
         }
@@ -67,7 +67,7 @@ impl Budget {
     /// A budget for a secondary check, with the remaining time and the memory limit each divided by
     /// `part`.
     #[must_use]
-    pub fn share(&self, part: u32) -> Self {
+    pub(crate) fn share(&self, part: u32) -> Self {
         let now = Instant::now();
         let left = self.end.map(|end| end.saturating_duration_since(now) / part);
         Self::new(left, self.memory / part as usize)

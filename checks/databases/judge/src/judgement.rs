@@ -136,7 +136,7 @@ impl Judgement {
 
     /// The undecided guarantees.
     #[must_use]
-    pub fn undecided(&self) -> Vec<Guarantee> {
+    pub(crate) fn undecided(&self) -> Vec<Guarantee> {
         self.with(|verdict| matches!(verdict, Verdict::Undecided(_)))
     }
 

@@ -45,5 +45,5 @@ pub mod transactions;
 pub mod value;
 mod values;
 
-pub use judges::{judge, questions};
+pub use judges::judge;
 pub use recording::{Recording, Running, assert_keeps, assert_linearizable};

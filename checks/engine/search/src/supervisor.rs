@@ -271,7 +271,7 @@ impl Ticket {
 
     /// The resident memory of the process, and whether it is near the limit.
     #[must_use]
-    pub fn resident(&self) -> (u64, bool) {
+    pub(crate) fn resident(&self) -> (u64, bool) {
         let resident = resident();
         (resident, resident > self.enough())
     }

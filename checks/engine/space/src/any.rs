@@ -47,7 +47,7 @@ impl AnyCluster {
 
     /// Returns a copy of the cluster with a new cache for its replicas' steps.
     #[must_use]
-    pub fn memoised(&self) -> Self {
+    pub(crate) fn memoised(&self) -> Self {
         Self(Cluster { protocol: self.0.protocol.memoised(), ..self.0.clone() })
     }
 

@@ -26,7 +26,7 @@ impl Settings {
     }
 
     /// Adds a policy if it `differs` from the default.
-    pub fn tell(&mut self, differs: bool, flag: &'static str, value: String) {
+    pub(crate) fn tell(&mut self, differs: bool, flag: &'static str, value: String) {
         if differs {
             self.0.push(Setting { flag, value });
         }

@@ -48,7 +48,7 @@ struct Tried<P: Protocols> {
 ///
 /// # Errors
 /// If a limit names a replica that does not exist.
-pub fn tried<P: Protocols>(
+pub(crate) fn tried<P: Protocols>(
     world: &World,
     question: &Question<P>,
     ways: &[Way],

@@ -20,7 +20,7 @@ pub use record::Atlas;
 pub use survey::survey;
 
 /// The largest n.
-pub const LARGEST: u8 = 5;
+pub(crate) const LARGEST: u8 = 5;
 
 /// One configuration with one fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

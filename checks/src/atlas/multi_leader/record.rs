@@ -34,7 +34,7 @@ impl Atlas {
     }
 
     /// Records the verdicts of a line.
-    pub fn note(&mut self, row: &Row, marks: Marks) {
+    pub(crate) fn note(&mut self, row: &Row, marks: Marks) {
         self.0.insert(row.name(), marks);
     }
 

@@ -32,7 +32,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
 
     /// Whether a sync is under way.
     #[must_use]
-    pub const fn is_syncing(&self) -> bool {
+    pub(crate) const fn is_syncing(&self) -> bool {
         self.syncing.is_busy()
     }
 
@@ -49,7 +49,7 @@ impl<D: Disk, J: Journal> Store<D, J> {
     }
 
     /// Begins to sync all records, unless a sync is under way.
-    pub fn begin_sync(&mut self) {
+    pub(crate) fn begin_sync(&mut self) {
         if (self.is_dirty() || self.has_new_starts) && !self.is_syncing() {
             self.begin(false, None);
         }

@@ -35,7 +35,7 @@ pub(crate) enum Way {
 
 /// The next step of a request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Next {
+pub(crate) enum Next {
     /// Send the request to [`Attempts::whom`].
     Ask,
     /// Wait until [`Attempts::due`].
@@ -103,12 +103,6 @@ impl Attempts {
     #[must_use]
     pub(crate) const fn waits_within(&self) -> bool {
         self.unanswered > 0
-    }
-
-    /// How often the request was sent.
-    #[must_use]
-    pub const fn asked(&self) -> u32 {
-        self.asked
     }
 
     /// When the next retry or the deadline is due.
@@ -260,7 +254,7 @@ impl Attempts {
 
     /// The result if no further answer arrives.
     #[must_use]
-    pub const fn failure(&self) -> Failure {
+    pub(crate) const fn failure(&self) -> Failure {
         if self.is_update && (self.exposed || self.unanswered > 0) {
             return Failure::Indeterminate;
         }

@@ -284,7 +284,7 @@ impl Conditions {
     /// The fewest members that the operators' requests may leave, in a cluster that began with
     /// `members`.
     #[must_use]
-    pub fn fewest_members(&self, mut members: ReplicaSet) -> usize {
+    pub(crate) fn fewest_members(&self, mut members: ReplicaSet) -> usize {
         for stage in preparation(self.clients) {
             if let Stage::Succeed(Ask::AddReplica(id), _) = stage {
                 members = members.with(ReplicaId(*id));

@@ -190,7 +190,7 @@ fn is_about(record: &Record, read: &Record) -> bool {
 
 /// Whether `gone` found no value at a key that all updates before and during it had written.
 #[must_use]
-pub fn is_expired(history: &History, gone: &Record) -> bool {
+pub(crate) fn is_expired(history: &History, gone: &Record) -> bool {
     let mut updates = history.operations().filter(|(_, record)| record.operation.is_update());
     found(gone) == Some(false)
         && updates.all(|(_, update)| update.precedes(gone) || !is_about(update, gone))

@@ -153,10 +153,10 @@ fn every_operation_of_a_script_is_the_one_that_is_asked() {
 }
 
 #[test]
-fn a_subtraction_ends_counting_at_its_own_key_only() {
-    const SUBTRACT: Step = Step::Ask(Ask::Add("x", -1), At::Replica(0));
+fn a_write_ends_counting_at_its_own_key_only() {
+    const WRITE: Step = Step::Ask(Ask::Write("x", "1"), At::Replica(0));
     let mut cluster = counter(DONE, Environment::CALM);
-    cluster.clients = &[Client { session: Session::Plain, script: &[SUBTRACT] }];
+    cluster.clients = &[Client { session: Session::Plain, script: &[WRITE] }];
     let states = all(&cluster);
     let asked = states.iter().find(|state| first(state).is_some()).expect("the client asks");
     let counts = |key| judging::is_counter(&View::new(&cluster, asked), &Key::from(key));

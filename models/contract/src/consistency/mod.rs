@@ -79,5 +79,5 @@ pub use guarantee::{Guarantee, UnknownGuarantee};
 pub use history::{AnswerDetails, Details, History, OperationId, Phase, Record, Returned};
 pub use knowledge::has_seen;
 pub use specification::{Specification, is_linearizable_by, is_sequential_by};
-pub use survival::{is_acknowledged, no_dirty_read, no_lost_acknowledged_write, writers_of};
+pub use survival::{no_dirty_read, no_lost_acknowledged_write, writers_of};
 pub use transaction::Anomaly;

@@ -7,7 +7,7 @@
 
 use super::explanation::Explanations;
 use super::facts::{Fact, facts_of};
-use super::history::{History, OperationId, Record};
+use super::history::{History, OperationId};
 use super::register::Effect;
 use crate::vocabulary::Operation;
 
@@ -69,10 +69,4 @@ pub fn writers_of(history: &History, id: OperationId) -> Vec<OperationId> {
             && fact.result().is_some_and(|content| reader.found.allows(content))
     };
     facts.iter().filter(may_have_written).map(|fact| fact.id).collect()
-}
-
-/// Whether some operation that `is_meant` was acknowledged: what availability asks.
-#[must_use]
-pub fn is_acknowledged(history: &History, is_meant: impl Fn(OperationId, &Record) -> bool) -> bool {
-    history.operations().any(|(id, record)| record.is_acknowledged() && is_meant(id, record))
 }

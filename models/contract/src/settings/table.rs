@@ -68,12 +68,6 @@ impl<C: Clone + PartialEq + 'static> Table<C> {
         self.settings.iter().find(|setting| setting.name == name)
     }
 
-    /// The same table with another configuration that no choice leads to.
-    #[must_use]
-    pub fn with_usual(self, usual: C) -> Self {
-        Self { usual, ..self }
-    }
-
     /// The configuration with the values in `chosen`, in any order. The others are as usual for its
     /// size.
     ///

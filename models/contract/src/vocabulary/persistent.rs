@@ -204,7 +204,7 @@ impl<T: Clone> Sequence<T> {
     }
 
     /// Keeps the first `length` elements.
-    pub fn truncate(&mut self, length: usize) {
+    pub(crate) fn truncate(&mut self, length: usize) {
         self.0.truncate(length);
     }
 

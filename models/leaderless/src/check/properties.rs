@@ -259,4 +259,4 @@ pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<Leaderless>] = &[
 ];
 
 /// Invariants of what clients have read.
-pub const ABOUT_READS: &[Property<Leaderless>] = &[SIBLINGS_ARE_CONCURRENT];
+pub(crate) const ABOUT_READS: &[Property<Leaderless>] = &[SIBLINGS_ARE_CONCURRENT];

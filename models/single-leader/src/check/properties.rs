@@ -35,7 +35,7 @@ pub const REFINES_THE_PROOF: Property<SingleLeader> =
     Property::refinement(|view| view.every_step(SingleLeader::proof_allows));
 
 /// [`REFINES_THE_PROOF`] under the name that it has in the other protocols.
-pub const STEPS_ARE_PROVED: Property<SingleLeader> =
+pub(crate) const STEPS_ARE_PROVED: Property<SingleLeader> =
     Property { name: "steps-are-proved", ..REFINES_THE_PROOF };
 
 properties! { for SingleLeader;
@@ -337,7 +337,7 @@ properties! { for SingleLeader;
 }
 
 /// Invariants of acknowledged updates.
-pub const ABOUT_ACKNOWLEDGED: &[Property<SingleLeader>] = &[
+pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<SingleLeader>] = &[
     NO_ACKNOWLEDGED_UPDATE_IS_LOST,
     ACKNOWLEDGED_LOGS_AGREE,
     LEADERS_ARE_COMPLETE,
@@ -350,8 +350,8 @@ pub const ABOUT_ACKNOWLEDGED: &[Property<SingleLeader>] = &[
 ];
 
 /// Invariants of what clients have read.
-pub const ABOUT_READS: &[Property<SingleLeader>] = &[NO_READ_IS_UNDONE];
+pub(crate) const ABOUT_READS: &[Property<SingleLeader>] = &[NO_READ_IS_UNDONE];
 
 /// Invariants of a cluster at rest.
-pub const ABOUT_REST: &[Property<SingleLeader>] =
+pub(crate) const ABOUT_REST: &[Property<SingleLeader>] =
     &[QUIET_MEANS_CONVERGED, QUIET_MEANS_APPOINTED, QUIET_MEANS_DECIDED, QUIET_MEANS_REGISTERED];

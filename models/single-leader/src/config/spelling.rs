@@ -52,7 +52,7 @@ pub(crate) fn ack_rule_spelt(rule: AckRule) -> String {
 ///
 /// # Errors
 /// If `text` is not a valid rule. The message says what is wrong, or lists the valid forms.
-pub fn read_rule(text: &str) -> Result<ReadRule, String> {
+pub(crate) fn read_rule(text: &str) -> Result<ReadRule, String> {
     let choices = "one of leader, lease=DURATION/PROMISE, read-index, follower, token";
     match text.split_once('=') {
         None if text == "leader" => Ok(ReadRule::LeaderLocal),

@@ -33,7 +33,7 @@ pub const STEPS_ARE_RIGHT: Property<SingleLeader> =
 ///
 /// # Errors
 /// What it does or omits.
-pub fn is_right(step: &Handled<'_, SingleLeader>) -> Result<(), String> {
+pub(crate) fn is_right(step: &Handled<'_, SingleLeader>) -> Result<(), String> {
     let replica = step.replicas().and_then(|(was, _)| voter(was));
     // A stale message that has no effect leaves nothing for a theorem to judge.
     let is_stale = step.message().zip(replica).is_some_and(|((from, message), replica)| {

@@ -177,7 +177,7 @@ fn expected_answer(function: &str, data: Data, answer: &Value) -> Option<&'stati
 
 /// The guarantees that can be judged for a kind of data, the strongest first.
 #[must_use]
-pub const fn questions(data: Data) -> &'static [Guarantee] {
+pub(crate) const fn questions(data: Data) -> &'static [Guarantee] {
     use Guarantee as G;
     match data {
         Data::Register => &[

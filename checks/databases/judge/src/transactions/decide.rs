@@ -103,7 +103,7 @@ pub(super) fn either_order(a: u32, b: u32, decide: &dyn Fn(u32, u32) -> Decision
 
 /// The name of the anomaly for a cycle (Adya 1999).
 #[must_use]
-pub fn anomaly(cycle: &[Edge]) -> String {
+pub(crate) fn anomaly(cycle: &[Edge]) -> String {
     let count = |is: fn(&Why) -> bool| cycle.iter().filter(|edge| is(&edge.why)).count();
     let missed = count(|why| matches!(why, Why::Missed { .. }));
     let read = count(|why| matches!(why, Why::Read { .. }));

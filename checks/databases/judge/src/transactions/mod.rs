@@ -16,12 +16,13 @@ mod schedule;
 pub(crate) use closure::Closure;
 pub(crate) use graph::Graph;
 
-pub use decide::{Decision, anomaly};
+pub use decide::Decision;
+pub(crate) use decide::anomaly;
 pub use graph::{Edge, Why};
 pub use levels::level;
 pub use lists::observe as observe_lists;
+pub(crate) use observed::is_transaction;
 pub use observed::{
-    Action, Direct, End, Observed, Step, Transaction, Version, Versions, is_transaction,
-    transactions,
+    Action, Direct, End, Observed, Step, Transaction, Version, Versions, transactions,
 };
 pub use registers::observe as observe_registers;

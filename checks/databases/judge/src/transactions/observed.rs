@@ -121,7 +121,7 @@ impl Observed {
 
 /// Whether a value is a list of steps such as `[:r :x 1]`.
 #[must_use]
-pub fn is_transaction(value: &Value) -> bool {
+pub(crate) fn is_transaction(value: &Value) -> bool {
     let Value::List(steps) = value else { return false };
     !steps.is_empty() && steps.iter().all(|step| parse_step(step, false).is_some())
 }

@@ -2,9 +2,7 @@
 //! store.
 
 use super::script::history;
-use crate::consistency::{
-    OperationId, is_acknowledged, no_dirty_read, no_lost_acknowledged_write, writers_of,
-};
+use crate::consistency::{OperationId, no_dirty_read, no_lost_acknowledged_write, writers_of};
 use crate::vocabulary::Operation;
 
 const NOTHING: fn(OperationId) -> bool = |_| false;
@@ -93,14 +91,4 @@ fn every_possible_writer_of_a_repeated_value_is_found() {
     let read = history("A: x = 1 -> done\n B: x nothing => 1\n C: x + 1 -> 1\n A: x? -> 1");
     let writers = [operation(0, 0), operation(1, 0), operation(2, 0)];
     assert_eq!(writers_of(&read, operation(0, 1)), writers);
-}
-
-#[test]
-fn availability_asks_for_an_acknowledgement() {
-    let is_write = |_, record: &crate::consistency::Record| {
-        matches!(record.operation, Operation::Write { .. })
-    };
-    assert!(is_acknowledged(&history("A: x = 1 -> done"), is_write));
-    assert!(!is_acknowledged(&history("A: x = 1"), is_write));
-    assert!(!is_acknowledged(&history("A: x = 1 -> refused\n A: x? -> nothing"), is_write));
 }

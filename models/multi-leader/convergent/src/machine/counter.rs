@@ -44,7 +44,7 @@ impl Sum {
 
     /// The increments minus the decrements.
     #[must_use]
-    pub fn total(self) -> i128 {
+    pub(crate) fn total(self) -> i128 {
         i128::from(self.plus) - i128::from(self.minus)
     }
 }
@@ -52,7 +52,7 @@ impl Sum {
 impl Counter {
     /// Whether any replica has incremented or decremented the counter.
     #[must_use]
-    pub fn is_used(&self) -> bool {
+    pub(crate) fn is_used(&self) -> bool {
         !self.sums.is_empty()
     }
 

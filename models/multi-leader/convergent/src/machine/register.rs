@@ -37,7 +37,7 @@ impl Version {
     /// Whether this version supersedes the version with the id `dot`, because the writer had seen
     /// that version.
     #[must_use]
-    pub fn knows(&self, dot: Dot) -> bool {
+    pub(crate) fn knows(&self, dot: Dot) -> bool {
         self.past.contains(dot) && !self.beside.contains(&dot)
     }
 }
@@ -52,7 +52,7 @@ impl Register {
     /// Whether any version has a value. If all versions are deletions, the key is free to be used
     /// for another data type.
     #[must_use]
-    pub fn is_used(&self) -> bool {
+    pub(crate) fn is_used(&self) -> bool {
         self.0.iter().any(|version| version.value.is_some())
     }
 

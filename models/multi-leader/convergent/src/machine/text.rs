@@ -50,7 +50,7 @@ impl Element {
 impl Text {
     /// Whether the text ever had an element, even one that has since been erased.
     #[must_use]
-    pub fn is_used(&self) -> bool {
+    pub(crate) fn is_used(&self) -> bool {
         !self.0.is_empty()
     }
 

@@ -170,7 +170,7 @@ impl Durable {
 
     /// Whether `transaction` is the one that this replica has prepared for `key`.
     #[must_use]
-    pub fn is_prepared(&self, transaction: Transaction, key: &Key) -> bool {
+    pub(crate) fn is_prepared(&self, transaction: Transaction, key: &Key) -> bool {
         self.prepared.get(key).is_some_and(|prepared| prepared.transaction == transaction)
     }
 

@@ -42,7 +42,7 @@ fn fits(pattern: &str, name: &str) -> bool {
 impl Product {
     /// Whether a setting with this value is known to change nothing that the product guarantees.
     #[must_use]
-    pub fn is_harmless(&self, name: &str, value: &str) -> bool {
+    pub(crate) fn is_harmless(&self, name: &str, value: &str) -> bool {
         if let Some((server, parameter)) = self.passed_to_postgresql(name) {
             // In synchronous mode, Patroni overwrites these names. Otherwise it ignores them when
             // it promotes a standby.

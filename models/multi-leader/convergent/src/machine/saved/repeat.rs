@@ -139,7 +139,7 @@ impl SavedWrite {
     /// The request that repeats this update, unless that would change nothing. `current` is the
     /// `recovered` state after the earlier repetitions. Part of rule 6.2.
     #[must_use]
-    pub fn repetition(
+    pub(crate) fn repetition(
         &self,
         recovered: &Durable,
         current: &Durable,
