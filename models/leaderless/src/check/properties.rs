@@ -249,7 +249,7 @@ properties! { for Leaderless;
 }
 
 /// Invariants of acknowledged updates.
-pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<Leaderless>] = &[
+pub const ABOUT_ACKNOWLEDGED: &[Property<Leaderless>] = &[
     NO_ACKNOWLEDGED_UPDATE_IS_LOST,
     READ_QUORUMS_MEET_WRITE_QUORUMS,
     ACKNOWLEDGED_UPDATES_ARE_STORED,
@@ -259,4 +259,4 @@ pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<Leaderless>] = &[
 ];
 
 /// Invariants of what clients have read.
-pub(crate) const ABOUT_READS: &[Property<Leaderless>] = &[SIBLINGS_ARE_CONCURRENT];
+pub const ABOUT_READS: &[Property<Leaderless>] = &[SIBLINGS_ARE_CONCURRENT];

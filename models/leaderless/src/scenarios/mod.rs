@@ -62,7 +62,7 @@ pub static SECTIONS: &[Section<Leaderless>] = &[
 ];
 
 /// Known facts about leaderless replication that no scenario decides, and why.
-pub(crate) const LEFT_OUT: &[(&str, &str)] = &[];
+pub const LEFT_OUT: &[(&str, &str)] = &[];
 
 const LINEARIZABLE: Property<Leaderless> = Property::guarantee(Guarantee::Linearizable);
 const REGULAR: Property<Leaderless> = Property::guarantee(Guarantee::Regular);

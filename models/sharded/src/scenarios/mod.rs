@@ -20,7 +20,7 @@ use holdfast_contract::consistency::Guarantee;
 pub static SECTIONS: &[Section<Sharded>] = &[snapshots::SECTION, clocks::SECTION, crashes::SECTION];
 
 /// Known facts about sharded transactions that no scenario decides, and why.
-pub(crate) const LEFT_OUT: &[(&str, &str)] = &[];
+pub const LEFT_OUT: &[(&str, &str)] = &[];
 
 const LINEARIZABLE: Property<Sharded> = Property::guarantee(Guarantee::Linearizable);
 const SERIALIZABLE: Property<Sharded> = Property::guarantee(Guarantee::Serializable);

@@ -124,7 +124,8 @@ properties! { for SingleLeader;
         })
     });
 
-    /// A replica that joins the members holds at least nine tenths of the committed entries.
+    /// A replica that joins the members holds at least nine tenths of the committed entries, and
+    /// all that were committed when its last round began.
     pub const NEW_MEMBERS_HOLD_THE_LOG = transition("new-members-hold-the-log", |before, after| {
         leaders(after).all(|(id, is, _)| {
             let was = replica_of(before, id).filter(|was| leads(was));
@@ -133,8 +134,9 @@ properties! { for SingleLeader;
                 joined
                     .filter_map(|joined| replica_of(before, joined))
                     .all(|joined| {
-                        let needed = was.commit_position.0 - was.commit_position.0 / 10;
-                        agree_up_to(joined, was, LogPosition(needed))
+                        let most = LogPosition(was.commit_position.0 - was.commit_position.0 / 10);
+                        let Role::Leader(leader) = &was.role else { return true };
+                        agree_up_to(joined, was, most.max(leader.catch_up_to))
                     })
             })
         })
@@ -337,7 +339,7 @@ properties! { for SingleLeader;
 }
 
 /// Invariants of acknowledged updates.
-pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<SingleLeader>] = &[
+pub const ABOUT_ACKNOWLEDGED: &[Property<SingleLeader>] = &[
     NO_ACKNOWLEDGED_UPDATE_IS_LOST,
     ACKNOWLEDGED_LOGS_AGREE,
     LEADERS_ARE_COMPLETE,
@@ -350,8 +352,8 @@ pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<SingleLeader>] = &[
 ];
 
 /// Invariants of what clients have read.
-pub(crate) const ABOUT_READS: &[Property<SingleLeader>] = &[NO_READ_IS_UNDONE];
+pub const ABOUT_READS: &[Property<SingleLeader>] = &[NO_READ_IS_UNDONE];
 
 /// Invariants of a cluster at rest.
-pub(crate) const ABOUT_REST: &[Property<SingleLeader>] =
+pub const ABOUT_REST: &[Property<SingleLeader>] =
     &[QUIET_MEANS_CONVERGED, QUIET_MEANS_APPOINTED, QUIET_MEANS_DECIDED, QUIET_MEANS_REGISTERED];

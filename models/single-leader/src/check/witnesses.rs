@@ -79,6 +79,14 @@ properties! { for SingleLeader;
         })
     });
 
+    /// A learner has nine tenths of the committed entries, but is an election timeout behind.
+    pub const A_LEARNER_IS_LATE = witness("a-learner-is-late", |view| {
+        leaders(view).any(|(_, replica, leader)| {
+            let mut held = leader.learners.iter().map(|id| leader.matched(id));
+            held.any(|it| it < leader.catch_up_to && 10 * it.0 >= 9 * replica.commit_position.0)
+        })
+    });
+
     /// The first leader steps down, before another one is elected.
     pub const A_LEADER_STEPS_DOWN = witness("a-leader-steps-down", |view| {
         replicas(view).any(|(id, replica)| {

@@ -67,6 +67,12 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Joining as a lea
         reached A_LAGGING_LEARNER_JOINS;
         holds REPLICAS_ARE_WELL_FORMED, NEW_MEMBERS_HOLD_THE_LOG, NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 
+    "learner-falls-a-timeout-behind"
+        "Does a learner become a member if it lacks a write that was committed an election timeout ago?"
+        growing(Joining::AsLearner), CALM.in_order().with_repeats(1), ADD_WHILE_WRITING;
+        reached A_LEARNER_IS_LATE, A_LAGGING_LEARNER_JOINS;
+        holds REPLICAS_ARE_WELL_FORMED, NEW_MEMBERS_HOLD_THE_LOG;
+
     "learner-joins-beside-a-lost-member"
         "Can a learner become a member while another member is lost, if writes need only a majority?"
         LEARNING, WITHOUT_TWO, ADD_TWICE;

@@ -95,7 +95,7 @@ pub static SECTIONS: &[Section<SingleLeader>] = &[
 ];
 
 /// Known facts about single-leader replication that no scenario decides, and why.
-pub(crate) const LEFT_OUT: &[(&str, &str)] = &[
+pub const LEFT_OUT: &[(&str, &str)] = &[
     (
         "A43",
         "Recovery without disks is a different protocol. Here a replica either keeps its disk or joins as a new replica.",

@@ -286,6 +286,11 @@ fn leaders_of_changes() -> Vec<Case> {
                 .asking(&[remove(2)])
                 .asking(&[add(5)]),
         ),
+        leader(
+            "leads-a-learner",
+            first_leader(nodes(2, 1), &[AnyOrder]).asking(&[add(1), write("1"), add(1)]),
+        )
+        .with_faults(|it| it.with_repeats(1)),
         leader("leads-jointly", first_leader(jointly(nodes(3, 2)), &[AnyOrder]).asking(&replaces)),
         leader("leads-after-a-change", heir(nodes(3, 3), Write, &[]).asking(&[remove(2)]))
             .with_faults(|it| it.with_suspicions(2)),

@@ -159,13 +159,12 @@ properties! { for Certification;
 }
 
 /// Invariants of acknowledged updates.
-pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<Certification>] =
+pub const ABOUT_ACKNOWLEDGED: &[Property<Certification>] =
     &[ACKNOWLEDGED_TRANSACTIONS_ARE_REMEMBERED, ELECTIONS_MEET_WRITE_QUORUMS];
 
 /// Anomalies that transactions over several registers must not show.
-pub(crate) const ABOUT_TRANSACTIONS: &[Property<Certification>] =
+pub const ABOUT_TRANSACTIONS: &[Property<Certification>] =
     &[NO_WRITE_SKEW, NO_READ_ONLY_ANOMALY, NO_LONG_FORK];
 
 /// Invariants of a cluster at rest.
-pub(crate) const ABOUT_REST: &[Property<Certification>] =
-    &[QUIET_MEANS_AGREED, QUIET_MEANS_COUNTED];
+pub const ABOUT_REST: &[Property<Certification>] = &[QUIET_MEANS_AGREED, QUIET_MEANS_COUNTED];

@@ -40,7 +40,7 @@ pub static SECTIONS: &[Section<Certification>] = &[
 ];
 
 /// Known facts about certification that no scenario decides, and why.
-pub(crate) const LEFT_OUT: &[(&str, &str)] = &[];
+pub const LEFT_OUT: &[(&str, &str)] = &[];
 
 const LINEARIZABLE: Property<Certification> = Property::guarantee(Guarantee::Linearizable);
 const SERIALIZABLE: Property<Certification> = Property::guarantee(Guarantee::Serializable);

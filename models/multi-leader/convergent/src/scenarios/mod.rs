@@ -54,7 +54,7 @@ pub static SECTIONS: &[Section<Convergent>] = &[
 ];
 
 /// Known facts about multi-leader replication that no scenario decides, and why.
-pub(crate) const LEFT_OUT: &[(&str, &str)] = &[
+pub const LEFT_OUT: &[(&str, &str)] = &[
     ("B51", "Edits refer to characters by id, so there is no operational transformation."),
     (
         "B55",

@@ -202,7 +202,7 @@ properties! { for HomeRegion;
 }
 
 /// Invariants of acknowledged updates.
-pub(crate) const ABOUT_ACKNOWLEDGED: &[Property<HomeRegion>] = &[HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED];
+pub const ABOUT_ACKNOWLEDGED: &[Property<HomeRegion>] = &[HOMES_COUNT_WHAT_WAS_ACKNOWLEDGED];
 
 /// Invariants of a cluster at rest.
-pub(crate) const ABOUT_REST: &[Property<HomeRegion>] = &[QUIET_MEANS_AGREED];
+pub const ABOUT_REST: &[Property<HomeRegion>] = &[QUIET_MEANS_AGREED];

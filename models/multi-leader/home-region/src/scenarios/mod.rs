@@ -44,7 +44,7 @@ pub static SECTIONS: &[Section<HomeRegion>] = &[
 ];
 
 /// Known facts about homes that no scenario decides, and why.
-pub(crate) const LEFT_OUT: &[(&str, &str)] = &[];
+pub const LEFT_OUT: &[(&str, &str)] = &[];
 
 const LINEARIZABLE: Property<HomeRegion> = Property::guarantee(Guarantee::Linearizable);
 const REGULAR: Property<HomeRegion> = Property::guarantee(Guarantee::Regular);

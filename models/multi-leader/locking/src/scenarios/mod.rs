@@ -39,7 +39,7 @@ pub static SECTIONS: &[Section<Locking>] = &[
 ];
 
 /// Known facts about locks that no scenario decides, and why.
-pub(crate) const LEFT_OUT: &[(&str, &str)] = &[];
+pub const LEFT_OUT: &[(&str, &str)] = &[];
 
 const LINEARIZABLE: Property<Locking> = Property::guarantee(Guarantee::Linearizable);
 const REGULAR: Property<Locking> = Property::guarantee(Guarantee::Regular);
