@@ -31,13 +31,13 @@
 //! # A failure
 //!
 //! 1. The leader fails, and a follower's election timeout fires. `on_suspect` in
-//!    `election/timeout.rs` handles it.
-//! 2. In `election/pre_vote.rs`, the follower asks whether a majority has also lost contact with
+//!    `failover/raft/election.rs` handles it.
+//! 2. In `pre_vote.rs` beside it, the follower asks whether a majority has also lost contact with
 //!    the leader. The same file makes a leader step down if no majority answers it.
-//! 3. In `election/vote.rs`, `ask_for_votes` starts a new epoch. `on_request_vote` grants at
-//!    most one vote in each epoch, and only to a candidate whose log passes `is_up_to_date`. The
-//!    winner runs `become_leader`, which appends a no-op entry. Committing that entry also commits
-//!    all earlier entries.
+//! 3. Back in `election.rs`, `start_election` starts a new epoch. `on_request_vote` grants at most
+//!    one vote in each epoch, and only to a candidate whose log passes `is_up_to_date`. The winner
+//!    runs `become_leader`, which appends a no-op entry. Committing that entry also commits all
+//!    earlier entries.
 //! 4. A follower whose log differs from the new leader's rejects its entries, and `on_not_appended`
 //!    retries from an earlier position. If the leader has already compacted that position,
 //!    `replication/snapshot.rs` sends a snapshot instead.
@@ -58,16 +58,16 @@
 //! | AppendEntries 1 and 2: reject an old term, or a missing previous entry | `admit_append` |
 //! | AppendEntries 3 and 4: truncate conflicts, append new entries | `append_entries` |
 //! | AppendEntries 5: take the leader's commit index | `commit_up_to` |
-//! | RequestVote: one vote in a term, for an up-to-date log | `grant_vote`, `is_up_to_date` |
-//! | Candidates: vote for oneself, win by a majority | `ask_for_votes`, `count_votes` |
+//! | RequestVote: one vote in a term, for an up-to-date log | `on_request_vote`, `is_up_to_date` |
+//! | Candidates: vote for oneself, win by a majority | `start_election`, `count_votes` |
 //! | Leaders: heartbeats; next and match index | `on_heartbeat`, `on_appended`, `on_not_appended` |
 //! | Leaders: count replicas only for entries of the current term (§5.4.2) | `advance_commit_index` |
 //! | InstallSnapshot (§7) | `send_snapshot`, `on_snapshot` |
 //! | Client sessions and read-only requests (§8) | `on_duplicate`, `on_read` |
 //!
-//! Most other settings are branches in these same functions. Three larger topics have their own
-//! folders: `membership/` for membership changes, `in_sync/` for Kafka's in-sync sets, and `ttl/`
-//! for keys that expire.
+//! The two other kinds of failover, promotion and a controller, have their own modules in
+//! `failover/`. Settings for acknowledgements and disks are branches in the functions above.
+//! `membership/` has membership changes, and `ttl/` has keys that expire.
 //!
 //! # Folders
 //!

@@ -375,31 +375,6 @@ impl SingleLeader {
         self.members.union(faults.added).intersection(ReplicaSet::first(self.replicas)).len()
     }
 
-    /// Whether every member has to acknowledge every write.
-    pub(crate) fn waits_for_all(&self) -> bool {
-        // No count that a setting names is this large.
-        let members = usize::from(u8::MAX) + 2;
-        self.copies_among(members) == members
-    }
-
-    /// The fewest replicas that have the data of an acknowledged write, among so many `members`.
-    pub(super) fn copies_among(&self, members: usize) -> usize {
-        let at_least = match self.ack {
-            _ if self.ack_timeout == AckTimeout::Degrade => return 1,
-            AckRule::Asynchronous => return 1,
-            AckRule::Followers(count) => return usize::from(count) + 1,
-            AckRule::Majority => return majority(members).saturating_sub(self.witnesses.len()),
-            AckRule::All => 1,
-            AckRule::InSync { at_least } => usize::from(at_least),
-        };
-        match (self.eviction, self.controller()) {
-            // A controller takes each deposed leader out of the in-sync set.
-            (Eviction::Local, _) | (_, Some(_)) => at_least,
-            (Eviction::Deposed, None) => at_least.max(members - 1),
-            (Eviction::Never | Eviction::Registered, None) => members,
-        }
-    }
-
     /// Whether a leader can be chosen without any replica that has acknowledged a write.
     fn misses_commits(&self, faults: &Faults) -> bool {
         let voters = |members: usize| match self.election {

@@ -7,6 +7,7 @@ pub mod spelling;
 mod settings;
 mod deployed;
 pub(crate) mod limits;
+mod quorums;
 mod shortages;
 pub(crate) mod stalls;
 pub(crate) mod designs;

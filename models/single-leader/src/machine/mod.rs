@@ -8,11 +8,11 @@ mod admission;
 pub(crate) mod replay;
 pub(crate) mod turn;
 pub(crate) mod replication;
-pub(crate) mod election;
+mod failover;
 mod read;
 mod serving;
 mod ttl;
 mod membership;
-mod in_sync;
+
 pub(crate) mod recovery;
 mod obsolete;

@@ -128,12 +128,12 @@ impl Turn<'_> {
     fn step(&mut self, input: Input<SingleLeader>) {
         match input {
             Input::Request { from, request } => self.on_request(from, request),
-            Input::Message { from, message } => match message.leadership() {
-                Some((epoch, _)) if self.is_impostor(from, &message) => {
-                    self.on_impostor(from, epoch)
+            Input::Message { from, message } => {
+                if self.policy.failover().admit(self, from, &message) {
+                    self.on_message(from, message);
                 }
-                Some(_) | None => self.on_message(from, message),
-            },
+            }
+
             Input::Timeout(timer) => self.on_timeout(timer),
         }
         self.follow_cluster_time();
@@ -150,6 +150,7 @@ impl Turn<'_> {
     }
 
     fn on_message(&mut self, from: ReplicaId, message: Message) {
+        let failover = self.policy.failover();
         match message {
             Message::Append { epoch, previous, entries, commit } => {
                 self.on_append(from, epoch, previous, entries, commit);
@@ -176,8 +177,13 @@ impl Turn<'_> {
             Message::Snapshot { epoch, snapshot, entries, commit } => {
                 self.on_snapshot(from, epoch, snapshot, entries, commit);
             }
-            Message::RequestVote { epoch, last } => self.on_request_vote(from, epoch, last),
-            Message::Vote { epoch, granted } => self.on_vote(from, epoch, granted),
+            Message::RequestVote { epoch, last } => {
+                failover.on_request_vote(self, from, epoch, last)
+            }
+            Message::Vote { epoch, granted } => failover.on_vote(self, from, epoch, granted),
+            // ignored: only Raft has pre-votes and leadership transfer.
+            Message::PreVote { .. } | Message::TakeOver { .. }
+                if !self.policy.elects_by_majority() => {}
             Message::PreVote { epoch, last } => self.on_pre_vote(from, epoch, last),
             Message::PreVoted { epoch } => self.on_pre_voted(from, epoch),
             Message::TakeOver { epoch, last } => self.on_take_over(epoch, last),
@@ -196,8 +202,8 @@ impl Turn<'_> {
     fn on_timeout(&mut self, timer: Timer) {
         match timer {
             Timer::Heartbeat => self.as_leader(|turn| turn.on_heartbeat()),
-            Timer::Suspect => self.on_suspect(),
-            Timer::Decide => self.on_decide(),
+            Timer::Suspect => self.policy.failover().on_suspect(self),
+            Timer::Decide => self.policy.failover().on_decide(self),
             Timer::AckTimeout => self.as_leader(|turn| turn.on_ack_timeout()),
             Timer::Evict(follower) => self.as_leader(|turn| turn.on_evict(follower)),
             Timer::CheckQuorum => self.as_leader(|turn| turn.on_check_quorum()),

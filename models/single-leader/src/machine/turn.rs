@@ -51,7 +51,7 @@ impl<'a> Turn<'a> {
 
     /// Restarts the election timeout, if this replica has one.
     fn watch_leader(&mut self) {
-        if self.has_election_timeout() {
+        if self.policy.failover().has_election_timeout(self) {
             self.effects.arm.push(Timer::Suspect);
         }
     }

@@ -79,9 +79,8 @@ impl Leading<'_> {
         } else {
             self.is_changing() && self.policy.has(Safeguard::OneChangeAtATime)
                 || self.awaits_own_commit()
-                || self.is_ahead_of_majority()
         };
-        if waits || self.lacks_a_successor(operation) {
+        if waits || !self.policy.failover().may_change(self, operation) {
             return Some(Refusal::ChangeUnderWay);
         }
         (!terms.is_forced() && !self.keeps_a_quorum(operation)).then_some(Refusal::Unavailable)
@@ -140,26 +139,11 @@ impl Leading<'_> {
     ///   elected by a majority, a membership change is refused with `ChangeUnderWay` (step 3 of
     ///   rule 5.3) until a majority has stored the last membership change and `epoch_start`. While
     ///   no majority has that change, the leader compacts (rule 5.1) only what a majority has.
-    fn is_ahead_of_majority(&self) -> bool {
+    pub(crate) fn is_ahead_of_majority(&self) -> bool {
         self.may_outrun_majority() && {
             let stored = self.held_by_majority();
             stored < self.leader.epoch_start || self.changes_after(stored)
         }
-    }
-
-    /// Whether `change` removes this leader, although no other member may know yet that it is one.
-    /// After a crash, no replica would start an election.
-    ///
-    /// # Other settings
-    /// - `election anyone`, `election best-reachable`, `election fenced`: a leader refuses its own
-    ///   removal with `ChangeUnderWay` (step 3 of rule 5.3) until the `matched` of another member
-    ///   reaches the last membership change, or else the base. If `compact-keeping` is less than
-    ///   the writes of one round trip, that can take until the writes pause.
-    fn lacks_a_successor(&self, change: &Operation) -> bool {
-        let is_informed = |id| self.leader.matched(id) >= self.replica.last_change();
-        self.policy.has_impostors()
-            && *change == Operation::RemoveReplica(self.me)
-            && !self.others().iter().any(is_informed)
     }
 
     fn may_outrun_majority(&self) -> bool {
@@ -184,26 +168,22 @@ impl Leading<'_> {
         self.replica.commands_after(position).any(Command::changes_members)
     }
 
-    /// Whether `change` names an existing replica, and leaves enough members to commit updates. If
-    /// a controller appoints the leaders, no change is possible, because the controller's in-sync
-    /// set decides which replicas count.
+    /// Whether `change` names an existing replica, and leaves enough members to commit updates.
     fn is_possible(&self, change: &Operation) -> bool {
         let members = self.replica.members;
         let is_enough =
             |members| members != ReplicaSet::EMPTY && self.policy.validate_with(members).is_ok();
-        self.policy.controller().is_none()
+        self.policy.failover().supports_change(self, change)
             && match change {
                 Operation::AddReplica(added) => {
                     added.0 < self.policy.replicas && is_enough(members.with(*added))
                 }
                 Operation::RemoveReplica(removed) => {
-                    let has_successor =
-                        *removed != self.me || self.policy.election != Election::Never;
                     // Refuse to remove an id that does not exist. Candidates send vote requests to
                     // replicas whose removal is uncommitted, so they would send to that id.
                     let exists =
                         ReplicaSet::first(self.policy.replicas).union(members).contains(*removed);
-                    exists && has_successor && is_enough(members.without(*removed))
+                    exists && is_enough(members.without(*removed))
                 }
                 Operation::Read { .. }
                 | Operation::Write { .. }
@@ -223,13 +203,6 @@ impl Leading<'_> {
     /// and starts sending it the log (Ongaro, *Consensus*, 2014, §4.2.1). While clients write, a
     /// distant learner is always a round trip behind. So it has caught up once it is at most one
     /// election timeout behind, and has nine tenths of the committed entries, as in etcd.
-    ///
-    /// # Other settings
-    /// - `ack all`: a replica may have missed its removal, or the undoing of its addition. If it
-    ///   can promote itself, it would be followed as soon as it is added, and could lack
-    ///   acknowledged writes. So whatever `joining` is, it stays a learner (step 2 of rule 5.3)
-    ///   until its `matched` reaches the base, the last membership change and `epoch_start`.
-    /// - `ack majority`: the same applies to the second member, because a majority of two is both.
     pub(crate) fn joiner_must_catch_up(&mut self, change: &Operation) -> bool {
         let Operation::AddReplica(added) = *change else { return false };
         let is_member = self.replica.members.with(self.me).contains(added);
@@ -242,11 +215,7 @@ impl Leading<'_> {
         let learns = self.leader.learners.contains(added);
         let needed = self.leader.catch_up_to.max(LogPosition(committed.0 - committed.0 / 10));
         let has_copied = !copies_log || learns && matched >= needed;
-        let is_pair = self.policy.commits_by_majority() && self.replica.members.len() == 1;
-        let may_usurp = self.policy.has_impostors()
-            && (self.policy.waits_for_all() || is_pair)
-            && matched < self.replica.last_change().max(self.leader.epoch_start);
-        if has_copied && !may_usurp {
+        if has_copied && self.policy.failover().may_join(self, added) {
             return false;
         }
         self.leader.learners = self.leader.learners.with(added);

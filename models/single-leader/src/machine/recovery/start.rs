@@ -3,10 +3,9 @@
 //! A replica receives a clock reading when it starts, because a follower that has granted a lease
 //! must still honour it after a restart. Leases are the only reason for this.
 
-use crate::machine::election::promotion::owner;
 use crate::machine::state::{Contact, Durable, FIRST_EPOCH, Replica, Role};
 use crate::machine::turn::Turn;
-use crate::{AckMeans, AckTimeout, Election, FIRST_LEADER, Replayed, SingleLeader, Truncation};
+use crate::{AckMeans, FIRST_LEADER, Replayed, SingleLeader, Truncation};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{Log, LogPosition, StateMachine, Timestamp};
 
@@ -32,9 +31,7 @@ impl Turn<'_> {
         self.keep(SyncPolicy::BeforeRelease);
     }
 
-    /// Restarts a replica from its durable state, normally as a follower. With `election never`,
-    /// `anyone` or `best-reachable`, a replica that was the leader resumes its epoch instead,
-    /// because the other replicas may not have detected its crash.
+    /// Restarts a replica from its durable state, normally as a follower.
     ///
     /// # Core rule 1.2: On start, after a crash
     /// 1. Start as a follower that knows of no leader. Set `exposed := snapshot`, set
@@ -45,10 +42,6 @@ impl Turn<'_> {
     ///   `truncation high-watermark`, `election appointed`: with any of these settings, a replica
     ///   that restarts (rule 1.2) first increments `incarnation` and syncs it, so that the leader
     ///   can discard acknowledgements from before the restart.
-    /// - `election never`, `election anyone`, `election best-reachable`: after a restart (rule
-    ///   1.2), a replica that was the leader of its epoch becomes leader of that epoch again (rule
-    ///   2.7), unless its disk is known to have lost data. It treats the end of its log as the
-    ///   start of its epoch: `epoch_start := last_position`.
     /// - `truncation high-watermark`: every save also records the commit index
     ///   (`checkpoint := commit_position`). A restart (rule 1.2) removes all log entries after that
     ///   index.
@@ -65,39 +58,7 @@ impl Turn<'_> {
             // after the restart.
             self.apply_up_to(self.replica.durable.log.last_position());
         }
-        match self.policy.election {
-            Election::Never | Election::Anyone | Election::BestReachable if self.has_led() => {
-                // Before the crash, this leader may have committed any entry of its log.
-                let epoch_start = self.replica.durable.log.last_position();
-                self.replica.leader = Some(self.me);
-                self.begin_leading(epoch_start, self.replica.members);
-                self.as_leader(|turn| turn.advance_commit_index());
-                if self.policy.ack_timeout == AckTimeout::Expose {
-                    // As in PostgreSQL, a restart makes the writes visible that were still waiting
-                    // for acknowledgements.
-                    self.apply_up_to(epoch_start);
-                }
-            }
-            Election::Appointed { .. } => self.register(),
-            Election::Never
-            | Election::Anyone
-            | Election::BestReachable
-            | Election::Fenced
-            | Election::Majority
-            | Election::PreVote => self.become_follower(),
-        }
-    }
-
-    /// Whether this replica was the leader of its epoch before the crash. A vote for itself is not
-    /// enough, because it is saved before the replica leads, so its log must end with an entry of
-    /// that epoch. The cluster's first leader is the exception, since it appends no entry when it
-    /// starts. Earlier releases let any replica lead any epoch, so the owner is checked, too.
-    fn has_led(&self) -> bool {
-        let Durable { epoch, vote, log, .. } = &self.replica.durable;
-        let is_first = (*epoch, self.me) == (FIRST_EPOCH, FIRST_LEADER);
-        *vote == Some(self.me)
-            && owner(*epoch) == self.me
-            && (is_first || log.last_mark().epoch == *epoch)
+        self.policy.failover().on_restart(self);
     }
 }
 

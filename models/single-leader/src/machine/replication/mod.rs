@@ -7,3 +7,4 @@ mod quorum;
 mod rewriting;
 mod snapshot;
 mod coalesce;
+mod in_sync;

@@ -7,8 +7,8 @@
 //! never be replaced. With check-quorum, that leader steps down by itself (§6.2). Neither mechanism
 //! should be used without the other.
 
-use crate::machine::turn::Leading;
-use crate::machine::turn::Turn;
+use super::election::{is_up_to_date, leaving, start_election};
+use crate::machine::turn::{Leading, Turn};
 use crate::{Contact, Election, Message, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
 
@@ -23,13 +23,13 @@ impl Turn<'_> {
 
     /// Starts a pre-vote after an election timeout: asks the other members whether they would vote
     /// for this replica.
-    pub(crate) fn ask_for_pre_votes(&mut self) {
+    pub(super) fn ask_for_pre_votes(&mut self) {
         // A candidate whose election has timed out goes back to the pre-vote, and keeps its epoch.
         self.replica.role = Role::Follower;
         self.replica.contact = Contact::Missed(ReplicaSet::EMPTY.with(self.me));
         let epoch = self.replica.durable.epoch;
         let last = self.replica.durable.log.last_mark();
-        for member in self.others().union(self.leaving()).without(self.me).iter() {
+        for member in self.others().union(leaving(self)).without(self.me).iter() {
             self.send(member, Message::PreVote { epoch, last });
         }
         self.effects.arm.push(Timer::Suspect);
@@ -49,11 +49,7 @@ impl Turn<'_> {
     /// 1. Answer `PreVoted` if this replica is not a leader, `contact ≠ Heard`, and the sender's
     ///    log is up to date. Otherwise send nothing.
     pub(crate) fn on_pre_vote(&mut self, from: ReplicaId, epoch: Epoch, last: LogMark) {
-        if !self.policy.elects_by_majority()
-            || self.has_promised()
-            || self.withholds_during_recovery(Safeguard::NoVoteInDoubt)
-            || !self.observe_epoch(epoch)
-        {
+        if !self.may_vote() || !self.observe_epoch(epoch) {
             // ignored: the pre-vote request gets no answer if this replica may not vote at present,
             // or if the sender's epoch is over.
             return;
@@ -61,7 +57,7 @@ impl Turn<'_> {
         let leads = matches!(self.replica.role, Role::Leader(_));
         let hears = leads || self.replica.contact == Contact::Heard;
         let keeps_leader = hears && self.policy.has(Safeguard::HeardLeaderKept);
-        if !keeps_leader && self.is_up_to_date(last) {
+        if !keeps_leader && is_up_to_date(self, last) {
             self.send(from, Message::PreVoted { epoch });
         }
     }
@@ -83,7 +79,7 @@ impl Turn<'_> {
 
     fn count_pre_votes(&mut self) {
         if matches!(self.replica.contact, Contact::Missed(by) if self.can_decide(by)) {
-            self.ask_for_votes(self.voters());
+            start_election(self);
         }
     }
 }

@@ -7,14 +7,10 @@
 //! every appointment. So the version alone is enough to reject a deposed leader's proposals. That
 //! might not hold with a version for each key.
 
-use std::cmp::Ordering;
-
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
-use crate::{
-    Eviction, Leader, Message, Registry, RegistryView, Role, Safeguard, SingleLeader, Timer,
-};
-use holdfast_contract::protocol::SyncPolicy;
+use crate::{Eviction, Leader, Message, Registry, RegistryView, Safeguard, SingleLeader, Timer};
+
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
 
 impl<L> Turn<'_, L> {
@@ -120,75 +116,6 @@ impl Leading<'_> {
     }
 }
 
-impl Turn<'_> {
-    /// Handles the controller's announcement of its registry, which names the current epoch, leader
-    /// and in-sync set.
-    ///
-    /// # Rule 7.5: On message `Announce`, at a replica
-    /// 1. If the registry's incarnation for this replica is less than `incarnation`, the controller
-    ///    has missed a restart. Send the controller `Register`, and stop. If it is greater, the
-    ///    disk has lost data: *start a recovery* with the next number as its nonce, send
-    ///    `Register`, and stop. Otherwise end any recovery, and treat the registry's epoch like the
-    ///    epoch of any message (rule 1.3): drop the message if that epoch is earlier, and adopt the
-    ///    epoch if it is later.
-    /// 2. If this replica is a leader, and the announced version is later than the one that it
-    ///    knows, adopt the announced version, in-sync set and incarnations of the followers. Clear
-    ///    any unanswered proposal to change the in-sync set. Then *commit*.
-    /// 3. If this replica is not a leader, but the announcement names it as the leader, become
-    ///    leader as if it had won an election (rule 2.6). Then adopt the announced version, in-sync
-    ///    set and incarnations. Any other follower or candidate sets `leader` to the announced
-    ///    leader.
-    ///
-    /// # Other settings
-    /// - `election appointed`: there are no elections. The participant with the highest id is the
-    ///   controller. The registry begins with epoch 1, version 0, replica 0 as leader, and all
-    ///   members in sync. The controller refuses clients' requests with `NotLeader`. A replica that
-    ///   restarts (rule 1.2) sends `Register` to the controller. The members cannot be changed.
-    pub(crate) fn on_announce(&mut self, registry: &Registry) {
-        let registered = registry.incarnation(self.me);
-        match registered.cmp(&self.replica.durable.incarnation) {
-            // The `Register` message of the last restart may have been lost.
-            Ordering::Less => return self.register(),
-            Ordering::Greater => return self.detect_loss(registered),
-            Ordering::Equal => {}
-        }
-        if self.policy.controller().is_some() && self.replica.doubt.take().is_some() {
-            self.keep(SyncPolicy::BeforeRelease);
-        }
-        if !self.observe_epoch(registry.epoch) {
-            // ignored: the announcement is from an earlier epoch.
-            return;
-        }
-        let is_blank = self.keeps_no_data();
-        match &self.replica.role {
-            Role::Leader(leader) if registry.version > leader.registry.version => {
-                self.as_leader(|turn| {
-                    turn.leader.learn(registry);
-                    turn.advance_commit_index();
-                });
-            }
-            // ignored: the leader already has this announcement, or a later one.
-            Role::Leader(_) => {}
-            Role::Follower | Role::Candidate(_)
-                if registry.leader == Some(self.me) && !is_blank =>
-            {
-                self.become_leader(registry.in_sync);
-                self.as_leader(|turn| turn.leader.learn(registry));
-            }
-            Role::Follower | Role::Candidate(_) => self.replica.leader = registry.leader,
-        }
-    }
-
-    /// Reports this replica's restart to the controller.
-    pub(crate) fn register(&mut self) {
-        let incarnation = self.replica.durable.incarnation;
-        let unclean = self.policy.may_forget() || self.replica.doubt.is_some();
-        if let Some(controller) = self.policy.controller() {
-            self.send(controller, Message::Register { incarnation, unclean });
-        }
-    }
-}
-
 impl Leader {
     /// The in-sync set, and those of the `members` that are about to return to it.
     pub(crate) const fn awaited(&self, members: ReplicaSet) -> ReplicaSet {
@@ -222,7 +149,7 @@ impl Leader {
 
     /// Adopts the version, the in-sync set and the followers' restart counts that the controller
     /// has announced. Clears this leader's open proposal to change the in-sync set.
-    fn learn(&mut self, registry: &Registry) {
+    pub(crate) fn learn(&mut self, registry: &Registry) {
         for (id, incarnation) in &registry.incarnations {
             if let Some(progress) = self.followers.get_mut(id) {
                 progress.restarted(*incarnation);

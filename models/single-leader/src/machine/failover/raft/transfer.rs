@@ -7,8 +7,8 @@
 //! election itself is an ordinary one. If the request is lost or late, that costs time or an extra
 //! election, but is safe.
 
-use crate::machine::turn::Leading;
-use crate::machine::turn::Turn;
+use super::election::start_election;
+use crate::machine::turn::{Leading, Turn};
 use crate::{Message, Role, Safeguard, Timer};
 use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId};
 
@@ -61,15 +61,13 @@ impl Turn<'_> {
     ///    is at least `m.last`. Do not start one if this replica is an outsider, or is recovering
     ///    (rule 6.1).
     pub(crate) fn on_take_over(&mut self, epoch: Epoch, last: LogMark) {
-        if !self.policy.elects_by_majority() || !self.observe_epoch(epoch) {
+        if !self.observe_epoch(epoch) {
             return;
         }
         let may_lead = !self.is_outsider() && !self.keeps_no_data();
         let follows = matches!(self.replica.role, Role::Follower) && may_lead;
-        let may_vote =
-            !self.has_promised() && !self.withholds_during_recovery(Safeguard::NoVoteInDoubt);
-        if follows && may_vote && self.replica.durable.log.last_mark() >= last {
-            self.ask_for_votes(self.voters());
+        if follows && self.may_vote() && self.replica.durable.log.last_mark() >= last {
+            start_election(self);
         }
     }
 }

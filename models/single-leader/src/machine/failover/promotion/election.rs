@@ -1,0 +1,220 @@
+//! Lets a replica promote itself: at once, or after asking the others whether they object.
+
+use super::Promotion;
+use super::epochs::{next_epoch, owner};
+use crate::machine::failover::raft::election::is_up_to_date;
+use crate::machine::failover::{Failover, Voting};
+use crate::machine::turn::Turn;
+use crate::{Candidate, Election, FIRST_EPOCH, FIRST_LEADER, Message, Role, Safeguard, Timer};
+use holdfast_contract::protocol::SyncPolicy;
+use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
+
+impl Voting for Promotion {
+    /// Promotes this replica, or asks for votes, if it may become leader.
+    ///
+    /// # Other settings
+    /// - `election never`: only replica 0 starts an election, which it needs if it cannot resume
+    ///   its epoch after a restart. It promotes itself as with `election anyone`. The other
+    ///   replicas arm `Suspect` only after the first epoch, to spread their epoch (rule 2.10).
+    /// - `election anyone`: on an election timeout (rule 2.1), the replica moves to its next epoch,
+    ///   votes for itself, and persists. Without asking any other replica, it then becomes leader
+    ///   as if it had won an election (rule 2.6).
+    /// - `election fenced`: the election timeout (rule 2.1) starts an election at once. The
+    ///   candidate needs the vote of every member except the old leader. A voter that refuses
+    ///   answers `Vote` with `granted = false`, and the candidate then becomes a follower. A voter
+    ///   also refuses a request of an earlier epoch, and names its own epoch.
+    /// - `election best-reachable`: a candidate wins unless a member refuses it. Elections work as
+    ///   with `election fenced`, except that a voter only compares the logs, and records no vote.
+    ///   The candidate asks in its current epoch, unless it is a member and that epoch belongs to a
+    ///   non-member. It moves to its next epoch when it wins, so a candidate that loses deposes no
+    ///   leader. It also arms the timer `Decide`, which limits how long it waits for answers (rule
+    ///   7.2).
+    /// - `election fenced`: if the old leader is a member, a candidate sends it the epoch (rule
+    ///   2.10) only after it has entered its new one. It sends none if it has just left epoch 1.
+    fn on_suspect(&self, turn: &mut Turn<'_>) {
+        if matches!(turn.replica.role, Role::Leader(_)) || !self.has_election_timeout(turn) {
+            // ignored: this replica has no election timeout.
+            return;
+        }
+        let (election, members) = (turn.policy.election, turn.replica.members);
+        if turn.is_outsider() || election == Election::Never && turn.me != FIRST_LEADER {
+            return turn.stand_aside();
+        }
+        if !turn.may_vote() {
+            return turn.stand_later();
+        }
+        if !turn.policy.sends_refusals() {
+            turn.spread_epoch(peers(turn));
+            turn.vote_for_itself(next_epoch(turn));
+            return turn.become_leader(members);
+        }
+        let unsuspected = turn.replica.leader.map_or(members, |it| members.without(it));
+        // The old leader may be the only one that can win, so it must not stay an epoch behind.
+        let is_late = election == Election::Fenced && turn.replica.durable.epoch > FIRST_EPOCH;
+        let told_later = if is_late { members.difference(unsuspected) } else { ReplicaSet::EMPTY };
+        turn.spread_epoch(unsuspected.union(told_later));
+        start_election(turn, unsuspected);
+        turn.spread_epoch(ReplicaSet::first(turn.policy.replicas).difference(told_later));
+    }
+
+    /// Grants or refuses a vote. Part of rule 2.5.
+    fn on_request_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, last: LogMark) {
+        let current = turn.replica.durable.epoch;
+        if epoch < current && turn.policy.sends_refusals() {
+            // Silence would let the candidate win, or leave it far behind a restored peer's epoch.
+            return turn.send(from, Message::Vote { epoch: current, granted: false });
+        }
+        if has_left(turn, from, last) || !turn.may_vote() || !turn.observe_epoch(epoch) {
+            // ignored: the candidate was removed, this replica may not vote at present, or the
+            // candidate's epoch is over.
+            return;
+        }
+        let granted = grant_vote(turn, from, last);
+        if granted || turn.policy.sends_refusals() {
+            turn.send(from, Message::Vote { epoch, granted });
+        }
+    }
+
+    /// Counts a vote. A single refusal ends the candidacy. Part of rule 2.6.
+    fn on_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, granted: bool) {
+        let needs_epoch = peers(turn).contains(from) && turn.awaits_answers();
+        if !granted && !needs_epoch || !turn.observe_epoch(epoch) {
+            return;
+        }
+        let Role::Candidate(candidate) = &mut turn.replica.role else { return };
+        if granted {
+            candidate.granted = candidate.granted.with(from);
+            count_votes(turn);
+        } else {
+            turn.become_follower();
+        }
+    }
+
+    /// Ends the candidate's wait for answers, with `election best-reachable`.
+    ///
+    /// # Rule 7.2: On timer `Decide`, at a candidate
+    /// 1. The wait for votes is over, and no member has refused the candidate. Members that have
+    ///    not answered count as unreachable. So the candidate has won, and continues as if it had a
+    ///    majority of the votes (rule 2.6).
+    fn on_decide(&self, turn: &mut Turn<'_>) {
+        if matches!(turn.replica.role, Role::Candidate(_)) {
+            win(turn);
+        }
+    }
+}
+
+/// Asks the members in `electorate` for their votes.
+fn start_election(turn: &mut Turn<'_>, electorate: ReplicaSet) {
+    // The other members have to be drawn away from a leader that this member has removed.
+    let (members, leader) = (turn.replica.members, owner(turn.replica.durable.epoch));
+    let is_usurped = members.contains(turn.me) && !members.contains(leader);
+    if turn.policy.election != Election::BestReachable || is_usurped {
+        turn.vote_for_itself(next_epoch(turn));
+    }
+    let granted = ReplicaSet::EMPTY.with(turn.me);
+    turn.replica.role = Role::Candidate(Candidate { electorate, granted });
+    let epoch = turn.replica.durable.epoch;
+    let last = turn.replica.durable.log.last_mark();
+    for voter in electorate.without(turn.me).iter() {
+        turn.send(voter, Message::RequestVote { epoch, last });
+    }
+    turn.effects.arm.push(Timer::Suspect);
+    if turn.policy.election == Election::BestReachable {
+        turn.effects.arm.push(Timer::Decide);
+    }
+    count_votes(turn);
+}
+
+fn count_votes(turn: &mut Turn<'_>) {
+    if let Role::Candidate(Candidate { electorate, granted }) = turn.replica.role
+        && electorate.is_subset(granted)
+    {
+        win(turn);
+    }
+}
+
+fn win(turn: &mut Turn<'_>) {
+    if turn.policy.election == Election::BestReachable {
+        turn.vote_for_itself(next_epoch(turn));
+    }
+    turn.become_leader(turn.replica.members);
+}
+
+/// Votes for `candidate` if the election rules allow that, and returns whether it did.
+fn grant_vote(turn: &mut Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+    let accepts = abstains(turn) || yields_to(turn, candidate) || is_up_to_date(turn, last);
+    if turn.policy.election == Election::BestReachable {
+        // With this setting, a vote only compares logs, and commits the voter to nothing.
+        return accepts;
+    }
+    let vote = turn.replica.durable.vote;
+    let is_free =
+        vote.is_none_or(|voted| voted == candidate) || !turn.policy.has(Safeguard::OneVoteAnEpoch);
+    let granted = is_free && matches!(turn.replica.role, Role::Follower) && accepts;
+    if granted && vote != Some(candidate) {
+        turn.replica.durable.vote = Some(candidate);
+        turn.persist(SyncPolicy::BeforeRelease);
+        expect_newcomer(turn, candidate, last);
+    }
+    granted
+}
+
+/// Whether `candidate` appears to have been removed (rule 2.9). With `election best-reachable`, a
+/// candidate wins unless it is refused, so ignoring it would help it to win.
+fn has_left(turn: &Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+    turn.policy.has(Safeguard::HeardLeaderKept)
+        && turn.policy.election != Election::BestReachable
+        && !peers(turn).contains(candidate)
+        && last < turn.replica.durable.log.last_mark()
+}
+
+/// Whether this replica takes every log as up to date.
+///
+/// # Other settings
+/// - `election best-reachable`, `election fenced`: with `ack async` or `ack all`, a replica
+///   that is not in `members` takes every log as up to date. It starts no election, so its
+///   longer log would leave the cluster without a leader. No acknowledgement rests on it alone.
+fn abstains(turn: &Turn<'_>) -> bool {
+    turn.policy.has_impostors() && !turn.policy.leaver_has_a_veto() && turn.is_outsider()
+}
+
+/// Whether the log of `candidate` counts as equal to this replica's. The only member needs a
+/// vote if it has returned to a backup, and a refusal would leave no leader.
+///
+/// # Other settings
+/// - `election best-reachable`, `election fenced`: a replica that starts no election because
+///   there is only one member takes the log of that member as up to date (rule 2.5).
+fn yields_to(turn: &Turn<'_>, candidate: ReplicaId) -> bool {
+    follows_the_only_member(turn) && turn.replica.members.contains(candidate)
+}
+
+/// Whether the log ends with an entry of the only member. That member commits alone, so it may
+/// have acknowledged later writes, and it needs no other replica to lead.
+///
+/// # Other settings
+/// - `election best-reachable`, `election fenced`: with `ack majority`, a replica that is not
+///   in `members` starts no election (rule 5.4) if there is only one member, and that member
+///   owns the epoch of the last log entry. Its removal is then committed.
+pub(super) fn follows_the_only_member(turn: &Turn<'_>) -> bool {
+    let author = owner(turn.replica.durable.log.last_mark().epoch);
+    turn.policy.commits_by_majority() && turn.replica.members == ReplicaSet::EMPTY.with(author)
+}
+
+/// Prepares to follow a `candidate` that has this replica's vote, but that it does not know as
+/// a member. If that candidate's log extends this one, following it overwrites nothing.
+///
+/// # Other settings
+/// - `election fenced`: a member that votes for a non-member (rule 2.5) sets `leader` to it if
+///   both logs end in the same epoch. So it follows a candidate whose addition it has missed.
+fn expect_newcomer(turn: &mut Turn<'_>, candidate: ReplicaId, last: LogMark) {
+    let (members, own) = (turn.replica.members, turn.replica.durable.log.last_mark());
+    let is_newcomer = members.contains(turn.me) && !members.contains(candidate);
+    if turn.policy.election == Election::Fenced && is_newcomer && last.epoch == own.epoch {
+        turn.replica.leader = Some(candidate);
+    }
+}
+
+/// The replicas to which this one sends entries or vote requests.
+fn peers(turn: &Turn<'_>) -> ReplicaSet {
+    turn.others().union(turn.learners())
+}

@@ -1,0 +1,170 @@
+//! Implements Raft's leader election (Ongaro and Ousterhout 2014, §5.2 and §5.4.1). The handlers
+//! follow an election: the timeout, the request for a vote, and the vote.
+
+use super::Raft;
+use crate::machine::failover::Voting;
+use crate::machine::turn::Turn;
+use crate::{Candidate, Election, Message, Role, Safeguard, Timer};
+use holdfast_contract::protocol::SyncPolicy;
+use holdfast_contract::vocabulary::{Epoch, LogMark, ReplicaId, ReplicaSet};
+
+impl Voting for Raft {
+    /// Starts an election, if this replica may.
+    ///
+    /// # Core rule 2.1: On timer `Suspect`, at a follower or candidate
+    /// 1. Become a follower, and set `contact := Missed`. That value holds the set of pre-votes,
+    ///    which at first has only this replica's own.
+    /// 2. Send `PreVote` to the other members, and arm `Suspect`. `PreVote` carries the current
+    ///    epoch without incrementing it, so a replica that cannot win does not depose a working
+    ///    leader.
+    /// 3. If this replica is the only member, *start an election* at once.
+    ///
+    /// # Other settings
+    /// - `election majority`: there is no pre-vote and no check-quorum. The election timeout (rule
+    ///   2.1) starts an election at once (rule 2.4). A follower's `contact` stays empty, and
+    ///   `CheckQuorum` is never armed. Instead, each heartbeat (rule 3.9) clears `heard`.
+    fn on_suspect(&self, turn: &mut Turn<'_>) {
+        if matches!(turn.replica.role, Role::Leader(_)) {
+            // ignored: a leader has no election timeout.
+            return;
+        }
+        if turn.is_outsider() || turn.keeps_no_data() {
+            return turn.stand_aside();
+        }
+        if !turn.may_vote() {
+            return turn.stand_later();
+        }
+        turn.spread_epoch(peers(turn));
+        if turn.policy.election == Election::PreVote {
+            turn.ask_for_pre_votes();
+        } else {
+            start_election(turn);
+        }
+    }
+
+    /// Handles a candidate's request for a vote.
+    ///
+    /// # Core rule 2.5: On message `RequestVote`
+    /// 1. Grant the vote if this replica is a follower, `vote` is empty or already names the
+    ///    sender, and the sender's log is up to date. To grant the vote, set `vote` to the sender,
+    ///    persist if `vote` has changed, and answer `Vote` with `granted = true`.
+    /// 2. If the vote is not granted, send nothing. Raft sends a refusal, but a candidate counts
+    ///    only the votes that are granted.
+    /// 3. Unlike in Raft, granting a vote does not restart `Suspect`. That timer was already
+    ///    restarted when this replica adopted the candidate's epoch.
+    fn on_request_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, last: LogMark) {
+        if has_left(turn, from, last) || !turn.may_vote() || !turn.observe_epoch(epoch) {
+            // ignored: the candidate was removed, this replica may not vote at present, or the
+            // candidate's epoch is over.
+            return;
+        }
+        let vote = turn.replica.durable.vote;
+        let is_free =
+            vote.is_none_or(|voted| voted == from) || !turn.policy.has(Safeguard::OneVoteAnEpoch);
+        let follows = matches!(turn.replica.role, Role::Follower);
+        if is_free && follows && is_up_to_date(turn, last) {
+            if vote != Some(from) {
+                turn.replica.durable.vote = Some(from);
+                turn.persist(SyncPolicy::BeforeRelease);
+            }
+            turn.send(from, Message::Vote { epoch, granted: true });
+        }
+    }
+
+    /// Handles a member's answer to this replica's request for a vote.
+    ///
+    /// # Core rule 2.6: On message `Vote`
+    /// 1. If this replica is a candidate and `m.granted` is true, count the sender's vote.
+    /// 2. If the votes, including its own, are a majority, the candidate has won. *Become leader*,
+    ///    and *append* `NewEpoch` as the first entry of the epoch
+    ///    (`epoch_start := last_position + 1`). Committing that entry also commits all entries of
+    ///    earlier epochs.
+    fn on_vote(&self, turn: &mut Turn<'_>, from: ReplicaId, epoch: Epoch, granted: bool) {
+        // A `Vote` that is not granted only spreads an epoch (rule 2.10).
+        let needs_epoch = peers(turn).contains(from) && turn.awaits_answers();
+        if !granted && !needs_epoch || !turn.observe_epoch(epoch) {
+            return;
+        }
+        if granted && let Role::Candidate(candidate) = &mut turn.replica.role {
+            candidate.granted = candidate.granted.with(from);
+            count_votes(turn);
+        }
+    }
+}
+
+/// Starts an election in the next epoch, and asks the members for their votes.
+///
+/// # Core rule 2.4: *Start an election*
+/// 1. Set `epoch := epoch + 1`, set `vote` to this replica, and clear `contact`. Become a
+///    candidate, and persist.
+/// 2. Send `RequestVote` to the other members, and arm `Suspect`.
+/// 3. If this replica is the only member, its own vote is a majority. It becomes leader at
+///    once, in the same way as a candidate that receives the deciding `Vote`.
+pub(super) fn start_election(turn: &mut Turn<'_>) {
+    let epoch = turn.replica.durable.epoch.next();
+    turn.vote_for_itself(epoch);
+    let (electorate, granted) = (turn.voters(), ReplicaSet::EMPTY.with(turn.me));
+    turn.replica.role = Role::Candidate(Candidate { electorate, granted });
+    let last = turn.replica.durable.log.last_mark();
+    for voter in electorate.union(leaving(turn)).without(turn.me).iter() {
+        turn.send(voter, Message::RequestVote { epoch, last });
+    }
+    turn.effects.arm.push(Timer::Suspect);
+    count_votes(turn);
+}
+
+fn count_votes(turn: &mut Turn<'_>) {
+    if let Role::Candidate(Candidate { granted, .. }) = turn.replica.role
+        && turn.can_decide(granted)
+    {
+        turn.become_leader(turn.replica.members);
+    }
+}
+
+/// Whether a log that ends at `last` (an epoch and a position) is at least as up to date as
+/// this replica's log. The later last epoch wins, and if the epochs are equal, the longer log
+/// wins (Raft, §5.4.1).
+pub(crate) fn is_up_to_date(turn: &Turn<'_>, last: LogMark) -> bool {
+    let own = turn.replica.durable.log.last_mark();
+    if !turn.policy.has(Safeguard::BehindLogsRefused) {
+        true
+    } else if turn.policy.has(Safeguard::EpochsComparedFirst) {
+        last >= own
+    } else {
+        last.position >= own.position
+    }
+}
+
+/// Whether `candidate` appears to have been removed from the members without learning of it
+/// (Ongaro, *Consensus*, 2014, §4.2.3). A recently added candidate may also be missing from
+/// this replica's list of members, but its log is more up to date. Such a candidate must not be
+/// ignored, since it may be the only replica that can win.
+///
+/// # Rule 2.9: A vote request from a non-member, before its epoch is adopted (1.3)
+/// 1. Drop a `RequestVote` if the sender is neither in `members` nor a learner, and its log is
+///    not up to date. A removed replica could otherwise depose the leader again and again.
+/// 2. A candidate does not drop it if the sender's removal is uncommitted. It has no leader to
+///    protect, and must keep up with the epoch of the members that have missed the removal.
+///
+/// # Other settings
+/// - `witnesses`: a witness does not know who the members are, so it applies rule 2.9 to every
+///   candidate.
+fn has_left(turn: &Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
+    let stands = matches!(turn.replica.role, Role::Candidate(_));
+    turn.policy.has(Safeguard::HeardLeaderKept)
+        && (turn.keeps_no_data() || !turn.others().union(turn.learners()).contains(candidate))
+        && last < turn.replica.durable.log.last_mark()
+        && !(stands && leaving(turn).contains(candidate))
+}
+
+/// The replicas whose removal is not yet committed. Their votes do not count, but they still
+/// get vote requests, so that they learn the current epoch. One of them may be the only replica
+/// that can win, and its requests would be ignored while its epoch is behind.
+pub(super) fn leaving(turn: &Turn<'_>) -> ReplicaSet {
+    turn.replica.awaiting_removal()
+}
+
+/// The replicas to which this one sends entries or vote requests.
+fn peers(turn: &Turn<'_>) -> ReplicaSet {
+    turn.others().union(leaving(turn)).union(turn.learners())
+}

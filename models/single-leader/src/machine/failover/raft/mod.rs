@@ -1,0 +1,58 @@
+//! Implements Raft's elections, with pre-vote and leadership transfer. `election.rs` has the rules
+//! of the paper. This file has Raft's answers to the questions of replication.
+
+pub(super) mod election;
+mod pre_vote;
+mod transfer;
+
+use super::Failover;
+use crate::Message;
+use crate::machine::turn::{Leading, Turn};
+use holdfast_contract::vocabulary::{LogPosition, Operation, ReplicaId, ReplicaSet};
+
+/// A majority of the members elects the leader.
+pub(super) struct Raft;
+
+impl Failover for Raft {
+    fn has_election_timeout(&self, _: &Turn<'_>) -> bool {
+        true
+    }
+
+    /// Part of rule 1.2.
+    fn on_restart(&self, turn: &mut Turn<'_>) {
+        turn.become_follower();
+    }
+
+    /// A leader has won a majority, even if this replica does not know it as a member.
+    fn admit(&self, _: &mut Turn<'_>, _: ReplicaId, _: &Message) -> bool {
+        true
+    }
+
+    fn may_commit(&self, _: &Leading<'_>, _: LogPosition) -> bool {
+        true
+    }
+
+    fn supports_change(&self, _: &Leading<'_>, _: &Operation) -> bool {
+        true
+    }
+
+    /// Always, if a commit needs a majority too.
+    fn may_change(&self, turn: &Leading<'_>, _: &Operation) -> bool {
+        !turn.is_ahead_of_majority()
+    }
+
+    /// A member whose log is behind wins no election.
+    fn may_join(&self, _: &Leading<'_>, _: ReplicaId) -> bool {
+        true
+    }
+
+    /// It may be the only replica that can commit its removal.
+    fn may_stand_while_leaving(&self, _: &Turn<'_>) -> bool {
+        true
+    }
+
+    /// A removed member that times out wins no election.
+    fn told_of_removal(&self, _: ReplicaSet) -> ReplicaSet {
+        ReplicaSet::EMPTY
+    }
+}
