@@ -79,7 +79,6 @@ fn standing(environment: &Environment) -> Vec<String> {
         forgets: _,
         unnoticed,
         keeps_disks: _,
-        repeats_updates,
         clock_skew,
         jump_ticks,
         suspecting,
@@ -102,9 +101,6 @@ fn standing(environment: &Environment) -> Vec<String> {
     }
     if *unnoticed {
         words.push("copies that look whole".to_owned());
-    }
-    if *repeats_updates {
-        words.push("each update is sent twice".to_owned());
     }
     if *clock_skew > 0 {
         words.push(format!("clocks up to {clock_skew} apart"));

@@ -62,8 +62,7 @@ pub(crate) fn situations<P: Protocols>(
     let mut places: HashMap<(Environment, Vec<Client>), usize> = HashMap::new();
     for scenario in scenarios.filter(|scenario| Some(scenario.name) != except) {
         let clients = adapted(scenario.clients, question);
-        // No flag says how a gateway repeats updates.
-        if !limits.allow(&clients) || scenario.environment.repeats_updates {
+        if !limits.allow(&clients) {
             continue;
         }
         let environment = limits.within(among(question.replicas, scenario.environment));

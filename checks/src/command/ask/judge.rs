@@ -212,7 +212,7 @@ fn with_preparation(
     let prepared = [
         ("forgets", said.forgets, conditions.faults().forgets.min(2)),
         ("permanent-crashes", said.permanent_crashes, is_lost.into()),
-        ("retries", said.retries, entry.environment.repeats_updates.into()),
+        ("retries", said.retries, stages.contains(&Stage::RepeatUpdates).into()),
     ];
     for (flag, said, count) in prepared {
         if said == 0 && count > 0 {

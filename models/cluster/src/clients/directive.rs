@@ -72,6 +72,10 @@ pub enum Stage {
         /// How far it steps: ahead, or back if negative.
         by: i64,
     },
+    /// Clients send each update twice in a row, and the second copy may arrive at any later time.
+    /// On ordered links, a crash of the receiver loses it. That is how a node's gateway retries: at
+    /// the same replica, and only until that restarts.
+    RepeatUpdates,
 }
 
 impl CustomRequest for Directive {
@@ -119,7 +123,11 @@ impl Stage {
             | Self::TimeOut(id, _) => vec![id],
             Self::Delay(from, to) => vec![from, to],
             Self::Isolate(replicas) => replicas.to_vec(),
-            Self::Reconnect | Self::RestartAll | Self::Wait(_) | Self::StartClocks(_) => Vec::new(),
+            Self::Reconnect
+            | Self::RestartAll
+            | Self::RepeatUpdates
+            | Self::Wait(_)
+            | Self::StartClocks(_) => Vec::new(),
         }
     }
 }
@@ -146,7 +154,7 @@ impl fmt::Display for Stage {
             }
             Self::RestartAll => f.write_str("all replicas stop, and start again"),
             Self::Copy(replica) => write!(f, "the disk of replica {replica} is copied"),
-
+            Self::RepeatUpdates => f.write_str("clients will send each update twice"),
             Self::Delay(from, to) => {
                 write!(f, "messages from replica {from} to replica {to} are delayed")
             }

@@ -25,10 +25,6 @@ pub struct Environment {
     /// Whether a disk that is replaced by its copy is kept, and may be put back in turn. It is then
     /// a later backup, with data that the cluster has given up in the meantime.
     pub keeps_disks: bool,
-    /// Whether clients send each update twice in a row, so that the second copy may arrive at any
-    /// later time. On ordered links, a crash of the receiver loses it. That is how a node's gateway
-    /// retries: at the same replica, and only until that restarts.
-    pub repeats_updates: bool,
     /// By how many ticks two clocks may differ at one moment.
     pub clock_skew: u64,
     /// By how many ticks a clock jumps when it is set: ahead, or back if negative.
@@ -59,7 +55,6 @@ impl Environment {
         forgets: false,
         unnoticed: false,
         keeps_disks: false,
-        repeats_updates: false,
         clock_skew: 0,
         jump_ticks: -1,
         suspecting: ReplicaSet::first(ReplicaSet::CAPACITY),
@@ -111,12 +106,6 @@ impl Environment {
     #[must_use]
     pub const fn keeping_disks(self) -> Self {
         Self { keeps_disks: true, ..self }
-    }
-
-    /// The same, where clients send each update twice, as a node's gateway may.
-    #[must_use]
-    pub const fn repeating_updates(self) -> Self {
-        Self { repeats_updates: true, ..self }
     }
 
     /// The same, where only these replicas suspect others.
@@ -194,7 +183,6 @@ impl fmt::Debug for Environment {
             forgets,
             unnoticed,
             keeps_disks,
-            repeats_updates,
             clock_skew,
             jump_ticks,
             suspecting,
@@ -224,9 +212,6 @@ impl fmt::Debug for Environment {
         }
         if *keeps_disks {
             written.field("keeps_disks", keeps_disks);
-        }
-        if *repeats_updates {
-            written.field("repeats_updates", repeats_updates);
         }
         written.finish()
     }

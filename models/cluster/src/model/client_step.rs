@@ -3,7 +3,7 @@
 use crate::faults::budget::spend;
 use crate::{
     Address, Body, ClientState, Cluster, Directive, Envelope, Heard, NetworkKind, Session, Shared,
-    State, Step, Waiting,
+    Stage, State, Step, Waiting, preparation,
 };
 use holdfast_contract::consistency::{History, OperationId};
 use holdfast_contract::protocol::Protocol;
@@ -15,7 +15,8 @@ impl<P: Protocol> Cluster<P> {
     pub(crate) fn ask(&self, state: &mut State<P>, client: ClientId, at: ReplicaId) -> bool {
         let index = client.0 as usize;
         let Some(operation) = self.next_request(state, client) else { return false };
-        let sent_again = operation.is_update() && self.environment.repeats_updates;
+        let sent_again =
+            operation.is_update() && preparation(self.clients).contains(&Stage::RepeatUpdates);
         let mut history = History::clone(&state.history);
         let id = history.invoke_at(index, operation, self.ticks_passed(state).into());
         state.history = Shared::new(history);

@@ -103,8 +103,8 @@ impl<P: Protocol> Preparing<P> {
             Stage::SetClock(replica, ticks) => {
                 run.state.place_mut(ReplicaId(replica)).set_by += i64::from(ticks);
             }
-            // Clocks follow these stages from the start.
-            Stage::StartClocks(_) | Stage::StepWallClock { .. } => {}
+            // Clocks and clients follow these stages from the start.
+            Stage::RepeatUpdates | Stage::StartClocks(_) | Stage::StepWallClock { .. } => {}
             Stage::Wait(ticks) => run.wait(ticks.into()),
             Stage::TimeOut(replica, name) => {
                 for (at, timer) in run.armed(Purpose::Suspicion) {

@@ -64,8 +64,9 @@ fn reference<P: Specified>(view: &View<'_, P>) -> Reference {
 /// The history's time counts the ticks of all clocks since the preparation. So it says little about
 /// any one clock if clocks tick separately, or if the preparation may have taken time.
 fn with_wall_clocks(reference: Reference, under: &Conditions) -> Reference {
-    let takes_no_time =
-        |it: &Stage| matches!(it, Stage::StartClocks(_) | Stage::StepWallClock { .. });
+    let takes_no_time = |it: &Stage| {
+        matches!(it, Stage::RepeatUpdates | Stage::StartClocks(_) | Stage::StepWallClock { .. })
+    };
     let is_exact =
         under.environment.clock_skew == 0 && preparation(under.clients).iter().all(takes_no_time);
     let range = wall_clock_range(under.clients).filter(|_| is_exact);

@@ -120,6 +120,7 @@ impl Conditions {
                 Stage::Wait(ticks) => more(&mut faults.ticks, ticks),
                 Stage::TimeOut(..) => more(&mut faults.suspicions, 1),
                 Stage::Reconnect
+                | Stage::RepeatUpdates
                 | Stage::Delay(..)
                 | Stage::StartClocks(_)
                 | Stage::StepWallClock { .. } => {}
@@ -265,7 +266,7 @@ impl Conditions {
     pub fn repeats_requests(&self) -> bool {
         self.faults().retries > 0
             || self.environment.network == NetworkKind::Datagram
-            || self.environment.repeats_updates
+            || preparation(self.clients).contains(&Stage::RepeatUpdates)
     }
 
     /// Whether a client may send one request to several replicas.

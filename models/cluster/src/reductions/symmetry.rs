@@ -150,7 +150,6 @@ fn changed_by_renaming(environment: &Environment, renaming: &Renaming) -> Option
         forgets: _,
         unnoticed: _,
         keeps_disks: _,
-        repeats_updates: _,
         clock_skew: _,
         jump_ticks: _,
         suspecting,

@@ -60,9 +60,13 @@ const LATER_BACKUP: &[Client] = &[client(&[
     write("x", "2", 0),
 ])];
 
+const RETRY_AS_GATEWAYS: Step = call(&Directive::Prepare(&[Stage::RepeatUpdates]), 0);
+
 /// If the first write were executed again, it could replace the second.
-const RETRIED_WRITE: &[Client] =
-    &[client(&[write("x", "1", 0)]), client(&[read("x", 1), write("x", "2", 1), read("x", 1)])];
+const RETRIED_WRITE: &[Client] = &[
+    client(&[RETRY_AS_GATEWAYS, write("x", "1", 0)]),
+    client(&[read("x", 1), write("x", "2", 1), read("x", 1)]),
+];
 
 pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
     "quorums-meet-a-restore-and-a-crash"
@@ -97,14 +101,14 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Recoveries";
 
     "gateway-retries-until-a-crash"
         "Are writes linearizable if each is retried at its coordinator, but only until that restarts?"
-        Leaderless::majority(2), IN_ORDER.with_crashes(1).repeating_updates(), RETRIED_WRITE;
+        Leaderless::majority(2), IN_ORDER.with_crashes(1), RETRIED_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, A_READ_FINDS_A_VALUE;
         holds LINEARIZABLE;
 
     "retry-outlives-a-crash"
         "Are writes linearizable if a retry may reach its coordinator after a restart, which nodes prevent?"
-        Leaderless::majority(2), ONCE.with_crashes(1).sparing(&[1]).repeating_updates(), RETRIED_WRITE;
-        violated LINEARIZABLE 30;
+        Leaderless::majority(2), ONCE.with_crashes(1).sparing(&[1]), RETRIED_WRITE;
+        violated LINEARIZABLE 31;
 
     "dots-are-recovered"
         "Does a sibling survive if its coordinator, which does not store the key, was restored from a backup?"
