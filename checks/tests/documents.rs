@@ -213,6 +213,7 @@ fn every_mentioned_scenario_and_property_exists() {
         "scale-out",
         "long-tests",
         "seed-faults",
+        "holdfast-judge",
         "holdfast-stateright",
         "saved-writes",
         "unrepeated-writes",

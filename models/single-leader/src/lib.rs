@@ -32,12 +32,12 @@
 //!
 //! 1. The leader fails, and a follower's election timeout fires. `on_suspect` in
 //!    `failover/raft/election.rs` handles it.
-//! 2. In `pre_vote.rs` beside it, the follower asks whether a majority has also lost contact with
-//!    the leader. The same file makes a leader step down if no majority answers it.
-//! 3. Back in `election.rs`, `start_election` starts a new epoch. `on_request_vote` grants at most
-//!    one vote in each epoch, and only to a candidate whose log passes `is_up_to_date`. The winner
-//!    runs `become_leader`, which appends a no-op entry. Committing that entry also commits all
-//!    earlier entries.
+//! 2. In `failover/raft/pre_vote.rs`, the follower asks whether a majority has also lost contact
+//!    with the leader. The same file makes a leader step down if no majority answers it.
+//! 3. Then `start_election` starts a new epoch. `on_request_vote` grants at most one vote in each
+//!    epoch, and only to a candidate whose log passes `is_up_to_date`. The winner runs
+//!    `become_leader`, which appends a no-op entry. Committing that entry also commits all earlier
+//!    entries.
 //! 4. A follower whose log differs from the new leader's rejects its entries, and `on_not_appended`
 //!    retries from an earlier position. If the leader has already compacted that position,
 //!    `replication/snapshot.rs` sends a snapshot instead.

@@ -39,8 +39,8 @@ impl Leading<'_> {
     ///    member would be left, or if the settings need more members than would be left. It is not
     ///    an error to add a replica that is already a member, or to remove one that is not.
     /// 2. If the replica to add is neither a member nor a learner, add it to `learners`, *begin a
-    ///    round* (rule 5.14), *replicate* to it at once, and refuse with `ChangeUnderWay`. From then
-    ///    on, replicate to it whenever a rule replicates to the other members. Refuse further
+    ///    round* (rule 5.14), *replicate* to it at once, and refuse with `ChangeUnderWay`. From
+    ///    then on, replicate to it whenever a rule replicates to the other members. Refuse further
     ///    requests to add it in the same way, until its `matched` is at least `catch_up_to`, and at
     ///    least nine tenths of `commit_position`, rounded up.
     /// 3. Refuse with `ChangeUnderWay` if the log has an uncommitted membership change, or if this

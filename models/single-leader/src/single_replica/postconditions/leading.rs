@@ -53,7 +53,7 @@ impl Postconditions<'_> {
         demand(!is_new || !is_limited || is_armed, "restart the timer for acknowledgements")
     }
 
-    /// A learner is added only with the entries that were committed when its time last began to run.
+    /// A learner is added only with the entries that were committed when its last round began.
     fn times_learners(&self, (was, is): (&Leader, &Leader)) -> Verdict {
         if !self.policy.checks_changes() {
             return Ok(());

@@ -1,5 +1,5 @@
-//! Implements failover by a controller, which appoints the leader as in Kafka. `registry.rs` has the
-//! controller itself, and this file has the side of the replicas. They hold no elections.
+//! Implements failover by a controller, which appoints the leader as in Kafka. `registry.rs` has
+//! the controller itself, and this file has the side of the replicas. They hold no elections.
 
 mod monitor;
 mod registry;
