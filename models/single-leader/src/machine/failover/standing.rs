@@ -12,8 +12,7 @@ use holdfast_contract::vocabulary::{Epoch, ReplicaSet};
 impl Turn<'_> {
     /// Whether this replica is an *outsider*: it is not a member, and no uncommitted entry removes
     /// it. A replica whose removal is uncommitted is not an outsider yet, because it may have to
-    /// become leader to commit that removal (Ongaro, *Consensus*, 2014, §4.2.2). That is needed
-    /// only if its vote could keep the others from electing a leader.
+    /// become leader to commit that removal (Ongaro, *Consensus*, 2014, §4.2.2).
     pub(crate) fn is_outsider(&self) -> bool {
         let known = self.voters().union(self.replica.exposed.members);
         let may_stand = self.policy.failover().may_stand_while_leaving(self);
@@ -68,7 +67,7 @@ impl Turn<'_> {
         self.effects.arm.push(Timer::Suspect);
     }
 
-    /// Sends the current epoch to all replicas but those that an election will inform.
+    /// Sends the current epoch to every other replica except `informed`, which get a vote request.
     ///
     /// # Rule 2.10: *Spread the epoch*, before the rule of `Suspect`
     /// 1. Unless `epoch` is 1, send `Vote` with `granted = false` to each configured replica that

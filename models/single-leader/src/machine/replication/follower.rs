@@ -202,6 +202,7 @@ impl Turn<'_> {
                     Truncation::HighWatermark | Truncation::EpochAndPosition if is_compacted => {
                         return None;
                     }
+                    // `EpochAndPosition` is the rule of Raft.
                     Truncation::HighWatermark | Truncation::EpochAndPosition => {
                         self.truncate_after(position.previous());
                         self.append_entry(entry);

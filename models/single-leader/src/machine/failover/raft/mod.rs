@@ -36,7 +36,7 @@ impl Failover for Raft {
         true
     }
 
-    /// Always, if a commit needs a majority too.
+    /// Only a leader that commits without a majority can be ahead of it.
     fn may_change(&self, turn: &Leading<'_>, _: &Operation) -> bool {
         !turn.is_ahead_of_majority()
     }
