@@ -119,7 +119,8 @@ impl Hosted for SingleLeader {
             // A leader gives up no earlier than a follower would suspect it.
             Timer::CheckQuorum => Patience::exactly(timers.suspect_at_most),
             Timer::HandOver(_) => Patience::exactly(NEVER),
-            Timer::CatchUp => Patience::exactly(timers.suspect),
+            // A request may come at any point of a round, so a learner has half of this on average.
+            Timer::CatchUp => Patience::exactly(timers.suspect_at_most),
             Timer::Evict(_) => Patience::exactly(timers.evict),
             // Randomised, so that the controller does not appoint several replicas at once.
             Timer::Appoint(_) => Patience { at_least: timers.appoint, at_most: timers.appoint * 2 },

@@ -48,7 +48,7 @@ pub struct Heard {
 /// use holdfast_node::native::{Client, ClientKey};
 ///
 /// // The cluster "shop" has one replica, with this `client` address, and no client key.
-/// let replicas = vec!["127.0.0.1:7100".parse()?];
+/// let replicas = vec![Some("127.0.0.1:7100".parse()?)];
 /// let mut client = Client::new(replicas, ClientKey::derive("shop", None))?;
 /// let timeout = Duration::from_secs(5);
 ///

@@ -99,7 +99,9 @@ fn assert_answers(release: &str, name: &str, case: &Case, start: Start) {
     let has_log = ["single-leader", "multi-leader/certification"].contains(&&*case.protocol);
     // A log's replicas cannot all recover from each other.
     let trusted = if has_log && start == Start::FromCopies { "rejoin = \"trusted\"" } else { "" };
-    let policies = format!("{}\n{trusted}\n[timers]\nsuspect = \"300ms\"", case.policies);
+    let opens_log = case.protocol.ends_with("certification") && case.policies.is_empty();
+    let table = if opens_log { "[policies.log]" } else { &case.policies };
+    let policies = format!("{table}\n{trusted}\n[timers]\nsuspect = \"300ms\"");
     let folder = format!("frozen-{release}-{name}-{start:?}");
     let mut processes = Processes::of(&case.protocol, &folder, case.replicas, &policies);
     processes.is_traced = false;

@@ -231,7 +231,7 @@ impl Leading<'_> {
     ///
     /// # Rule 5.14: On timer `CatchUp`, at a leader
     /// 1. If some learner is not a member, *begin a round*: set `catch_up_to := commit_position`,
-    ///    and arm `CatchUp`, which lasts one election timeout.
+    ///    and arm `CatchUp`, which lasts as long as the longest election timeout.
     pub(crate) fn on_catch_up(&mut self) {
         if self.policy.checks_changes() && !self.leader.learners.is_subset(self.replica.members) {
             self.leader.catch_up_to = self.replica.commit_position;
