@@ -43,7 +43,6 @@ pub mod redis {
     pub use command::{COMMANDS, Command, Expiry, Kind, present_time};
 }
 mod refusals;
-
 mod socket_buffer;
 pub mod submission;
 pub mod time;

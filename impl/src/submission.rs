@@ -156,7 +156,6 @@ impl Submitter {
             forwarded: Mutex::default(),
             directory: RwLock::new(directory),
             status: RwLock::new(status),
-
             placement: RwLock::default(),
             // That is the safe assumption until the driver has reported.
             reads_may_lag: AtomicBool::new(true),

@@ -82,7 +82,6 @@ fn change<D: Disk>(disk: &D, change: impl FnOnce(&mut Vec<String>)) -> Result<()
     let content = disk.read(LABEL).map_err(DiskError::failed("reading", LABEL))?;
     let text = String::from_utf8_lossy(&content);
     let mut lines: Vec<_> = text.lines().map(str::to_owned).collect();
-
     change(&mut lines);
     let changed = lines.join("\n") + "\n";
     if changed == text { Ok(()) } else { replace(disk, LABEL, changed.as_bytes()) }

@@ -63,7 +63,6 @@ pub use journal::{
 pub(crate) use label::{LABEL, first_members, heard, lacks_data};
 pub(crate) use label::{label, label_heard, label_members};
 pub use log_thread::Writing;
-
 pub(crate) use record::{Found, find_record, write_record};
 pub(crate) use recovery::is_unused;
 pub use recovery::succeed;

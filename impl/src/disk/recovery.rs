@@ -2,7 +2,6 @@
 
 use holdfast_models::encoding::last_field;
 use holdfast_models::multi_leader::convergent::Fork;
-
 use serde::{Deserialize, Serialize};
 
 use super::boots::BootRecords;
@@ -246,7 +245,6 @@ impl<J: Journal> Recovered<J> {
     fn apply(&mut self, payload: &[u8]) -> Result<(), String> {
         let (change, rest) = postcard::take_from_bytes(payload).map_err(unknown)?;
         self.heard.extend(heard::read(rest));
-
         self.durable = Some(match (self.durable.take(), change) {
             (_, Change::Whole(durable)) => durable,
             (Some(durable), Change::Part(part)) => durable.changed(part)?,

@@ -62,7 +62,6 @@ pub struct Store<D, J> {
     heard: Heard,
     newly_heard: Heard,
     lag: Lag,
-
     durable: Option<J>,
     segment: u64,
     /// Bytes of the segment: reserved, written, synced, and stated as synced in a record.
@@ -196,7 +195,6 @@ impl<D: Disk, J: Journal> Store<D, J> {
     pub fn write(&mut self, durable: &J) -> Result<(), DiskError> {
         let part = self.durable.as_ref().map(|before| before.change(durable));
         let change = part.as_ref().map_or(Change::Whole(durable), Change::Part);
-
         self.sequence += 1;
         let record = with_payload(self.begin_record(), &change);
         let record = heard::append(record, &std::mem::take(&mut self.newly_heard));

@@ -23,7 +23,6 @@ mod clients;
 mod clock;
 mod commit;
 mod event_loop;
-
 mod machine;
 mod observing;
 mod outbox;
@@ -66,7 +65,6 @@ use alarms::Alarms;
 use bulk::{Arrival, Bulk};
 use clients::Clients;
 use clock::timestamp;
-
 use machine::Machine;
 use outbox::Outbox;
 use peers::Peers;
@@ -100,7 +98,6 @@ pub struct Driver<P: Hosted, D> {
     peers: Peers,
     clients: Clients,
     recovery: Recovery,
-
     work: Work,
 }
 
@@ -134,7 +131,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
             sender: Sender::new(),
             peers: Peers::new(wire, &P::kinds(), settings.limits.message),
             clients: Clients::default(),
-
             work: Work::default(),
         };
         driver.collect(effects, now);

@@ -90,7 +90,6 @@ impl<P: Hosted, D: Disk> Driver<P, D> {
         submitter.set_keeps_siblings(self.machine.takes_siblings());
         submitter.publish(status.clone());
         submitter.set_placement(self.machine.placement());
-
         let (work, counters, messages) = (self.work(), *self.counters(), self.messages());
         let hindrance = self.hindrance(&status);
         submitter.set_ready(hindrance.is_none());

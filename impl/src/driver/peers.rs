@@ -27,7 +27,6 @@ pub(super) struct Peers {
     /// Called when another replica is heard for the first time.
     pub(super) meet: Box<dyn Fn(ReplicaId) + Send>,
     heard_at: BTreeMap<ReplicaId, Moment>,
-
     longest_message: usize,
     messages: Messages,
     bytes_received: u64,
@@ -40,7 +39,6 @@ impl Peers {
             wire,
             meet: Box::new(|_| ()),
             heard_at: BTreeMap::new(),
-
             longest_message,
             messages: Messages { received: none.clone(), sent: none },
             bytes_received: 0,

@@ -12,7 +12,6 @@ mod locking;
 mod observer;
 mod plausible;
 mod printed;
-
 mod single_leader;
 mod variants;
 
@@ -34,7 +33,6 @@ pub use facts::{
     RegisterFacts,
 };
 pub use printed::Printed;
-
 pub use variants::{variant, variants};
 
 pub use observer::Observer;

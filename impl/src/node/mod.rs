@@ -221,7 +221,6 @@ impl Node {
         let (met, salt) = (members::met(options), random_word()?);
         let origin = Origin { me, is_new, is_restored: restored.exists(), met, salt, is_directed };
         let mut starting = Starting::new(cluster, keys, origin, store);
-
         let bound = |error| StartError::Bind { what: "peers", address: own, error };
         let socket = UdpSocket::bind(own).map_err(bound)?;
         let transmit = |to: ReplicaId, datagram: &[u8]| {

@@ -31,7 +31,6 @@ pub enum Dropped {
     Malformed,
     /// The message cannot be from a correct replica with this configuration.
     Implausible,
-
     /// The piece belongs to a message above the limits on length or number.
     TooMuch,
     /// A message of this replica did not fit into the queue; the protocol repeats it.
@@ -80,7 +79,6 @@ impl Dropped {
             Self::TooOld => "too_old",
             Self::Malformed => "malformed",
             Self::Implausible => "implausible",
-
             Self::TooMuch => "too_much",
             Self::NotSent => "not_sent",
             Self::Oversized => "oversized",

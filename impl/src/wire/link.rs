@@ -205,7 +205,6 @@ impl Link {
         acquaintance.is_known |= header.boot.count > GREETED_AT;
         leaving.hear_peer(now);
         let Some(known) = incoming else { return Err(Dropped::Forged) };
-
         let (mut is_for_me, mut is_inquiring, mut knows_me) = (true, false, false);
         while !rest.is_empty() {
             let (frame, after) = Frame::read(rest).ok_or(Dropped::Malformed)?;

@@ -57,7 +57,6 @@ use crate::lineage::{Lineage, Start};
 use crate::moment::Moment;
 use acquaintance::{Acquaintance, Answer};
 use frame::FRAME_OVERHEAD;
-
 use keys::Key;
 use link::Link;
 pub(crate) use link::Way;
@@ -88,7 +87,6 @@ impl Identity {
 /// The network layer of one replica: a link to each peer.
 pub struct Wire {
     identity: Identity,
-
     /// The number of records that this replica's disk has synced, or 0 until that number is set.
     synced: u64,
     datagram_limit: usize,
@@ -114,7 +112,6 @@ impl Wire {
         let links = (0..identity.replicas).map(|id| others(id).and_then(link)).collect();
         Self {
             identity,
-
             synced: 0,
             datagram_limit: datagram,
             links,

@@ -8,7 +8,6 @@ use holdfast_node::moment::Moment;
 
 use crate::simulation::cluster::Simulation;
 use crate::simulation::link::Capacity;
-
 use crate::simulation::subject::Subject;
 
 /// The bytes a second that an idle replica may receive from each other one.

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::single_leader::SingleLeader;
-
 use holdfast_node::hosted::Contents;
 use holdfast_node::redis::Response;
 

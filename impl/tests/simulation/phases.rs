@@ -132,7 +132,6 @@ fn liveness<P: Subject>(
         return ControlFlow::Break(());
     }
     finish_procedures(world, desk, &fates)?;
-
     // A store that may be full takes only deletions.
     let is_limited = world.plan.limits.store < Limits::default().store;
     let policy = world.plan.policy;

@@ -183,7 +183,6 @@ impl<P: Subject> Site<P> {
             has_refused: false,
             // Digests of every state take longer than the rest of the run.
             is_traced: plan.seed.is_multiple_of(16) && plan.sessions.is_empty(),
-
             traces: Vec::new(),
             arrived: VecDeque::new(),
             woken: Alarm::default(),

@@ -12,7 +12,6 @@ mod arguments;
 mod client;
 mod collection;
 mod database;
-
 mod queue;
 mod scope;
 mod tag;

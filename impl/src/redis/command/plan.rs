@@ -12,7 +12,6 @@ use super::deadline::{Expiry, TimeForm};
 use super::edit::{Edit as Change, Only};
 use super::expiry;
 use super::failure::failed;
-
 use super::gather::{Gather, unexpected};
 use super::look::{Cursors, Look, Scan};
 use super::scope::Scope;

@@ -39,7 +39,6 @@ fn an_answer_reaches_only_the_start_that_has_asked_unless_the_wire_is_unbound() 
         let answer = flush(&mut one, 0).remove(0);
         let mut again = restarted(2, 8);
         assert_eq!(open(&mut again, &answer).map(|all| all.len()), Ok(arriving));
-
         assert_eq!(open(&mut zero, &answer).map(|all| all.len()), Ok(1));
     }
 }

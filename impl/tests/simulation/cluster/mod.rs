@@ -152,7 +152,6 @@ impl<P: Subject> Simulation<P> {
             repair: None,
             was_misled: false,
             is_calm: false,
-
             events: BinaryHeap::new(),
             numbered: 0,
             violation: None,

@@ -40,7 +40,6 @@ fn restore<P: Subject>(length: usize) -> Outcome {
     let changes = sets((0..STORE / length).step_by(100), length, random);
     write(&mut run, &changes)?;
     run.world.lose_disk(FAR, backup);
-
     let meter = Meter::start(&run.world);
     run.world.bring_up(FAR);
     run.converge()?;

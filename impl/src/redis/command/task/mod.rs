@@ -15,10 +15,8 @@ use holdfast_models::vocabulary::{
 };
 
 use super::collection::Typed;
-
 use super::each::Each;
 use super::edit::{Edit, Edited, length};
-
 use super::gather::{
     Gather, MAX_RESPONSE, all, lengths, longest_in, members, unexpected, value, weight,
 };
@@ -57,7 +55,6 @@ enum Form {
     Change { edit: Edit, tries: u8, pending: Option<Response>, read: Freshness },
     /// A command of collections, with the arguments after its keys.
     Typed(Typed, Vec<Vec<u8>>),
-
     /// `WATCH`: the log position from which changes count.
     Watch { at: LogPosition, tries: u8 },
     /// A command that drops all watched keys, with its response.
