@@ -4,6 +4,10 @@
 //! The window grows with acknowledgements and halves after a loss, as in TCP (RFC 5681, §3.1). It
 //! also shrinks while pieces [wait in a queue](super::delay), because a deep queue delays
 //! heartbeats long before it loses anything.
+//!
+//! After a loss, TCP adds one piece per round trip, so a link with a round trip of 300 ms would
+//! need a minute to carry 700 kB a second again. Here, as in CUBIC (RFC 9438), the window grows
+//! faster with each round trip that shows neither a loss nor a queue.
 
 use std::time::Duration;
 
@@ -32,8 +36,10 @@ pub(super) const REPEAT_AFTER_AT_MOST: Duration = Duration::from_millis(500);
 pub(super) struct Flow {
     window: usize,
     first_window: usize,
-    /// The window up to which growth is exponential. Above, it is linear.
+    /// The window up to which growth is exponential.
     threshold: usize,
+    /// The pieces by which the window grows in a round trip, above the threshold.
+    increase: usize,
     /// Pieces acknowledged since the window last grew.
     arrived: usize,
     /// The smoothed round-trip time.
@@ -48,8 +54,7 @@ pub(super) struct Flow {
 #[derive(Clone, Copy)]
 pub(super) struct Acknowledgement {
     pub(super) round_trip: Duration,
-    /// The time since the last transmission of the piece, if it was retransmitted.
-    pub(super) since_repeated: Option<Duration>,
+    pub(super) was_retransmitted: bool,
     /// Whether the sender fills its window. An unused window says nothing about the link, and does
     /// not grow (RFC 7661).
     pub(super) is_window_used: bool,
@@ -62,6 +67,7 @@ impl Flow {
             window,
             first_window: window,
             threshold: MOST,
+            increase: 1,
             arrived: 0,
             round_trip: Duration::ZERO,
             delay: Delay::new(),
@@ -76,23 +82,19 @@ impl Flow {
     }
 
     pub(super) fn on_acknowledgement(&mut self, acknowledgement: Acknowledgement, now: Moment) {
-        let Acknowledgement { round_trip, since_repeated, is_window_used } = acknowledgement;
+        let Acknowledgement { round_trip, was_retransmitted, is_window_used } = acknowledgement;
         // Only the answer to a single transmission shows for sure that the peer is faster than it
         // was.
-        let weight = if since_repeated.is_none() && round_trip < self.round_trip { 2 } else { 8 };
+        let weight = if !was_retransmitted && round_trip < self.round_trip { 2 } else { 8 };
         let sum = self.round_trip * (weight - 1) + round_trip.min(REPEAT_AFTER_AT_MOST);
         self.round_trip = sum / weight;
         if self.delay.next_round(self.round_trip, now) {
+            let has_room = is_window_used && self.delay.queued() < TARGET / 4;
+            self.increase = if has_room { self.increase + 1 } else { 1 };
             self.drain_queue();
         }
-        match since_repeated {
-            None => self.delay.sample(round_trip, now),
-            // This acknowledges an earlier transmission, so nothing was lost (RFC 3522).
-            Some(since) if since < self.fastest_answer() => {
-                let present = (self.window, self.threshold);
-                (self.window, self.threshold) = self.before_loss.take().unwrap_or(present);
-            }
-            Some(_) => {}
+        if !was_retransmitted {
+            self.delay.sample(round_trip, now);
         }
         if is_window_used {
             self.grow();
@@ -103,7 +105,7 @@ impl Flow {
         let queued = self.delay.queued();
         self.arrived += 1;
         let is_exponential = self.window < self.threshold && queued < TARGET / 4;
-        if is_exponential || self.arrived >= self.window && queued < TARGET / 2 {
+        if is_exponential || self.arrived >= self.window / self.increase && queued < TARGET / 2 {
             self.window = (self.window + 1).min(MOST);
             self.arrived = 0;
         }
@@ -129,9 +131,18 @@ impl Flow {
     pub(super) fn on_loss(&mut self, sent_at: Moment, now: Moment) {
         if sent_at >= self.halved_at {
             self.halved_at = now;
-            self.before_loss.get_or_insert((self.window, self.threshold));
+            self.before_loss = Some((self.window, self.threshold));
+            self.increase = 1;
             self.window = (self.window / 2).max(self.first_window.min(self.window));
             self.threshold = self.window.max(self.first_window);
+        }
+    }
+
+    /// Undoes the last halving, if it may have been caused by a piece that was first sent at
+    /// `sent_at`, and has turned out to be merely late (RFC 4015).
+    pub(super) fn on_spurious_loss(&mut self, sent_at: Moment) {
+        if let Some((window, threshold)) = self.before_loss.take_if(|_| sent_at < self.halved_at) {
+            (self.window, self.threshold) = (window.max(self.window), threshold);
         }
     }
 
@@ -166,7 +177,7 @@ mod tests {
     const DISTANT: Duration = Duration::from_millis(200);
 
     const fn after(round_trip: Duration) -> Acknowledgement {
-        Acknowledgement { round_trip, since_repeated: None, is_window_used: true }
+        Acknowledgement { round_trip, was_retransmitted: false, is_window_used: true }
     }
 
     #[test]
@@ -179,6 +190,17 @@ mod tests {
         assert_eq!(flow.window(), first);
         (0..first).for_each(|_| flow.on_acknowledgement(after(SOON), now));
         assert_eq!(flow.window(), first + 1, "carefully from now on");
+    }
+
+    #[test]
+    fn a_distant_link_gets_its_whole_window_back_within_seconds_of_a_loss() {
+        let (mut flow, mut now) = (Flow::new(1_100), Moment(1));
+        flow.on_loss(now, now);
+        for _ in 0..40 {
+            now = now + DISTANT;
+            (0..flow.window()).for_each(|_| flow.on_acknowledgement(after(DISTANT), now));
+        }
+        assert_eq!(flow.window(), MOST);
     }
 
     #[test]

@@ -411,6 +411,7 @@ impl Leaving {
         let is_window_used = self.has_unsent()
             || self.messages.iter().map(|of| of.under_way.len()).sum::<usize>() * 2
                 >= self.flow.window();
+        let (arrived, reordering) = (self.arrived, self.flow.reordering());
         // Ignored for an unknown message: it is complete, or has timed out.
         for departure in self.messages.iter_mut().filter(|of| of.transfer == transfer) {
             for piece in pieces {
@@ -419,8 +420,13 @@ impl Leaving {
                     self.heard_at = Some(now);
                     self.is_blocked &= *piece + 1 == departure.count;
                     // An earlier acknowledgement is one of the piece's first transmission.
-                    if sent.count == 1 || now - sent.last >= self.flow.fastest_answer() {
+                    let is_early = sent.count > 1 && now - sent.last < self.flow.fastest_answer();
+                    if !is_early {
                         self.arrived = self.arrived.max(sent.last);
+                    }
+                    // A halved window may have had no room to retransmit the piece.
+                    if is_early || sent.count == 1 && arrived >= sent.last + reordering {
+                        self.flow.on_spurious_loss(sent.first);
                     }
                     if sent.count == 1 {
                         self.measured_at = now;
@@ -431,7 +437,7 @@ impl Leaving {
                     let measured = if is_late { sent.first } else { sent.last };
                     let acknowledgement = Acknowledgement {
                         round_trip: now - measured,
-                        since_repeated: (sent.count > 1).then(|| now - sent.last),
+                        was_retransmitted: sent.count > 1,
                         is_window_used,
                     };
                     self.flow.on_acknowledgement(acknowledgement, now);

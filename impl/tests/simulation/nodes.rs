@@ -124,11 +124,13 @@ fn every_design_ends_with_equal_copies_after_repeated_outages() {
 /// is never idle, a far learner of long values, early updates of a lost disk, a restart after a
 /// restore, a burst of long updates for a far convergent replica, a far follower whose link has a
 /// long queue, far learners of many short entries, and a recovery beside a stream of long updates.
-/// Then a backlog that outlasts convergence. A change of what seeds draw needs new ones.
+/// Then a backlog that outlasts convergence, and far learners whose links have lost datagrams.
+/// A change of what seeds draw needs new ones.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_worlds_are_kept() {
-    let seeds = [101_252, 47_247, 48_431, 30_754, 20_492, 744, 1423, 1432, 2294, 70_082];
+    let seeds =
+        [101_252, 47_247, 48_431, 30_754, 20_492, 744, 1423, 1432, 2294, 70_082, 70_809, 71_223];
     assert_each(seeds.into_iter(), |seed| broken(seed, Policies::Default, Mode::Regression));
 }
 

@@ -23,6 +23,20 @@ fn a_lost_piece_is_sent_again_once_later_ones_have_arrived() {
 }
 
 #[test]
+fn a_piece_that_is_late_and_not_lost_leaves_the_window_as_it_was() {
+    let mut leaving = Leaving::new(1_000);
+    assert!(leaving.add(vec![0; 1_000_000], false, at(1)));
+    let first = leaving.due(at(1)).len() as u32;
+    leaving.received(1, &Vec::from_iter(1..first), at(101));
+    leaving.due(at(101));
+    leaving.received(1, &[first], at(201));
+    let window = leaving.flow.window();
+    assert!(leaving.due(at(201)).is_empty() && leaving.flow.window() < window);
+    leaving.received(1, &[0], at(202));
+    assert!(leaving.flow.window() >= window);
+}
+
+#[test]
 fn messages_of_one_piece_are_not_limited_to_a_few_in_flight() {
     let mut leaving = Leaving::new(1_000);
     (0..30).for_each(|_| assert!(leaving.add(vec![0; 1_000], false, at(1))));
