@@ -16,6 +16,23 @@ const LOSES: [&str; 8] = [
 ];
 
 #[test]
+fn an_unchecked_combination_is_searched_and_the_answer_names_the_nearest_design() {
+    let asked = |more: &[&str]| {
+        let question = ["ask", "single-leader", "--ack", "async", "--only-small", "--no-advice"];
+        check(&[&question, more].concat())
+    };
+    let text = asked(&["--election", "fenced"]);
+    assert_eq!(text.code, 1, "{}", text.out);
+    assert!(text.out.replace('\n', " ").contains("nearest checked design is asynchronous"));
+    let note = |election| {
+        let out = asked(&["--election", election, "--format", "json"]).out;
+        serde_json::from_str::<Value>(&out).expect("it is JSON")["not_a_checked_design"].take()
+    };
+    assert_eq!(note("fenced")["changes"]["election"], "majority");
+    assert_eq!(note("anyone"), Value::Null);
+}
+
+#[test]
 fn without_advice_the_answer_is_the_same() {
     let question = ["ask", "postgresql", "--property", "no-acknowledged-update-is-lost"];
     let [usual, short] = [&[][..], &["--no-advice"]].map(|more| check(&[&question, more].concat()));

@@ -176,6 +176,15 @@ fn a_changed_row_holds_only_what_its_settings_promise() {
 }
 
 #[test]
+fn a_changed_row_says_if_it_is_not_a_checked_design() {
+    let served = Served::start(&mut command(&["explore"]));
+    let page =
+        |change| get(&served, "localhost", &format!("/designs?row=design-synchronous+{change}")).1;
+    assert!(page("election=fenced").contains("The nearest checked design is synchronous"));
+    assert!(!page("election=majority").contains("checked design"));
+}
+
+#[test]
 fn a_step_property_stays_violated_after_the_step_that_broke_it() {
     let Some(mut browser) = Browser::start() else { return };
     let (families, property) = (families(), "acknowledged-positions-never-decrease");

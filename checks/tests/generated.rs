@@ -61,7 +61,6 @@ fn scenarios_that_have_failed_in_the_thorough_tier_pass() {
         "single-leader:failover+leave+election=majority+witnesses=2",
         "single-leader:grown+crash+leave+lean+rejoin=always-in-doubt",
         "multi-leader-home-region:put-back+disk-loss+timeout+disaster=take-over",
-        "leaderless:two-writers+take+ties=value+anti-entropy=ranges",
     ] {
         let ran = check(&["run", name]);
         assert_eq!(ran.code, 0, "{}", ran.out);
@@ -91,6 +90,7 @@ fn wrong_names_of_worlds_are_refused_with_the_reason() {
         ("single-leader:grwon", "did you mean grown"),
         ("single-leader:four+five-minority", "exclude each other"),
         ("leaderless:join", "join"),
+        ("single-leader:crash+truncation=never", "not a checked design"),
     ] {
         let refused = check(&["explain", name]);
         assert_eq!((refused.code, refused.out.as_str()), (2, ""), "{name}");

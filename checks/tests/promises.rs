@@ -1,23 +1,27 @@
 //! Tests that the guarantees of the protocols that nodes run are complete, and agree with their
 //! scenarios and with their warnings.
 
+use std::collections::BTreeSet;
+
 use holdfast_cluster::calm::SURVIVORS_SERVE;
 use holdfast_cluster::script::{client, delete, read, write};
 use holdfast_cluster::{
     Client, Conditions, Crash, Environment, Property, Stage, Verdict, preparation,
 };
 use holdfast_family::family::Protocols;
+use holdfast_family::promised::is_checked;
 use holdfast_models::leaderless::Leaderless;
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::settings::limits::{
-    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, PROGRESS,
+    CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LINEARIZABILITY, Limit, PROGRESS,
 };
-use holdfast_models::settings::{Deployed, Deployment, GivenUp};
+use holdfast_models::settings::{Configured, Deployed, Deployment, GivenUp};
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_models::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_products::{Chosen, PRODUCTS};
 
 macro_rules! of_all {
     ($find:ident) => {
@@ -49,6 +53,9 @@ fn no_scenario_violates_what_its_settings_promise() {
         let mut broken = Vec::new();
         for scenario in P::sections().iter().flat_map(|section| section.scenarios) {
             let conditions = Conditions::of(scenario.environment, scenario.clients);
+            if !is_checked(&scenario.protocol, &conditions) {
+                continue;
+            }
             let made =
                 P::promises().iter().filter(|it| it.is_made(&scenario.protocol, &conditions));
             for promised in made.flat_map(|promise| promise.properties) {
@@ -95,17 +102,129 @@ fn pairs<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
     pairs.filter_map(read).collect()
 }
 
+/// Every combination of the named values of each checked design's knobs that `nodes` nodes accept,
+/// with a description. Sizes are 1 and 2.
+fn listed<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
+    let (deployment, mut all) = (Deployment::<P>::of(), Vec::new());
+    for design in P::CHECKED.designs {
+        let mut combinations =
+            vec![Vec::from_iter(design.settings.iter().map(|it| (it.0, it.1.to_owned())))];
+        for setting in deployment.settings() {
+            let values = match P::CHECKED.knob(design, setting.name) {
+                Some([]) if setting.name == "witnesses" => &["2"],
+                Some(values) => values,
+                None if setting.is_size => &["N"],
+                None => &[][..],
+            };
+            let values = values.iter().flat_map(|it| ["1", "2"].map(|n| it.replace('N', n)));
+            let values = BTreeSet::from_iter(values);
+            let with = |known: &Vec<_>, value: &String| {
+                [&known[..], &[(setting.name, value.clone())]].concat()
+            };
+            let changed =
+                combinations.iter().flat_map(|it| values.iter().map(|value| with(it, value)));
+            combinations = changed.chain(combinations.iter().cloned()).collect();
+        }
+        let mut seen = Vec::new();
+        for chosen in combinations {
+            let chosen = Vec::from_iter(chosen.iter().map(|(name, value)| (*name, value.as_str())));
+            if let Some(policy) =
+                deployment.read(nodes, &chosen).ok().filter(|it| !seen.contains(it))
+            {
+                seen.push(policy.clone());
+                all.push((format!("{nodes} nodes, {chosen:?}"), policy));
+            }
+        }
+    }
+    all
+}
+
+#[test]
+fn the_checked_designs_have_the_rows_of_the_table_and_the_defaults_and_no_hazard() {
+    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+        let deployment = Deployment::<P>::of();
+        let rows = P::DESIGNS.iter().map(|it| (it.name.to_owned(), it.settings.clone()));
+        let defaults = (1..=7).map(|nodes| {
+            (format!("{nodes} nodes"), deployment.read(nodes, &[]).expect("defaults fit"))
+        });
+        let is_wrong = |(_, policy): &(String, P)| {
+            let is_hazard =
+                |it: &Limit<P>| Faults::usual().iter().any(|of| (it.applies)(policy, of));
+            deployment.unchecked(policy).is_some() || P::HAZARDS.iter().any(is_hazard)
+        };
+        let all = rows.chain(defaults).chain(listed::<P>(4));
+        all.filter(is_wrong).map(|(name, _)| format!("{}: {name}", P::NAME)).collect()
+    }
+    assert_eq!(of_all!(wrong), Vec::<String>::new());
+}
+
+#[test]
+fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
+    fn wrong<P: Protocols + Deployed>() -> Vec<String> {
+        let (deployment, families) = (Deployment::<P>::of(), holdfast_check::catalog::families());
+        let family = holdfast_check::catalog::family(&families, P::NAME).expect("it is built");
+        let (generated, table) =
+            (family.generated().expect("nodes run it"), <P as Configured>::table());
+        let mut missing = Vec::from_iter(P::CHECKED.designs.iter().chain(P::CHECKED.presets));
+        let mut wrong = Vec::new();
+        for seed in 0..640 {
+            let run = generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
+            let chosen = Vec::from_iter(run.settings.iter().map(|it| (it.flag, it.value.as_str())));
+            let policy = table.read(chosen).expect("the settings were printed");
+            if !is_checked(&policy, &Conditions::of(run.environment, run.clients)) {
+                wrong.push(format!("{}: {:?}", run.name, deployment.unchecked(&policy)));
+            }
+            let has = |(name, value): &(&str, &str)| {
+                table.find(name).is_some_and(|it| it.text(&policy) == *value)
+            };
+            missing.retain(|design| !design.settings.iter().all(has));
+        }
+        wrong
+            .into_iter()
+            .chain(missing.iter().map(|it| format!("{} is not drawn", it.name)))
+            .collect()
+    }
+    assert_eq!(of_all!(wrong), Vec::<String>::new());
+}
+
+/// The exception is Group Replication with `AFTER`, whose model nodes refuse.
+#[test]
+fn every_product_is_a_checked_design_or_a_preset() {
+    let (families, mut unlisted) = (holdfast_check::catalog::families(), BTreeSet::new());
+    for product in PRODUCTS {
+        let safest = product.safest.iter().map(|it| (it.0.to_owned(), it.1.to_owned()));
+        for chosen in [Chosen::new(product, []), Chosen::new(product, safest)] {
+            let changed = product.settings.iter().flat_map(|setting| {
+                let values = chosen.alternatives(setting).into_iter();
+                values.map(|value| chosen.with_value(setting, &value))
+            });
+            let all = changed.chain([chosen.clone()]);
+            for translation in all.filter_map(|it| (product.translate)(&it).ok()) {
+                let family = holdfast_check::catalog::family(&families, translation.family);
+                let configuration = family.expect("it is built").configured(translation.pairs());
+                let unchecked = configuration.ok().and_then(|it| it.unchecked());
+                let is_refused = translation.family.ends_with("certification")
+                    && translation.pairs().any(|it| it == ("ack-means", "applied"));
+                if !is_refused && unchecked.is_some_and(|it| it.preset.is_none()) {
+                    unlisted.insert(format!("{}: {}", product.name, translation.words().join(" ")));
+                }
+            }
+        }
+    }
+    assert_eq!(unlisted, BTreeSet::new());
+}
+
 /// The guarantees that are checked wherever no limit applies.
 const GUARANTEES: [&str; 6] =
     [DURABILITY, INTERSECTION, CONVERGENCE, FRESH_READS, LINEARIZABILITY, PROGRESS];
 
 /// Only the protocols with a log have limits of progress.
 fn guarantees<P: Deployed>() -> impl Iterator<Item = &'static str> {
-    let has_a_log = P::limits().iter().any(|it| it.property == PROGRESS);
+    let has_a_log = Deployment::<P>::of().settings().iter().any(|it| it.name == "election");
     GUARANTEES.into_iter().filter(move |it| has_a_log || *it != PROGRESS)
 }
 
-fn is_checked<P: Protocols>(policy: &P, guarantee: &str, under: &Conditions) -> bool {
+fn is_demanded<P: Protocols>(policy: &P, guarantee: &str, under: &Conditions) -> bool {
     let made = P::promises().iter().filter(|promise| promise.is_made(policy, under));
     let mut names = made.flat_map(|promise| promise.properties).map(|it| it.name);
     names.any(|it| it == guarantee || (it, guarantee) == (LINEARIZABILITY, FRESH_READS))
@@ -122,11 +241,11 @@ fn first_members<P: Protocols>(policy: &P) -> ReplicaSet {
 fn every_guarantee_is_either_checked_or_withheld_by_a_limit() {
     fn wrong<P: Protocols + Deployed>() -> Vec<String> {
         let mut wrong = Vec::new();
-        for (chosen, policy) in [2, 3, 5].into_iter().flat_map(pairs::<P>) {
+        for (chosen, policy) in [2, 3, 5].into_iter().flat_map(listed::<P>) {
             for under in troubles() {
                 let withheld = policy.withheld(&under.for_limits(first_members(&policy)));
                 let is_withheld = |name: &str| withheld.iter().any(|it| it.property == name);
-                let is_wrong = |it: &&str| is_checked(&policy, it, &under) == is_withheld(it);
+                let is_wrong = |it: &&str| is_demanded(&policy, it, &under) == is_withheld(it);
                 wrong
                     .extend(guarantees::<P>().filter(is_wrong).map(|it| format!("{chosen}: {it}")));
             }
@@ -157,10 +276,8 @@ fn each_limit_applies_in_a_scenario_that_violates_its_guarantee() {
             && withheld.iter().any(|it| (it.property, it.when) == (limit.property, limit.when))
     }
     fn unshown<P: Protocols + Deployed>() -> Vec<String> {
-        // Certification also has the limits of its log.
-        let unshown = P::limits()
-            .into_iter()
-            .filter(|it| !is_shown::<P>(it) && !is_shown::<SingleLeader>(it));
+        let all = P::hazards_and_limits().flat_map(Limit::given_up);
+        let unshown = all.filter(|it| !is_shown::<P>(it));
         unshown.map(|it| format!("{}: {it:?}", P::NAME)).collect()
     }
     assert_eq!(of_all!(unshown), Vec::<String>::new());
@@ -175,8 +292,9 @@ fn nodes_name_each_guarantee_of_the_defaults_that_their_settings_give_up() {
             for (chosen, policy) in pairs::<P>(nodes) {
                 let is_given_up = |name: &&str| {
                     let mut troubles = troubles().into_iter();
-                    troubles
-                        .any(|it| is_checked(&usual, name, &it) && !is_checked(&policy, name, &it))
+                    troubles.any(|it| {
+                        is_demanded(&usual, name, &it) && !is_demanded(&policy, name, &it)
+                    })
                 };
                 let warned = policy.gives_up();
                 let unsaid = guarantees::<P>().filter(is_given_up);

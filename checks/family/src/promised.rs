@@ -20,14 +20,39 @@ pub enum Promised {
     Here,
     /// The property is guaranteed only under other settings or faults, which the text names.
     Elsewhere(&'static str),
+    /// The settings are not a checked design, so nothing is guaranteed.
+    Unchecked,
     /// No configuration of the protocol guarantees the property.
     Nowhere,
     /// The protocol does not declare its guarantees.
     Unknown,
 }
 
-/// Looks up whether `protocol` guarantees `property`, either directly or through a stronger
-/// guarantee.
+/// Like [`promised`], for any settings.
+pub(crate) fn promised_if_checked<P: Protocols>(
+    protocol: &P,
+    property: &str,
+    environment: Environment,
+    clients: &'static [Client],
+) -> Promised {
+    match promised(protocol, property, environment, clients) {
+        Promised::Here if !is_checked(protocol, &Conditions::of(environment, clients)) => {
+            Promised::Unchecked
+        }
+        other => other,
+    }
+}
+
+/// Whether `protocol` is a checked design, or a preset with fixed members and intact disks.
+#[must_use]
+pub fn is_checked<P: Protocols>(protocol: &P, under: &Conditions) -> bool {
+    let unchecked = P::deployment().and_then(|it| it.unchecked(protocol));
+    unchecked
+        .is_none_or(|it| it.preset.is_some() && under.disks_remember() && !under.changes_members())
+}
+
+/// Looks up whether `protocol`, which is a checked design or a preset, guarantees `property`. It
+/// may do so through a stronger guarantee.
 pub(crate) fn promised<P: Protocols>(
     protocol: &P,
     property: &str,

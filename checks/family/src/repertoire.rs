@@ -23,8 +23,6 @@ pub struct Repertoire<P> {
     /// About the binary logarithm of the number of states in a scenario without features: one
     /// write, and no fault.
     pub weight: i8,
-    /// Whether the quick tier leaves its largest scenarios to the thorough one.
-    pub has_small_quick_tier: bool,
     /// Overrides of the amount that a feature adds to `weight`. By default a setting adds nothing.
     pub weights: Vec<(&'static str, i8)>,
     /// Combinations of features that cannot be exhausted, whatever their weights say. For example,
@@ -58,7 +56,6 @@ impl<P> Repertoire<P> {
             frequent: &[],
             needs: Vec::new(),
             weight: 4,
-            has_small_quick_tier: false,
             weights: Vec::new(),
             endless: Vec::new(),
             failover: |_, roles| Failover::by(ReplicaSet::EMPTY.with(roles.successor), 0),

@@ -70,7 +70,8 @@ pub(super) fn written(family: &Family) -> String {
     format!("[policies]\n{own}{log}")
 }
 
-/// One warning for each guarantee that the default policies provide and these policies give up.
+/// One warning for each guarantee that the default policies provide and these policies give up, and
+/// one if they are not a checked design.
 pub(crate) fn warnings(family: &Family) -> Vec<String> {
     with_protocol!(family, policy => warnings_of(policy))
 }
@@ -86,7 +87,8 @@ fn warnings_of<P: Deployed>(policy: &P) -> Vec<String> {
             "{setting} = {chosen} gives up the guarantee {property}{when}: `holdfast explain {scenario}` shows what can happen"
         )
     };
-    policy.gives_up().into_iter().map(told).collect()
+    let unchecked = deployment.unchecked(policy).map(|it| it.to_string());
+    policy.gives_up().into_iter().map(told).chain(unchecked).collect()
 }
 
 /// The lines for the policies of the protocol itself, or for those of the log below it.

@@ -89,6 +89,20 @@ fn check_config_names_the_promise_that_a_setting_gives_up() {
 }
 
 #[test]
+fn check_config_accepts_an_unchecked_combination_and_names_the_nearest_design() {
+    let said = |policies| {
+        let processes = Processes::of("single-leader", "unchecked", 3, policies);
+        let checked = run(&["check-config"], &processes.file());
+        assert!(checked.status.success(), "{policies}");
+        String::from_utf8_lossy(&checked.stdout).into_owned()
+    };
+    let warning = "\n# warning: These settings are not a checked design, so Holdfast promises nothing \
+                   for them. The nearest checked design is synchronous, which has election = \"majority\".\n";
+    assert!(said("ack = \"all\"\nelection = \"fenced\"").contains(warning));
+    assert!(!said("ack = \"all\"\nelection = \"anyone\"").contains("checked design"));
+}
+
+#[test]
 fn users_need_passwords_and_have_the_permissions_in_the_file() {
     let mut processes = Processes::new("users", 1, "[clients]\nusers = \"users.toml\"");
     let users = processes.folder.join("users.toml");

@@ -15,7 +15,7 @@ use super::commands::{Habits, is_typed};
 use super::fault::Fault;
 use super::link::Capacity;
 use super::plan::{Plan, TROUBLE, fault};
-use super::policies::{Guarantees, drawn};
+use super::policies::{Among, Guarantees, drawn};
 use super::subject::Subject;
 
 /// The longest round trip for which the default timers are meant.
@@ -33,9 +33,9 @@ impl<P: Subject> Plan<P> {
         Self::running(seed, P::by_default(replicas, random), random)
     }
 
-    /// A plan with any policies that nodes accept. It may have a narrow link, clocks that are days
-    /// apart, and procedures that overlap.
-    pub(crate) fn of_any_policy(seed: u64) -> Self {
+    /// A plan with random policies. It may have a narrow link, clocks that are days apart, and
+    /// procedures that overlap.
+    pub(crate) fn of_any_policy(seed: u64, among: Among) -> Self {
         let random = &mut Random::new(Random::new(!seed).next());
         let nodes = any(random, &[2, 3, 3, 3, 3, 4, 4, 5, 5]);
         let members = P::by_default(nodes, random).members();
@@ -45,7 +45,8 @@ impl<P: Subject> Plan<P> {
         // Responses can be checked only if the guarantees are kept.
         let guarantees =
             if random.per_mille(500) { Guarantees::Kept } else { Guarantees::MayBeGivenUp };
-        let (policy, lines) = drawn::<P>(nodes, &given[..has_spares.into()], guarantees, random);
+        let (policy, lines) =
+            drawn::<P>(nodes, &given[..has_spares.into()], (among, guarantees), random);
         let skew = any(random, &[Duration::from_mins(1), Duration::from_hours(72)]);
         let mut plan = Self { lines, skew, ..Self::running(seed, policy, random) };
         if random.per_mille(500) {

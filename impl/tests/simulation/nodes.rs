@@ -16,7 +16,7 @@ use holdfast_models::single_leader::SingleLeader;
 use super::cluster::{SIMULATED, UNDECIDED};
 use super::judge::{Verdict, run};
 use super::plan::Plan;
-use super::policies::of_design;
+use super::policies::{Among, of_design};
 use super::shrink::shrunk;
 use super::subject::{Subject, deployed};
 use super::{assert_each, number, sample};
@@ -25,6 +25,7 @@ use super::{assert_each, number, sample};
 #[derive(Clone, Copy, Debug)]
 enum Policies {
     Default,
+    Checked,
     Any,
 }
 
@@ -56,7 +57,8 @@ fn broken(seed: u64, policies: Policies, mode: Mode) -> Option<String> {
 fn broken_with<P: Subject>(seed: u64, policies: Policies, mode: Mode) -> Option<String> {
     let plan = match policies {
         Policies::Default => Plan::<P>::of_nodes(seed),
-        Policies::Any => Plan::of_any_policy(seed),
+        Policies::Checked => Plan::of_any_policy(seed, Among::CheckedDesigns),
+        Policies::Any => Plan::of_any_policy(seed, Among::Any),
     };
     let plan = match mode {
         Mode::Regression => plan,
@@ -89,7 +91,7 @@ fn whole_nodes_keep_their_promises_and_make_progress() {
 fn whole_nodes_make_progress_under_any_policy() {
     let usual = if cfg!(feature = "long-tests") { 0..30 } else { 0..10 };
     let seeds = number("SEED").map_or(usual, |seed| seed..seed + 1);
-    assert_each(seeds, |seed| broken(seed, Policies::Any, Mode::Usual));
+    assert_each(seeds, |seed| broken(seed, Policies::Checked, Mode::Usual));
 }
 
 #[test]
@@ -190,7 +192,7 @@ fn whole_nodes_with_new_seeds() {
 #[test]
 #[ignore = "an hour: `.ci/weekly policies`"]
 fn any_policy_with_new_seeds() {
-    search(Policies::Any);
+    search(Policies::Checked);
 }
 
 /// Runs seeds from `SEED` on, for `SECONDS`. Lists the seeds of each kind of violation, with the

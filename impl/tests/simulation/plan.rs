@@ -136,7 +136,7 @@ impl<P: Subject> Plan<P> {
             let all = ReplicaSet::first(self.policy.replicas());
             (faults.added, faults.removed) = (all, all);
         }
-        self.policy.gives_up().is_empty() || self.policy.keeps(guarantee, &faults)
+        self.policy.gives_up().is_empty() || self.policy.guarantees(guarantee, &faults)
     }
 
     /// Whether all copies have to become equal in the end.

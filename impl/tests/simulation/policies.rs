@@ -1,4 +1,4 @@
-//! Random policies: any that a cluster file may have.
+//! Draws the policies of a cluster file.
 
 use holdfast_models::settings::{Deployment, Design};
 use holdfast_node::random::Random;
@@ -36,26 +36,42 @@ pub(crate) enum Guarantees {
     MayBeGivenUp,
 }
 
-/// Up to four settings that a cluster of `nodes` nodes accepts together with the `given` ones, and
-/// the result.
+/// The configurations from which policies are drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Among {
+    CheckedDesigns,
+    /// All that nodes accept. Only regression seeds use it, since nothing is promised for most.
+    Any,
+}
+
+/// A design with up to four changed settings that a cluster of `nodes` nodes accepts together with
+/// the `given` ones, and its lines.
 pub(crate) fn drawn<P: Subject>(
     nodes: u8,
     given: &[(&str, &str)],
-    guarantees: Guarantees,
+    (among, guarantees): (Among, Guarantees),
     random: &mut Random,
 ) -> (P, Lines) {
     let deployment = Deployment::<P>::of();
-    let settings = deployment.settings().iter();
-    let settings = settings.map(|it| (it.name, values(it.name, &it.names)));
-    let settings: Vec<_> = settings.filter(|(_, values)| !values.is_empty()).collect();
     loop {
-        let mut lines = Lines::new();
+        let design = (among == Among::CheckedDesigns).then(|| any(random, P::CHECKED.designs));
+        let settings = deployment.settings().iter().map(|it| {
+            let mut values = values(it.name, &it.names);
+            if let Some(design) = design {
+                let may_vary = it.is_size || P::CHECKED.knob(&design, it.name).is_some();
+                values.retain(|value| may_vary && deployment.allows(&design, (it.name, value)));
+            }
+            (it.name, values)
+        });
+        let settings: Vec<_> = settings.filter(|(_, values)| !values.is_empty()).collect();
+        let mut lines = design.map(|it| it.settings.to_vec()).unwrap_or_default();
         for _ in 0..=random.below(4) {
             let (name, values) = &settings[random.below(settings.len() as u64) as usize];
             lines.retain(|(other, _)| other != name);
             lines.push((name, any(random, values)));
         }
         if let Ok(policy) = deployment.read(nodes, &[given, &lines].concat())
+            && (among == Among::Any || deployment.unchecked(&policy).is_none())
             && (guarantees == Guarantees::MayBeGivenUp || policy.is_as_safe_as_usual())
         {
             return (policy, lines);

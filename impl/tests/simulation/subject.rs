@@ -86,11 +86,6 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
         false
     }
 
-    /// Whether no limit of the protocol withholds `guarantee` under the `faults` of a plan.
-    fn keeps(&self, guarantee: &str, faults: &Faults) -> bool {
-        self.withheld(faults).iter().all(|it| it.property != guarantee)
-    }
-
     /// Whether the cluster makes progress although a replica can send but not receive.
     fn tolerates_a_deaf_replica(&self) -> bool {
         true
@@ -391,7 +386,7 @@ impl Subject for Convergent {
     }
 
     fn converges(&self) -> bool {
-        self.keeps(holdfast_models::settings::limits::CONVERGENCE, &Faults::default())
+        self.guarantees(holdfast_models::settings::limits::CONVERGENCE, &Faults::default())
     }
 
     fn shows(replica: &Self::Replica, key: &str, value: &str) -> bool {

@@ -65,7 +65,7 @@ pub use model::state::{Disk, Place, Process, State};
 pub use properties::answers;
 pub use properties::calm;
 pub use properties::calm::invariants;
-pub use properties::guarantee::{Conditions, Promise};
+pub use properties::guarantee::{Conditions, Promise, UNLESS_LIMITED};
 pub use properties::judging;
 pub use properties::narrate::variant;
 pub use properties::narrate::{Narrate, Past, Violation, interned};

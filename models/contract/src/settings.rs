@@ -5,6 +5,7 @@
 //! that imitate existing databases, and reports all use that table to parse and print
 //! configurations.
 
+pub mod checked;
 mod deployed;
 pub mod limits;
 mod spelt;

@@ -14,12 +14,9 @@ use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Property, expect_that};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::settings::limits::{
-    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY,
-};
+use holdfast_contract::settings::Deployed;
+use holdfast_contract::settings::limits::{CONVERGENCE, FRESH_READS, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId, ReplicaSet, Terms};
-
-const UNLESS_LIMITED: &str = "where no limit applies";
 
 /// All promises of leaderless replication.
 pub const PROMISES: &[Promise<Leaderless>] = &[
@@ -29,18 +26,9 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
          linearizable, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(DURABILITY, under) && policy.supports_all(under)
-    })
-    .in_random_runs(),
-    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(INTERSECTION, under) && policy.supports_all(under)
-    })
-    .in_random_runs(),
-    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(CONVERGENCE, under)
-    })
-    .in_random_runs(),
+    Promise::DURABILITY,
+    Promise::INTERSECTION,
+    Promise::CONVERGENCE,
     Promise::new(
         &[EVERY_REPLICA_SERVES],
         "where no disk loses synced data undetected, and no replica of a key is lost",
@@ -180,9 +168,15 @@ pub const PROMISES: &[Promise<Leaderless>] = &[
 impl Specified for Leaderless {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under)
+            && (guarantee == CONVERGENCE || self.supports_all(under))
+            && self.with_smallest_quorums(under).guarantees(guarantee, &under.for_limits_of(self))
+    }
+
     fn reference(&self, under: &Conditions) -> Option<Reference> {
         let linearizable = Reference::new(Consistency::LINEARIZABLE);
-        if self.keeps(LINEARIZABILITY, under) && self.supports_all(under) {
+        if self.keeps(LINEARIZABILITY, under) {
             let has_paxos = self.agreement != Agreement::Nothing;
             return Some(if has_paxos {
                 linearizable
@@ -199,12 +193,6 @@ impl Specified for Leaderless {
 }
 
 impl Leaderless {
-    /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
-    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
-        self.runs_as_on_nodes(under)
-            && self.with_smallest_quorums(under).guarantees(guarantee, &under.for_limits_of(self))
-    }
-
     /// Whether all safeguards are on, the replicas of each key are fixed, and no acknowledgement
     /// from before a recovery arrives after it, where that matters. Nodes drop such a message. A
     /// coordinator that stores the key would pass its own copy on to the recovering replica.

@@ -9,15 +9,13 @@ use crate::{
     Safeguards, SingleLeader, Truncation,
 };
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
-use holdfast_cluster::{Conditions, FaultBudget, NetworkKind, Promise, Property, Session};
+use holdfast_cluster::{Conditions, NetworkKind, Promise, Property, Session, UNLESS_LIMITED};
 use holdfast_contract::consistency::Guarantee;
+use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{
-    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, PROGRESS,
+    CONVERGENCE, DURABILITY, FRESH_READS, LINEARIZABILITY, PROGRESS,
 };
 use holdfast_contract::vocabulary::Operation;
-
-/// The condition of the guarantees whose exceptions `config/limits.rs` lists.
-pub const UNLESS_LIMITED: &str = "where no limit applies";
 
 const WITH_A_THEOREM: &str = "with the settings that a theorem covers, where no key expires, and either no disk loses synced data or such a \
     replica goes through recovery while the members are fixed";
@@ -30,18 +28,9 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
          logs can diverge too, no client may repeat an addition",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(DURABILITY, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(INTERSECTION, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(CONVERGENCE, under)
-    })
-    .in_random_runs(),
+    Promise::DURABILITY,
+    Promise::INTERSECTION,
+    Promise::CONVERGENCE,
     Promise::new(&[MAKES_PROGRESS], UNLESS_LIMITED, SingleLeader::promises_progress),
     Promise::new(
         &[REPLICAS_RECOVER],
@@ -211,6 +200,12 @@ pub const PROMISES: &[Promise<SingleLeader>] = &[
 impl Specified for SingleLeader {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under)
+            && self.guarantees(guarantee, &under.for_limits(self.members))
+            && !(guarantee == CONVERGENCE && self.leads_twice(under))
+    }
+
     fn reference(&self, under: &Conditions) -> Option<Reference> {
         let reads = match self.read {
             _ if self.keeps(FRESH_READS, under) => Freshness::Latest,
@@ -246,14 +241,6 @@ impl Specified for SingleLeader {
 }
 
 impl SingleLeader {
-    /// Whether all safeguards are on, and no limit withholds `guarantee`.
-    #[must_use]
-    pub fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
-        self.runs_as_on_nodes(under)
-            && self.guarantees(guarantee, &under.for_limits(self.members))
-            && !(guarantee == CONVERGENCE && self.leads_twice(under))
-    }
-
     /// Whether all safeguards are on, and the network does nothing that matters and that nodes
     /// prevent. The scenario `without-bound-answers` shows what it could do.
     fn runs_as_on_nodes(&self, under: &Conditions) -> bool {
@@ -269,13 +256,9 @@ impl SingleLeader {
     }
 
     /// Whether both members of a pair can win one epoch (`pair-elects-two-leaders`). That takes
-    /// three restarts that erase votes, and a vote for an earlier start, which nodes drop.
+    /// three restores that erase votes, and a vote for an earlier start, which nodes drop.
     fn elects_both(&self, under: &Conditions) -> bool {
-        let FaultBudget { crashes, unclean_crashes, forgets, amnesias, .. } = under.faults();
-        let mut erasures = forgets.saturating_add(amnesias);
-        if self.erases_votes(&under.for_limits(self.members)) {
-            erasures = erasures.saturating_add(crashes).saturating_add(unclean_crashes);
-        }
+        let erasures = under.faults().forgets.saturating_add(under.faults().amnesias);
         let is_ordered = under.environment.network == NetworkKind::Fifo;
         let is_pair = self.replicas == 2 || self.members.len() == 2;
         is_pair && self.elects_by_majority() && erasures >= 3 && !is_ordered

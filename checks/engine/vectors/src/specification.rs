@@ -79,7 +79,7 @@ trait Configure {
     fn examples(&self) -> BTreeSet<Configuration>;
 }
 
-struct Deployable<P> {
+struct Deployable<P: 'static> {
     description: Description<P>,
     deployment: Deployment<P>,
 }

@@ -18,7 +18,7 @@ use crate::entry::Entry;
 use crate::error::Failure;
 use crate::explore::{AnyCluster, Explorable};
 use crate::family::{Protocols, Setting};
-use crate::promised::{Promised, promised};
+use crate::promised::{Promised, promised_if_checked};
 use crate::proved::{Proved, of_question};
 use crate::recorded::recorded;
 use crate::situations::{Way, grown, mixtures, situations, tried};
@@ -42,6 +42,7 @@ pub(super) trait Asked: Any + fmt::Debug + Send + Sync {
     fn enough_replicas(&self) -> Option<u8>;
     fn proved(&self) -> Vec<Proved>;
     fn gives_up(&self) -> Vec<settings::GivenUp>;
+    fn unchecked(&self) -> Option<settings::checked::Unchecked>;
     fn promised(
         &self,
         property: &str,
@@ -148,13 +149,17 @@ impl<P: Protocols> Asked for Of<P> {
         P::deployment().map(|it| (it.gives_up)(&self.question.protocol)).unwrap_or_default()
     }
 
+    fn unchecked(&self) -> Option<settings::checked::Unchecked> {
+        P::deployment()?.unchecked(&self.question.protocol)
+    }
+
     fn promised(
         &self,
         property: &str,
         environment: Environment,
         clients: &'static [Client],
     ) -> Promised {
-        promised(&self.question.protocol, property, environment, clients)
+        promised_if_checked(&self.question.protocol, property, environment, clients)
     }
 
     fn workloads(&self, only: Option<&[&'static str]>) -> Result<Vec<Workload>, Failure> {

@@ -11,6 +11,7 @@ use clap::{ArgMatches, Command};
 use holdfast_cluster::{Client, Environment};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::GivenUp;
+use holdfast_contract::settings::checked::Unchecked;
 
 pub use crate::ask::Worlds;
 use crate::ask::{Subjects, Workload};
@@ -165,6 +166,12 @@ impl Configuration {
     #[must_use]
     pub fn gives_up(&self) -> Vec<GivenUp> {
         self.0.gives_up()
+    }
+
+    /// How it differs from the checked designs of its protocol, unless it is one.
+    #[must_use]
+    pub fn unchecked(&self) -> Option<Unchecked> {
+        self.0.unchecked()
     }
 
     /// Whether the configuration guarantees `property` with this environment and these clients.

@@ -3,6 +3,7 @@
 
 use holdfast_cluster::interned;
 use holdfast_contract::settings::Deployment;
+use holdfast_contract::settings::checked::CheckedDesign;
 
 use super::Repertoire;
 use super::events::{Described, EVENTS, Event};
@@ -106,36 +107,55 @@ impl What {
     }
 }
 
+/// The settings of a checked design or a preset, as features.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct DesignFeatures {
+    pub(super) design: &'static CheckedDesign,
+    /// The settings that choose it.
+    required: Set,
+    /// The settings that it allows, and all events.
+    allowed: Set,
+}
+
+impl DesignFeatures {
+    fn of<P: Protocols>(
+        design: &'static CheckedDesign,
+        all: &[(&'static str, What)],
+        deployment: &Deployment<P>,
+    ) -> Self {
+        let (mut required, mut allowed) = (Set::EMPTY, Set::EMPTY);
+        for (at, (_, what)) in all.iter().enumerate() {
+            let What::Setting(name, value) = *what else {
+                allowed = allowed.union(Set::of(at));
+                continue;
+            };
+            if design.settings.contains(&(name, value)) {
+                required = required.union(Set::of(at));
+            }
+            if deployment.allows(design, (name, value)) {
+                allowed = allowed.union(Set::of(at));
+            }
+        }
+        Self { design, required, allowed }
+    }
+}
+
 /// All features of one protocol: its events, and then the values of its settings that nodes do not
 /// have by default.
 #[derive(Debug)]
 pub(super) struct Features {
     all: Vec<Feature>,
+    pub(super) designs: Vec<DesignFeatures>,
+    pub(super) presets: Vec<DesignFeatures>,
     /// The combinations whose state spaces are infinite.
     endless: Vec<Set>,
     /// The weight of the scenario without features.
     weight: i8,
-    pub(super) has_small_quick_tier: bool,
 }
 
 impl Features {
     pub(super) fn of<P: Protocols>(deployment: &Deployment<P>, repertoire: &Repertoire<P>) -> Self {
-        let events = EVENTS.iter().filter(|event| repertoire.events.contains(&event.group));
-        let mut all: Vec<_> = events.map(|event| (event.name, What::Event(event))).collect();
-        let usual = deployment.model(repertoire.replicas, &[]).ok();
-        for setting in deployment.settings() {
-            let listed = repertoire.values.iter().find(|(name, _)| *name == setting.name);
-            let values = match listed {
-                Some((_, values)) => values,
-                None if setting.names.is_empty() => &["1", "2"][..],
-                None => &setting.names,
-            };
-            let usual = usual.as_ref().and_then(|usual| setting.get(usual));
-            for value in values.iter().filter(|value| usual.as_deref() != Some(**value)) {
-                let name = interned(&format!("{}={value}", setting.name));
-                all.push((name, What::Setting(setting.name, value)));
-            }
-        }
+        let all = Self::named(deployment, repertoire);
         assert!(all.len() <= u128::BITS as usize, "a set has a bit for each feature");
         let matching = |is_wanted: &dyn Fn(&'static str, What) -> bool| -> Set {
             (0..all.len()).filter(|at| is_wanted(all[*at].0, all[*at].1)).collect()
@@ -164,12 +184,37 @@ impl Features {
         };
         let endless =
             repertoire.endless.iter().map(|names| matching(&|name, _| names.contains(&name)));
+        let of_design = |design| DesignFeatures::of(design, &all, deployment);
         Self {
             all: all.iter().map(feature).collect(),
+            designs: deployment.checked.designs.iter().map(of_design).collect(),
+            presets: deployment.checked.presets.iter().map(of_design).collect(),
             endless: endless.collect(),
             weight: repertoire.weight,
-            has_small_quick_tier: repertoire.has_small_quick_tier,
         }
+    }
+
+    fn named<P: Protocols>(
+        deployment: &Deployment<P>,
+        repertoire: &Repertoire<P>,
+    ) -> Vec<(&'static str, What)> {
+        let events = EVENTS.iter().filter(|event| repertoire.events.contains(&event.group));
+        let mut all: Vec<_> = events.map(|event| (event.name, What::Event(event))).collect();
+        let usual = deployment.model(repertoire.replicas, &[]).ok();
+        for setting in deployment.settings() {
+            let listed = repertoire.values.iter().find(|(name, _)| *name == setting.name);
+            let values = match listed {
+                Some((_, values)) => values,
+                None if setting.names.is_empty() => &["1", "2"][..],
+                None => &setting.names,
+            };
+            let usual = usual.as_ref().and_then(|usual| setting.get(usual));
+            for value in values.iter().filter(|value| usual.as_deref() != Some(**value)) {
+                let name = interned(&format!("{}={value}", setting.name));
+                all.push((name, What::Setting(setting.name, value)));
+            }
+        }
+        all
     }
 
     pub(super) fn all(&self) -> &[Feature] {
@@ -208,6 +253,23 @@ impl Features {
         let is_setting = |at: &usize| matches!(self.all[*at].what, What::Setting(..));
         let with_needs = |at: usize| self.all[at].needs.filter(is_setting).chain([at]).collect();
         (0..self.all.len()).filter(is_setting).map(with_needs).collect()
+    }
+
+    /// Those of [`Self::each_setting`] that `design` allows.
+    pub(super) fn each_setting_in(&self, design: DesignFeatures) -> Vec<Set> {
+        let mut each = self.each_setting();
+        each.retain(|it| it.is_subset(design.allowed));
+        each
+    }
+
+    /// `set` with the settings that choose the first design that allows it. For example,
+    /// `election=anyone` is checked only together with another value of `ack`.
+    pub(super) fn in_a_design(&self, set: Set) -> Set {
+        let Some(design) = self.designs.iter().find(|it| set.is_subset(it.allowed)) else {
+            return set;
+        };
+        let is_open = |at: &usize| self.all[*at].rivals.intersection(set) == Set::EMPTY;
+        set.union(design.required.filter(is_open).collect())
     }
 
     /// Whether no feature in `set` excludes another one.

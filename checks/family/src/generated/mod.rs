@@ -1,5 +1,5 @@
 //! Generated scenarios (*worlds* in the code). They are small scenarios that combine a few
-//! features, starting from the nodes' default settings.
+//! features, within the checked designs of a protocol.
 //!
 //! A *feature* is either a value of a setting or an event. An event is a fault, a kind of request,
 //! a prepared initial state, or an action of an operator. A scenario is named after its features,
@@ -140,7 +140,7 @@ impl Generated {
     /// scenario of that random run.
     ///
     /// # Errors
-    /// If there is no such feature, or nodes do not run the features together.
+    /// If there is no such feature, or no checked design has the features together.
     pub fn world(&self, features: &str) -> Result<Entry, Failure> {
         if let Some(seed) = random::seed(features) {
             return Ok(self.drawn(seed?, Judging::Promised));

@@ -30,10 +30,8 @@ struct Limits {
     heaviest: i8,
 }
 
-/// The limits of the quick tier. In mutation testing, heavier scenarios detect no mutant that
-/// cheaper checks miss.
+/// The limits of the quick tier.
 const PAIRS: Limits = Limits { strength: 2, filled: 10, whole: 12, heaviest: 12 };
-const SMALL_PAIRS: Limits = Limits { strength: 2, filled: 9, whole: 10, heaviest: 10 };
 const LARGE_PAIRS: Limits = Limits { filled: 0, heaviest: 18, ..PAIRS };
 const TRIPLES: Limits = Limits { strength: 3, filled: 12, whole: 14, heaviest: 16 };
 
@@ -52,7 +50,7 @@ pub struct Coverage {
     pub covered: usize,
     /// For each feature, the number of covered combinations that have it.
     pub covered_with: BTreeMap<&'static str, usize>,
-    /// The number of combinations that nodes do not run, such as two values of one setting.
+    /// The number of combinations that no checked design has, such as two values of one setting.
     pub impossible: usize,
     /// The combinations whose features never took effect together in a trial, usually because one
     /// makes another irrelevant.
@@ -87,12 +85,11 @@ impl Coverage {
 /// The scenarios of a tier, and what they cover. The thorough tier also has the pairs that are too
 /// large for the quick one. After Ctrl-C, the plan is incomplete.
 pub(super) fn plan(generator: &dyn Generator, tier: Tier) -> (Vec<Chosen>, Coverage) {
-    let quick = if generator.features().has_small_quick_tier { &SMALL_PAIRS } else { &PAIRS };
     match tier {
-        Tier::Quick => Planner::new(generator, quick).plan(|_| true),
+        Tier::Quick => Planner::new(generator, &PAIRS).plan(|_| true),
         Tier::Thorough => {
             let (mut worlds, _) =
-                Planner::new(generator, &LARGE_PAIRS).plan(|weight| weight > quick.heaviest);
+                Planner::new(generator, &LARGE_PAIRS).plan(|weight| weight > PAIRS.heaviest);
             let (of_triples, coverage) = Planner::new(generator, &TRIPLES).plan(|_| true);
             let known: BTreeSet<_> = of_triples.iter().map(|it| it.features).collect();
             worlds.retain(|it| !known.contains(&it.features));
@@ -108,7 +105,7 @@ struct Planner<'a> {
     generator: &'a dyn Generator,
     features: &'a Features,
     limits: &'a Limits,
-    /// The features that nodes run, and the events among them.
+    /// The features of the checked designs, and the events among them.
     all: Set,
     events: Set,
     /// The feature that makes a scenario smaller, if the protocol has it.
@@ -219,9 +216,14 @@ impl<'a> Planner<'a> {
         }
     }
 
+    /// Adds to `set` the features that it needs, and the settings that make it a checked design.
+    fn with_needs(&self, set: Set) -> Set {
+        self.features.in_a_design(self.needed(set))
+    }
+
     /// Adds to `set` the features that it needs, and then the needs of its events. Skips features
     /// that conflict with the set.
-    fn with_needs(&self, set: Set) -> Set {
+    fn needed(&self, set: Set) -> Set {
         let with = |grown: Set, needed: usize| {
             let fits = self.features.all()[needed].rivals.intersection(grown) == Set::EMPTY;
             if fits { grown.union(Set::of(needed)) } else { grown }
@@ -235,7 +237,7 @@ impl<'a> Planner<'a> {
         if self.features.weight(whole) > self.limits.whole { whole.union(self.lean) } else { whole }
     }
 
-    /// The guarantees in the smallest scenario of `set`. `None` if nodes do not run it.
+    /// The guarantees in the smallest scenario of `set`. `None` if it is not a checked design.
     fn promises_of(&mut self, set: Set) -> Option<GuaranteeSet> {
         self.promises_in(self.with_needs(set))
     }
@@ -310,7 +312,7 @@ impl<'a> Planner<'a> {
             let mut larger = None;
             for at in best {
                 candidates = candidates.difference(Set::of(at));
-                let grown = world.union(self.with_needs(Set::of(at)));
+                let grown = self.features.in_a_design(world.union(self.needed(Set::of(at))));
                 let is_made = |promises: Option<GuaranteeSet>| {
                     promises.zip(made).is_some_and(|(it, made)| made & !it == 0)
                 };

@@ -11,7 +11,8 @@ use crate::family::Setting;
 
 /// The sentences that apply to `configuration`.
 pub(super) fn of(configuration: &Configuration) -> impl Iterator<Item = String> + use<> {
-    [small_quorums(configuration), blocked_writes(configuration)].into_iter().flatten()
+    let unchecked = configuration.unchecked().map(|it| it.to_string());
+    [small_quorums(configuration), blocked_writes(configuration), unchecked].into_iter().flatten()
 }
 
 fn number(settings: &[Setting], name: &str) -> Option<u8> {

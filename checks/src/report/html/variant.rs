@@ -33,7 +33,8 @@ pub(crate) fn opened(family: &Family, origin: &Row, changes: &[&str]) -> Result<
         Err(why) => wide(&format!("{form}<p class=\"bad\">{}</p>", escaped(&why.to_string()))),
         Ok(_) if changes.is_empty() => wide(&form),
         Ok(variant) => {
-            row(origin, &variant) + &wide(&(form + &given_up(&variant) + &cluster_file(&variant)))
+            let notes = given_up(&variant) + &unchecked(&variant) + &cluster_file(&variant);
+            row(origin, &variant) + &wide(&(form + &notes))
         }
     })
 }
@@ -130,6 +131,11 @@ fn given_up(variant: &Variant<'_>) -> String {
         ))
     });
     told.collect()
+}
+
+fn unchecked(variant: &Variant<'_>) -> String {
+    let unchecked = variant.configuration.unchecked();
+    unchecked.map(|it| format!("<p>{}</p>", escaped(&it.to_string()))).unwrap_or_default()
 }
 
 fn cluster_file(variant: &Variant<'_>) -> String {

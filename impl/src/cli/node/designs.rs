@@ -6,7 +6,7 @@ use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
 use holdfast_models::protocol::Protocol;
-use holdfast_models::settings::limits::DURABILITY;
+use holdfast_models::settings::limits::{DURABILITY, Limit};
 use holdfast_models::settings::{Deployed, Design};
 use holdfast_models::single_leader::SingleLeader;
 
@@ -63,7 +63,9 @@ fn of<P: Deployed + Protocol>() -> Vec<Design<Chosen>> {
             String::from_iter(policies.map(|(name, value)| format!("{name} = \"{value}\"\n")));
         // Nodes on one machine have one clock, so they can reproduce only these two trials.
         let trials = ["write", "lost-machine"].map(|trial| format!("design-{name}-{trial}"));
-        let losses = P::limits().into_iter().filter(|it| it.property == DURABILITY);
+        let losses = P::hazards_and_limits()
+            .flat_map(Limit::given_up)
+            .filter(|it| it.property == DURABILITY);
         let loss = losses.map(|it| it.scenario).find(|it| trials.iter().any(|own| own == it));
         let (replicas, protocol) = (settings.replicas(), P::PROTOCOL.to_owned());
         Design::new(

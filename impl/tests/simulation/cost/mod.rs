@@ -29,7 +29,7 @@ use super::commands::Habits;
 use super::fault::Fault;
 use super::link::Capacity;
 use super::plan::Plan;
-use super::policies::{Guarantees, Lines, drawn};
+use super::policies::{Among, Guarantees, Lines, drawn};
 use super::subject::{Subject, deployed};
 use super::{assert_each, number};
 use drills::{Drill, DrilledCluster, FAR, LONG, NEW};
@@ -63,7 +63,7 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     let policies = if round.is_multiple_of(2) {
         P::POLICIES[round / 2 % P::POLICIES.len()].to_vec()
     } else {
-        drawn::<P>(3, &[], Guarantees::Kept, &mut Random::new(seed)).1
+        drawn::<P>(3, &[], (Among::CheckedDesigns, Guarantees::Kept), &mut Random::new(seed)).1
     };
     let policy: P = deployed(3, &policies);
     let outlives_one =

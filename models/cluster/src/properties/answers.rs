@@ -20,6 +20,9 @@ pub trait Specified: Recovering {
     /// Each guarantee, with the settings and faults under which it holds.
     const GUARANTEES: &'static [Promise<Self>];
 
+    /// Whether no limit withholds `guarantee`, and the model does nothing that nodes prevent.
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool;
+
     /// The reference that these settings follow under these faults and requests. `None` if they
     /// guarantee no consistency model.
     fn reference(&self, under: &Conditions) -> Option<Reference>;

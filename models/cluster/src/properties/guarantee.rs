@@ -1,17 +1,22 @@
 //! A protocol's guarantees (`Promise` in the code). Each guarantee says under which settings and
 //! faults certain properties have to hold.
 
+use crate::answers::Specified;
+use crate::invariants::Replicated;
 use crate::{
     Ask, At, Client, Crash, Directive, Environment, FaultBudget, NetworkKind, Property, Session,
     Stage, Step, preparation,
 };
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::settings::limits::Faults;
+use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, Faults, INTERSECTION};
 use holdfast_contract::vocabulary::{Edit, Operation, ReplicaId, ReplicaSet, Terms, Timed};
 use holdfast_reference::is_special;
 
-/// Properties that are promised under one condition. A violation under it is a defect; any other is
-/// the price of a setting, or of a fault that the protocol does not tolerate.
+/// The condition of the guarantees that a protocol's limits decide.
+pub const UNLESS_LIMITED: &str = "where no limit applies";
+
+/// Properties that a checked design guarantees under one condition. A violation under it is a
+/// defect; any other is the price of a setting, or of a fault that the protocol does not tolerate.
 #[derive(Debug)]
 pub struct Promise<P: Protocol> {
     /// The properties.
@@ -71,6 +76,30 @@ impl<P: Protocol> Promise<P> {
     pub fn is_made(&self, protocol: &P, conditions: &Conditions) -> bool {
         (self.is_made)(protocol, conditions)
     }
+}
+
+/// The three invariants. Every protocol guarantees them wherever none of its limits applies.
+impl<P: Specified + Replicated> Promise<P> {
+    /// No acknowledged write is lost.
+    pub const DURABILITY: Self =
+        Self::new(&[Property::NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
+            policy.keeps(DURABILITY, under)
+        })
+        .in_random_runs();
+
+    /// Quorums intersect.
+    pub const INTERSECTION: Self =
+        Self::new(&[Property::QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
+            policy.keeps(INTERSECTION, under)
+        })
+        .in_random_runs();
+
+    /// Replicas converge.
+    pub const CONVERGENCE: Self =
+        Self::new(&[Property::REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
+            policy.keeps(CONVERGENCE, under)
+        })
+        .in_random_runs();
 }
 
 /// The faults and requests of a world, those of its preparation included.

@@ -2,7 +2,8 @@
 //! `check ask --cluster` and the generated scenarios all use this code, so the configuration that
 //! is checked is the one that is deployed.
 
-use super::limits::Faults;
+use super::checked::{Checked, CheckedDesign, Unchecked};
+use super::limits::{Faults, Limit, withheld};
 use super::{Configured, Misfit, Setting, Table, Unfit};
 
 /// A protocol that nodes run.
@@ -15,6 +16,15 @@ pub trait Deployed: Configured {
 
     /// Its rows in the table of designs.
     const DESIGNS: &'static [Design<Self>] = &[];
+
+    /// The combinations of settings for which `check` demands the guarantees.
+    const CHECKED: Checked;
+
+    /// The conditions under which a checked design or a preset gives up a guarantee, in groups.
+    const LIMITS: &'static [&'static [Limit<Self>]];
+
+    /// The settings outside those designs that are known to lose data. Nodes warn about them.
+    const HAZARDS: &'static [Limit<Self>] = &[];
 
     /// The configuration of so many nodes, before a cluster file chooses anything.
     fn of_nodes(nodes: u8) -> Self;
@@ -31,24 +41,26 @@ pub trait Deployed: Configured {
     #[must_use]
     fn scaled_down(self) -> Self;
 
-    /// Every guarantee that this configuration gives up under `faults`, once for each
-    /// [limit](super::limits) that applies.
+    /// Every guarantee that this configuration gives up under `faults`, once for each hazard and
+    /// each limit that applies.
     fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
-        let _ = faults;
-        Vec::new()
+        withheld(Self::hazards_and_limits(), self, faults)
     }
 
-    /// Everything that [`Self::withheld`] can return.
+    /// Whether no hazard and no limit withholds `guarantee` under `faults`.
+    fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
+        !Self::hazards_and_limits().any(|it| it.withholds(guarantee, self, faults))
+    }
+
+    /// [`Self::HAZARDS`], and then [`Self::LIMITS`].
     #[must_use]
-    fn limits() -> Vec<GivenUp> {
-        Vec::new()
+    fn hazards_and_limits() -> impl Iterator<Item = &'static Limit<Self>> {
+        Self::HAZARDS.iter().chain(Self::LIMITS.iter().copied().flatten())
     }
 
     /// The guarantees of the default settings that this configuration gives up, each with one
     /// reason. Nodes warn about them.
-    fn gives_up(&self) -> Vec<GivenUp> {
-        Vec::new()
-    }
+    fn gives_up(&self) -> Vec<GivenUp>;
 }
 
 /// A well-known design of replication: a name for some settings of a protocol. The table of
@@ -105,16 +117,23 @@ impl GivenUp {
 }
 
 /// The reader of a [`Deployed`] protocol's settings.
-pub struct Deployment<C> {
+pub struct Deployment<C: 'static> {
     /// Its name in cluster files.
     pub protocol: &'static str,
     /// Its rows in the table of designs.
     pub designs: Vec<Design<C>>,
-    /// [`Deployed::limits`].
-    pub limits: Vec<GivenUp>,
+    /// [`Deployed::CHECKED`].
+    pub checked: Checked,
+    /// [`Deployed::LIMITS`].
+    pub limits: &'static [&'static [Limit<C>]],
+    /// [`Deployed::HAZARDS`].
+    pub hazards: &'static [Limit<C>],
     /// [`Deployed::gives_up`].
     pub gives_up: fn(&C) -> Vec<GivenUp>,
+    /// The settings that a cluster file can name.
     table: Table<C>,
+    /// All settings, including those of models only.
+    whole: Table<C>,
     of_nodes: fn(u8) -> C,
     completed: fn(C, u8, &[&str]) -> Result<C, Unfit>,
     scaled_down: fn(C) -> C,
@@ -130,11 +149,14 @@ impl<C: Deployed> Deployment<C> {
             protocol: C::PROTOCOL,
             designs: C::DESIGNS.to_vec(),
             table,
+            whole: C::table(),
             of_nodes: C::of_nodes,
             completed: C::completed,
             scaled_down: C::scaled_down,
             gives_up: C::gives_up,
-            limits: C::limits(),
+            checked: C::CHECKED,
+            limits: C::LIMITS,
+            hazards: C::HAZARDS,
         }
     }
 }
@@ -144,6 +166,21 @@ impl<C: Clone + PartialEq + 'static> Deployment<C> {
     #[must_use]
     pub fn settings(&self) -> &[Setting<C>] {
         &self.table.settings
+    }
+
+    /// How `configuration` differs from the checked designs, unless it is one.
+    #[must_use]
+    pub fn unchecked(&self, configuration: &C) -> Option<Unchecked> {
+        self.checked.unchecked(&self.whole, configuration)
+    }
+
+    /// Whether `design` allows this value of a setting.
+    #[must_use]
+    pub fn allows(&self, design: &CheckedDesign, (name, value): (&str, &str)) -> bool {
+        self.whole.find(name).is_some_and(|setting| {
+            setting.is_size
+                || self.checked.allows(design, (name, value), &setting.text(&self.whole.usual))
+        })
     }
 
     /// The configuration that so many nodes run with the `chosen` names and values.

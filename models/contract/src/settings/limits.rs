@@ -1,9 +1,10 @@
 //! The limits of a protocol: the settings and faults under which it gives up a guarantee.
 //!
-//! `check` demands a guarantee wherever no limit applies, and each limit names a counterexample.
-//! The warnings of nodes, the answers of `check ask` and the manual come from the same list.
+//! `check` demands a guarantee of a [checked design](super::checked) wherever no limit applies, and
+//! each limit names a counterexample. The warnings of nodes, the answers of `check ask` and the
+//! manual come from the same list.
 
-use super::GivenUp;
+use super::{Deployed, GivenUp};
 use crate::vocabulary::ReplicaSet;
 
 /// No acknowledged write is lost.
@@ -170,7 +171,7 @@ impl Faults {
 
 /// What `limits` withhold from `settings` under `faults`. A limit that names no setting is put down
 /// to the first one that does, since it is then a consequence of that limit.
-pub fn withheld<C: 'static>(
+pub(super) fn withheld<C: 'static>(
     limits: impl IntoIterator<Item = &'static Limit<C>>,
     settings: &C,
     faults: &Faults,
@@ -182,17 +183,13 @@ pub fn withheld<C: 'static>(
     all
 }
 
-/// The first reason for each guarantee that `withheld` names for the `chosen` settings, and not for
-/// the `usual` ones, under any of the `troubles`.
-pub fn newly_given_up<C>(
-    (chosen, usual): (&C, &C),
-    troubles: &[Faults],
-    withheld: impl Fn(&C, &Faults) -> Vec<GivenUp>,
-) -> Vec<GivenUp> {
+/// The first reason for each guarantee that the `chosen` settings give up and the `usual` ones
+/// keep, under any of the `troubles`.
+pub fn newly_given_up<C: Deployed>(chosen: &C, usual: &C, troubles: &[Faults]) -> Vec<GivenUp> {
     let mut all: Vec<GivenUp> = Vec::new();
     for faults in troubles {
-        let usual = withheld(usual, faults);
-        for reason in withheld(chosen, faults) {
+        let usual = usual.withheld(faults);
+        for reason in chosen.withheld(faults) {
             if usual.iter().chain(&all).all(|it| it.property != reason.property) {
                 all.push(reason);
             }

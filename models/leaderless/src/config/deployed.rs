@@ -1,9 +1,10 @@
 //! Defines how real leaderless nodes are configured: their defaults, the settings that they refuse,
 //! and the settings that give up a guarantee.
 
-use super::{designs, limits};
+use super::{checked, designs, limits};
 use crate::{AntiEntropy, Leaderless, Patience, Versions};
-use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up, withheld};
+use holdfast_contract::settings::checked::Checked;
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 impl Deployed for Leaderless {
@@ -17,6 +18,9 @@ impl Deployed for Leaderless {
         designs::PARTIAL_QUORUMS,
         designs::SLOPPY_QUORUMS,
     ];
+    const CHECKED: Checked = checked::CHECKED;
+    const LIMITS: &'static [&'static [Limit<Self>]] = limits::LIMITS;
+    const HAZARDS: &'static [Limit<Self>] = limits::HAZARDS;
 
     fn of_nodes(nodes: u8) -> Self {
         Self::majority(nodes)
@@ -52,17 +56,9 @@ impl Deployed for Leaderless {
         Self { versions, patience, batch: self.batch.min(2), ..self }
     }
 
-    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
-        withheld(limits::all(), self, faults)
-    }
-
-    fn limits() -> Vec<GivenUp> {
-        limits::all().flat_map(Limit::given_up).collect()
-    }
-
     fn gives_up(&self) -> Vec<GivenUp> {
         // Anti-entropy is off by default, which deserves a warning, too.
         let usual = Self { anti_entropy: AntiEntropy::Ranges, ..Self::of_nodes(self.replicas) };
-        newly_given_up((self, &usual), &Faults::usual(), Self::withheld)
+        newly_given_up(self, &usual, &Faults::usual())
     }
 }

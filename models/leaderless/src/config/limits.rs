@@ -1,13 +1,14 @@
 //! Lists the settings and faults under which leaderless replication gives up a guarantee.
 //!
-//! `check` demands every guarantee wherever no entry of this file applies. So if it finds a
-//! violation, fix the protocol. Add an entry only for a limit of the design, and show it in a
-//! scenario.
+//! `check` demands every guarantee of a checked design wherever no limit applies. So if it finds a
+//! violation, fix the protocol. Add a limit only if a published system of that design has it too,
+//! and show it in a scenario.
 
 use crate::{
-    Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, PartialWrite, TieBreak,
-    Versions, WriteBack,
+    Agreement, AntiEntropy, Deletion, Fallback, HintExpiry, Leaderless, PartialWrite, Versions,
+    WriteBack,
 };
+use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LINEARIZABILITY, Limit,
 };
@@ -48,12 +49,6 @@ const LOSSES: &[Limit<Leaderless>] = &[
         "a plain write bypasses Paxos, and a round for the same key replaces it",
         |it, _| it.agreement == Agreement::Conditional,
         &[(DURABILITY, "read-replaces-a-plain-write")],
-    ),
-    Limit::new(
-        "partial",
-        "a write that was reported as failed lives on, and replaces a later one",
-        |it, faults| it.partial == PartialWrite::Failed && faults.timeouts,
-        &[(DURABILITY, "failed-write-replaces-a-later-one")],
     ),
     Limit::new(
         "deletion",
@@ -141,15 +136,6 @@ const OTHERS: &[Limit<Leaderless>] = &[
         &[(LINEARIZABILITY, "new-then-old-of-three")],
     ),
     Limit::new(
-        "ties",
-        "replicas order two concurrent writes by their arrival",
-        |it, _| it.ties == TieBreak::Arrival,
-        &[
-            (LINEARIZABILITY, "ties-are-broken-by-arrival"),
-            (CONVERGENCE, "ties-are-broken-by-arrival"),
-        ],
-    ),
-    Limit::new(
         "",
         "a read can miss an acknowledged write",
         |it, faults| !it.guarantees(FRESH_READS, faults),
@@ -169,21 +155,20 @@ const OTHERS: &[Limit<Leaderless>] = &[
     ),
 ];
 
-/// All limits.
-pub(crate) fn all() -> impl Iterator<Item = &'static Limit<Leaderless>> {
-    [LOSSES, OTHERS].into_iter().flatten()
-}
+/// The settings that lose data, and that no checked design or preset has.
+pub(super) const HAZARDS: &[Limit<Leaderless>] = &[Limit::new(
+    "partial",
+    "a write that was reported as failed lives on, and replaces a later one",
+    |it, faults| it.partial == PartialWrite::Failed && faults.timeouts,
+    &[(DURABILITY, "failed-write-replaces-a-later-one")],
+)];
+
+pub(super) const LIMITS: &[&[Limit<Leaderless>]] = &[LOSSES, OTHERS];
 
 impl Leaderless {
-    /// Whether no limit withholds `guarantee` under `faults`.
-    #[must_use]
-    pub fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
-        !all().any(|it| it.withholds(guarantee, self, faults))
-    }
-
     /// Whether an acknowledged write can be lost.
     pub(crate) fn loses_writes(&self, faults: &Faults) -> bool {
-        LOSSES.iter().any(|it| (it.applies)(self, faults))
+        HAZARDS.iter().chain(LOSSES).any(|it| (it.applies)(self, faults))
     }
 
     const fn has_disjoint_quorums(&self) -> bool {

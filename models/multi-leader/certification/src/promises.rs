@@ -3,18 +3,15 @@
 
 use crate::check::predicates::{Moment, side};
 use crate::check::properties::*;
-use crate::config::deployed::LIMITS;
 use crate::single_replica::STEPS_ARE_RIGHT;
 use crate::{Certificate, Certification, Safeguards, Timer};
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
-use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
+use holdfast_cluster::{Conditions, Promise, Property, Session, UNLESS_LIMITED, expect_that};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::settings::limits::{
-    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, PROGRESS,
-};
+use holdfast_contract::settings::Deployed;
+use holdfast_contract::settings::limits::{FRESH_READS, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
-use holdfast_single_leader::promises::UNLESS_LIMITED;
 use holdfast_single_leader::recovering::Side;
 use holdfast_single_leader::{self as single_leader, Election, ReadRule, SingleLeader};
 
@@ -25,27 +22,16 @@ pub const PROMISES: &[Promise<Certification>] = &[
         "with all safeguards. Where a write can be lost or undone, or a TTL cannot be measured, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(DURABILITY, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(INTERSECTION, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(CONVERGENCE, under)
-    })
-    .in_random_runs(),
+    Promise::DURABILITY,
+    Promise::INTERSECTION,
+    Promise::CONVERGENCE,
     Promise::new(&[MAKES_PROGRESS], UNLESS_LIMITED, |policy, under| {
-        policy.adds_no_limit(PROGRESS, under) && policy.log.promises_progress(under)
+        policy.safeguards == Safeguards::ALL && policy.log.promises_progress(under)
     }),
     Promise::new(
         &[REPLICAS_RECOVER],
         "where the replicas would converge if none were lost",
-        |policy, under| {
-            policy.adds_no_limit(PROGRESS, under) && policy.log.promises_recovery(under)
-        },
+        |policy, under| policy.safeguards == Safeguards::ALL && policy.log.promises_recovery(under),
     ),
     Promise::new(
         &[
@@ -129,6 +115,12 @@ pub const PROMISES: &[Promise<Certification>] = &[
 impl Specified for Certification {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.safeguards == Safeguards::ALL
+            && self.guarantees(guarantee, &under.for_limits(self.log.members))
+            && self.log_for_limits().keeps(guarantee, under)
+    }
+
     fn reference(&self, under: &Conditions) -> Option<Reference> {
         let snapshots = if self.keeps(FRESH_READS, under) {
             Freshness::Latest
@@ -166,23 +158,11 @@ impl Certification {
     fn reads_dirty(&self) -> bool {
         SingleLeader { read: ReadRule::FollowerLocal, ..self.log }.reads_dirty()
     }
-
-    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
-        self.adds_no_limit(guarantee, under) && self.log_for_limits().keeps(guarantee, under)
-    }
-
-    /// Whether all safeguards are on, and no limit of certification itself withholds `guarantee`.
-    fn adds_no_limit(&self, guarantee: &str, under: &Conditions) -> bool {
-        let faults = under.for_limits(self.log.members);
-        self.safeguards == Safeguards::ALL
-            && !LIMITS.iter().any(|it| it.withholds(guarantee, self, &faults))
-    }
 }
 
 impl Recovering for Certification {
     fn suffice(view: &Moment<'_>, replicas: ReplicaSet) -> bool {
-        let (policy, outage) = (view.protocol(), side(view, replicas).outage());
-        policy.log.serves_despite(outage) && policy.decides_despite(outage)
+        view.protocol().log.serves_despite(side(view, replicas).outage())
     }
 
     fn suspects_rightly(

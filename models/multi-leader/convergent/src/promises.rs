@@ -11,10 +11,9 @@ use holdfast_cluster::answers::{Consistency, Overwrites, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, Remembering, none_is_recovering};
 use holdfast_cluster::{Conditions, Promise, Session, expect_that};
-use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, INTERSECTION};
+use holdfast_contract::settings::Deployed;
+use holdfast_contract::settings::limits::DURABILITY;
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
-
-const UNLESS_LIMITED: &str = "where no limit applies";
 
 /// All guarantees of convergent replication.
 pub const PROMISES: &[Promise<Convergent>] = &[
@@ -24,18 +23,9 @@ pub const PROMISES: &[Promise<Convergent>] = &[
          After a lost disk or a retry at another replica, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(DURABILITY, under) && !compares(under)
-    })
-    .in_random_runs(),
-    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(INTERSECTION, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(CONVERGENCE, under)
-    })
-    .in_random_runs(),
+    Promise::DURABILITY,
+    Promise::INTERSECTION,
+    Promise::CONVERGENCE,
     Promise::new(&[EVERY_REPLICA_SERVES], "where merging does not depend on the order of arrival, and no replica that relays updates is lost", Convergent::recovers)
         .in_random_runs(),
     Promise::new(
@@ -154,6 +144,12 @@ fn has_contexts(under: &Conditions) -> bool {
 impl Specified for Convergent {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under)
+            && !(guarantee == DURABILITY && compares(under))
+            && self.guarantees(guarantee, &under.for_limits_of(self))
+    }
+
     fn reference(&self, under: &Conditions) -> Option<Reference> {
         let keeps_updates =
             under.disks_remember() && under.lost() == 0 && !under.retries_elsewhere();
@@ -183,11 +179,6 @@ impl Convergent {
                 Overwrites::Applied
             }
         }
-    }
-
-    /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
-    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
-        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
     }
 
     /// Whether all safeguards are on, and the model does nothing that nodes or their runbook

@@ -8,12 +8,11 @@ use crate::{Disaster, HomeRegion, ReadRule, Safeguards, Timer};
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
-use holdfast_cluster::{Conditions, Promise, Property, Session, expect_that};
+use holdfast_cluster::{Conditions, Promise, Property, Session, UNLESS_LIMITED, expect_that};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, INTERSECTION, LINEARIZABILITY};
+use holdfast_contract::settings::Deployed;
+use holdfast_contract::settings::limits::{DURABILITY, LINEARIZABILITY};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
-
-const UNLESS_LIMITED: &str = "where no limit applies";
 
 /// In a model, a recovery moves the logical clocks to just above this time. A write with a higher
 /// token can stay ahead of them, as in the scenario `made-up-token-outruns-a-recovery`.
@@ -26,18 +25,9 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
         "where no disk loses synced data undetected, and no addition is repeated after a takeover. Where a write can be lost, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(DURABILITY, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(INTERSECTION, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(CONVERGENCE, under)
-    })
-    .in_random_runs(),
+    Promise::DURABILITY,
+    Promise::INTERSECTION,
+    Promise::CONVERGENCE,
     Promise::new(
         &[EVERY_REPLICA_SERVES],
         "where no disk loses synced data undetected, no read goes to a home region that is lost, and no restored disk loses a write with a huge made-up token",
@@ -122,6 +112,10 @@ pub const PROMISES: &[Promise<HomeRegion>] = &[
 impl Specified for HomeRegion {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
+    }
+
     fn reference(&self, under: &Conditions) -> Option<Reference> {
         let reads = match self.read {
             ReadRule::Home => Freshness::Latest,
@@ -141,11 +135,6 @@ impl Specified for HomeRegion {
 }
 
 impl HomeRegion {
-    /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
-    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
-        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
-    }
-
     /// Whether all safeguards are on, and the model does nothing that nodes or their runbook
     /// prevent. Nodes drop the messages that a recovery has overtaken. If all disks are restored,
     /// no node may start before the last one is.

@@ -8,12 +8,11 @@ use crate::{Conflict, LockLife, Locking, ReadRule, Safeguards, Timer};
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::judging::{Converging, none_is_recovering};
-use holdfast_cluster::{Conditions, FaultBudget, Promise, Property, expect_that};
+use holdfast_cluster::{Conditions, FaultBudget, Promise, Property, UNLESS_LIMITED, expect_that};
 use holdfast_contract::consistency::Guarantee;
-use holdfast_contract::settings::limits::{CONVERGENCE, DURABILITY, INTERSECTION, LINEARIZABILITY};
+use holdfast_contract::settings::Deployed;
+use holdfast_contract::settings::limits::LINEARIZABILITY;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
-
-const UNLESS_LIMITED: &str = "where no limit applies";
 
 /// All guarantees of locking.
 pub const PROMISES: &[Promise<Locking>] = &[
@@ -22,18 +21,9 @@ pub const PROMISES: &[Promise<Locking>] = &[
         "where no disk loses synced data undetected. If all disks lose data, they demand only that no value is invented",
         |policy, under| policy.reference(under).is_some(),
     ),
-    Promise::new(&[NO_ACKNOWLEDGED_WRITE_IS_LOST], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(DURABILITY, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[QUORUMS_INTERSECT], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(INTERSECTION, under)
-    })
-    .in_random_runs(),
-    Promise::new(&[REPLICAS_CONVERGE_WHEN_CALM], UNLESS_LIMITED, |policy, under| {
-        policy.keeps(CONVERGENCE, under)
-    })
-    .in_random_runs(),
+    Promise::DURABILITY,
+    Promise::INTERSECTION,
+    Promise::CONVERGENCE,
     Promise::new(
         &[EVERY_REPLICA_SERVES],
         "where deadlocks are prevented or time out, and no disk loses synced data undetected",
@@ -117,6 +107,10 @@ pub const PROMISES: &[Promise<Locking>] = &[
 impl Specified for Locking {
     const GUARANTEES: &'static [Promise<Self>] = PROMISES;
 
+    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
+        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
+    }
+
     fn reference(&self, under: &Conditions) -> Option<Reference> {
         let reads = match self.read {
             ReadRule::Respectful => Freshness::Latest,
@@ -129,11 +123,6 @@ impl Specified for Locking {
 }
 
 impl Locking {
-    /// Whether no limit withholds `guarantee`, and nothing happens that nodes prevent.
-    fn keeps(&self, guarantee: &str, under: &Conditions) -> bool {
-        self.runs_as_on_nodes(under) && self.guarantees(guarantee, &under.for_limits_of(self))
-    }
-
     fn keeps_a_copy(&self, under: &Conditions) -> bool {
         self.remembers(under)
             && !self.loses_writes(&under.for_limits_of(self).without_lost_machines())

@@ -1,8 +1,9 @@
 //! Defines the settings of single-leader nodes: their defaults, the combinations that nodes refuse,
 //! and the guarantees that weaker settings give up.
 
-use super::{designs, limits};
+use super::{checked, designs, limits};
 use crate::{AckRule, Election, Joining, Persistence, ReadRule, Rejoin, SingleLeader};
+use holdfast_contract::settings::checked::Checked;
 use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 use holdfast_contract::vocabulary::ReplicaSet;
@@ -27,6 +28,9 @@ impl Deployed for SingleLeader {
         designs::SYNCHRONOUS,
         designs::MAJORITY,
     ];
+    const CHECKED: Checked = checked::CHECKED;
+    const LIMITS: &'static [&'static [Limit<Self>]] = limits::LIMITS;
+    const HAZARDS: &'static [Limit<Self>] = limits::HAZARDS;
 
     fn of_nodes(nodes: u8) -> Self {
         Self {
@@ -109,12 +113,8 @@ impl Deployed for SingleLeader {
         self.limited_by(faults)
     }
 
-    fn limits() -> Vec<GivenUp> {
-        limits::all().flat_map(Limit::given_up).collect()
-    }
-
     fn gives_up(&self) -> Vec<GivenUp> {
-        newly_given_up((self, &self.with_defaults()), &self.usual_troubles(), Self::withheld)
+        newly_given_up(self, &self.with_defaults(), &self.usual_troubles())
     }
 }
 

@@ -1,8 +1,8 @@
 //! Lists the settings and faults under which single-leader replication gives up a guarantee.
 //!
-//! `check` demands every guarantee wherever none of these limits applies. So if it finds a
-//! violation, fix the protocol. Add an entry only for a limit that real systems of that design
-//! share, and show it in a scenario.
+//! `check` demands every guarantee of a checked design wherever no limit applies. So if it finds a
+//! violation, fix the protocol. Add a limit only if a published system of that design has it too,
+//! and show it in a scenario.
 
 use super::shortages::SHORTAGES;
 use super::stalls::STALLS;
@@ -10,11 +10,11 @@ use crate::{
     AckMeans, AckRule, AckTimeout, Election, Eviction, FIRST_LEADER, Persistence, ReadRule, Rejoin,
     SingleLeader, Truncation, Visibility,
 };
-use holdfast_contract::settings::GivenUp;
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LASTING_READS, LINEARIZABILITY,
-    Limit, Outage,
+    Limit, Outage, PROGRESS,
 };
+use holdfast_contract::settings::{Deployed, GivenUp};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, majority};
 
 /// The limits under which a later leader can lack an acknowledged write.
@@ -53,13 +53,11 @@ const LOSSES: &[Limit<SingleLeader>] = &[
         "persistence",
         "a restart erases entries, epochs or votes that were not synced",
         SingleLeader::restarts_forget,
-        &[(DURABILITY, "majority-on-lazy-disks")],
-    ),
-    Limit::new(
-        "truncation",
-        "a restart removes entries that are committed, although the replica does not know that",
-        |it, faults| it.truncation == Truncation::HighWatermark && it.may_truncate(faults),
-        &[(DURABILITY, "truncation-to-the-high-watermark")],
+        &[
+            (DURABILITY, "majority-on-lazy-disks"),
+            (CONVERGENCE, "leader-resumes-without-its-entries"),
+            (PROGRESS, "forgotten-vote-elects-a-rival"),
+        ],
     ),
     Limit::new(
         "truncation",
@@ -127,28 +125,6 @@ const DAMAGE: &[Limit<SingleLeader>] = &[
             faults.lost_machines + faults.restored_disks >= it.copies_among(members).max(1)
         },
         &[(DURABILITY, "design-asynchronous-lost-machine")],
-    ),
-    Limit::new(
-        "persistence",
-        "a restart lets two entries get the same epoch and position",
-        SingleLeader::restarts_forget,
-        &[(CONVERGENCE, "leader-resumes-without-its-entries")],
-    ),
-    Limit::new(
-        "truncation",
-        "a leader truncates its log in a restart, and then resumes its epoch",
-        |it, faults| {
-            it.truncation == Truncation::HighWatermark && it.owns_epochs() && faults.restarts
-        },
-        &[(CONVERGENCE, "leader-resumes-after-truncating")],
-    ),
-    Limit::new(
-        "ack-timeout",
-        "a deposed leader that has stopped waiting for its followers ends the recovery of a disk",
-        |it, faults| {
-            it.ack_timeout == AckTimeout::Degrade && it.can_doubt() && it.votes_twice(faults)
-        },
-        &[(CONVERGENCE, "degraded-leader-ends-a-recovery")],
     ),
     Limit::new(
         "rejoin",
@@ -230,25 +206,6 @@ const STALE_READS: &[Limit<SingleLeader>] = &[
         ],
     ),
     Limit::new(
-        "election",
-        "a new leader commits without the majority that has confirmed the old one for reads",
-        |it, faults| {
-            let members = it.most_members(faults);
-            let is_missed = match it.read {
-                ReadRule::ReadIndex => it.copies_among(members) + majority(members) <= members,
-                ReadRule::Lease { .. } => true,
-                ReadRule::LeaderLocal | ReadRule::FollowerLocal | ReadRule::FollowerWithToken => {
-                    false
-                }
-            };
-            is_missed && !it.elects_by_majority() && it.hides_failovers(faults)
-        },
-        &[
-            (FRESH_READS, "controller-ignores-the-lease"),
-            (LINEARIZABILITY, "controller-ignores-the-lease"),
-        ],
-    ),
-    Limit::new(
         "visibility",
         "a write is acknowledged before the majority has it that makes it visible",
         SingleLeader::shows_late,
@@ -297,12 +254,16 @@ const DIRTY_READS: &[Limit<SingleLeader>] = &[
     ),
 ];
 
-/// All limits.
-pub(crate) fn all() -> impl Iterator<Item = &'static Limit<SingleLeader>> {
-    [LOSSES, DAMAGE, STALE_READS, DIRTY_READS, CONSEQUENCES, SHORTAGES, STALLS]
-        .into_iter()
-        .flatten()
-}
+/// The settings that lose data, and that no checked design or preset has.
+pub(super) const HAZARDS: &[Limit<SingleLeader>] = &[Limit::new(
+    "truncation",
+    "a restart removes entries that are committed, although the replica does not know that",
+    |it, faults| it.truncation == Truncation::HighWatermark && it.may_truncate(faults),
+    &[(DURABILITY, "truncation-to-the-high-watermark")],
+)];
+
+pub(super) const LIMITS: &[&[Limit<SingleLeader>]] =
+    &[LOSSES, DAMAGE, STALE_READS, DIRTY_READS, CONSEQUENCES, SHORTAGES, STALLS];
 
 /// Any part of a cluster may be cut off, and then time out.
 fn with_failovers(faults: &Faults) -> Faults {
@@ -312,18 +273,12 @@ fn with_failovers(faults: &Faults) -> Faults {
 }
 
 impl SingleLeader {
-    /// Whether no limit withholds `guarantee` under `faults`.
-    #[must_use]
-    pub fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
-        !all().any(|it| it.withholds(guarantee, self, faults))
-    }
-
     /// What the limits withhold under `faults`. A consequence of lost writes or of a stall is put
     /// down to the setting that causes them.
     pub(crate) fn limited_by(&self, faults: &Faults) -> Vec<GivenUp> {
-        let loss = LOSSES.iter().find(|it| (it.applies)(self, &with_failovers(faults)));
-        let mut all =
-            Vec::from_iter(all().filter(|it| (it.applies)(self, faults)).flat_map(Limit::given_up));
+        let loss = self.cause_of_loss(&with_failovers(faults));
+        let applying = Self::hazards_and_limits().filter(|it| (it.applies)(self, faults));
+        let mut all = Vec::from_iter(applying.flat_map(Limit::given_up));
         for reason in &mut all {
             if CONSEQUENCES.iter().any(|it| it.when == reason.when) {
                 reason.setting = loss.map_or("ack", |it| it.setting);
@@ -337,7 +292,11 @@ impl SingleLeader {
     /// Whether a later leader can lack an acknowledged write.
     #[must_use]
     pub(crate) fn loses_commits(&self, faults: &Faults) -> bool {
-        LOSSES.iter().any(|it| (it.applies)(self, faults))
+        self.cause_of_loss(faults).is_some()
+    }
+
+    fn cause_of_loss(&self, faults: &Faults) -> Option<&'static Limit<Self>> {
+        HAZARDS.iter().chain(LOSSES).find(|it| (it.applies)(self, faults))
     }
 
     /// Whether a read can show an entry that is not committed.
@@ -402,7 +361,7 @@ impl SingleLeader {
             && matches!(self.eviction, Eviction::Never | Eviction::Registered)
     }
 
-    pub(super) fn restarts_forget(&self, faults: &Faults) -> bool {
+    fn restarts_forget(&self, faults: &Faults) -> bool {
         match self.persistence {
             Persistence::BeforeAck => false,
             Persistence::WhileSending | Persistence::InParallel => {

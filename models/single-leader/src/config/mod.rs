@@ -5,6 +5,7 @@ pub(crate) mod policy;
 pub(crate) mod validity;
 pub mod spelling;
 mod settings;
+mod checked;
 mod deployed;
 pub(crate) mod limits;
 mod quorums;

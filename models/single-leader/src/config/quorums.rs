@@ -51,6 +51,11 @@ impl SingleLeader {
         self.ack == AckRule::Asynchronous || self.ack_timeout == AckTimeout::Degrade
     }
 
+    /// Whether a leader that a majority has elected may commit entries that no majority has.
+    pub(crate) const fn may_outrun_majority(&self) -> bool {
+        self.elects_by_majority() && !self.commits_by_majority()
+    }
+
     /// Whether a replica can become leader although the members have removed it.
     pub(crate) const fn has_impostors(&self) -> bool {
         self.owns_epochs() && !matches!(self.election, Election::Never)

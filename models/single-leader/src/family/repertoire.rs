@@ -29,6 +29,7 @@ const VALUES: &[(&str, &[&str])] = &[
 const NEEDS: &[(&str, &[&str])] = &[
     ("ack=in-sync=2", &["election=appointed", "eviction=registered"]),
     ("ack=in-sync=3", &["election=appointed", "eviction=registered"]),
+    ("ack-means=applied", &["read=follower", "read-elsewhere"]),
     ("ack-timeout", &["timeout"]),
     ("election=appointed", &["ack=in-sync=2", "eviction=registered", "failover"]),
     ("election=appointed-unclean", &["ack=in-sync=2", "eviction=registered", "failover"]),
@@ -51,9 +52,6 @@ pub fn of_log<P>(failover: fn(&P, Roles) -> Failover) -> Repertoire<P> {
     let mut repertoire = Repertoire::new(3, EVENTS);
     repertoire.values = VALUES.to_vec();
     repertoire.needs = NEEDS.to_vec();
-    // The larger scenarios have two thirds of the states, and the other stages detect all their
-    // mutants.
-    repertoire.has_small_quick_tier = true;
     repertoire.weights = vec![
         ("election=appointed", 3),
         ("election=appointed-unclean", 3),

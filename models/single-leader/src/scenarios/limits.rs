@@ -337,15 +337,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         reached EVERY_CLIENT_IS_DONE;
         holds MAKES_PROGRESS;
 
-    "forgetful-follower-returns-to-an-old-leader"
-        "Does the cluster serve again if a replica forgets its epoch, and follows a leader from before its snapshot?"
-        SingleLeader {
-            persistence: Persistence::LogOnly, election: Election::Anyone, compact_after: Some(1), ..MAJORITY
-        },
-        IN_ORDER.with_suspicions(2).suspected_by(&[0, 1]).with_crashes(1).sparing(&[1, 2]), &[];
-        reached EVERY_CLIENT_IS_DONE;
-        holds MAKES_PROGRESS;
-
     "newcomer-misses-that-it-was-never-added"
         "Does a new replica receive later writes if a failover has overwritten the entry that added it?"
         SingleLeader { replicas: 3, members: ReplicaSet::first(2), read: ReadRule::FollowerLocal, ..ASYNCHRONOUS },

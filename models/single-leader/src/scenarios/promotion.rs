@@ -358,26 +358,6 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Coming together 
         reached EVERY_CLIENT_IS_DONE;
         holds REPLICAS_ARE_WELL_FORMED, REPLICAS_RECOVER;
 
-    "voter-meets-a-newcomer"
-        "Does a write succeed at a new member that wins an election, although one voter has missed its addition?"
-        SingleLeader { election: Election::Fenced, replicas: 3, members: ReplicaSet::first(2), ..ALL }, IN_ORDER,
-        &[client(&[
-            call(
-                &Directive::Prepare(&[
-                    Stage::Succeed(Ask::Write("x", "1"), 0),
-                    Stage::Isolate(&[1]),
-                    Stage::Send(Ask::AddReplica(2), 0),
-                    Stage::Send(Ask::AddReplica(2), 0),
-                    Stage::Isolate(&[]),
-                    Stage::TimeOut(2, "Suspect"),
-                ]),
-                0,
-            ),
-            write("x", "2", 2),
-        ])];
-        reached ANOTHER_REPLICA_LEADS, EVERY_CLIENT_IS_DONE;
-        holds REPLICAS_ARE_WELL_FORMED, NO_ACKNOWLEDGED_WRITE_IS_LOST;
-
     "leader-recovers-while-a-member-is-replaced"
         "Does the cluster serve if one of two remaining members has to recover, and only it knows of the third?"
         SingleLeader { rejoin: Rejoin::AlwaysInDoubt, members: ReplicaSet::first(3), ..SingleLeader::majority(4) }, IN_ORDER,

@@ -19,20 +19,6 @@ const FENCED_ASYNCHRONOUS: SingleLeader =
     SingleLeader { ack: AckRule::Asynchronous, ..electing(Election::Fenced, 2) };
 
 pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Removed replicas that keep running";
-    "leaver-votes-for-the-restored-member"
-        "With fenced elections, does the only member serve again if it is restored from a backup from before it removed the other one?"
-        electing(Election::Fenced, 2), suspicions(1).in_order(),
-        &[client(&[call(
-            &Directive::Prepare(&[
-                Stage::Copy(0),
-                Stage::Succeed(Ask::RemoveReplica(1), 0),
-                Stage::Crash(0, Crash::Forgetful),
-            ]),
-            0,
-        )])];
-        reached A_REPLICA_STANDS;
-        holds MAKES_PROGRESS;
-
     "restored-leaver-times-out"
         "Does a leader stay if its predecessor, which has removed itself, is restored from a backup and keeps timing out?"
         electing(Election::BestReachable, 3), suspicions(1).suspected_by(&[0]).in_order(),

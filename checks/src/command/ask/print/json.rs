@@ -1,5 +1,6 @@
 //! Prints the answer of `check ask` as JSON.
 
+use std::collections::BTreeMap;
 use std::io::Write;
 
 use holdfast_cluster::Verdict;
@@ -49,6 +50,10 @@ pub(super) fn write(
         let it = report.given_up(name)?;
         Some(json!({ "property": name, "setting": it.setting, "if": it.when, "scenario": it.scenario }))
     });
+    let unchecked = report.configuration.unchecked().filter(|_| report.words.product.is_none());
+    let unchecked = unchecked.map(|it| {
+        json!({ "nearest": it.nearest, "changes": BTreeMap::from_iter(it.changes), "preset": it.preset })
+    });
     let answer = json!({
         "status": word(status),
         "asked": report.asked,
@@ -59,6 +64,7 @@ pub(super) fn write(
         "not_understood": report.unknown.settings,
         "known_bug": report.asked.iter().find_map(|name| report.known_bug(name)),
         "given_up": given_up.collect::<Vec<_>>(),
+        "not_a_checked_design": unchecked,
         "proved_on_paper": on_paper.collect::<Vec<_>>(),
         "left_out_of_proofs": report.left_out(),
         "to_prevent_it": cure,

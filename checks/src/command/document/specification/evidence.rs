@@ -3,7 +3,8 @@
 //! `check` run verifies those verdicts.
 
 use holdfast_cluster::{Environment, Tier, Verdict};
-use holdfast_contract::settings::GivenUp;
+use holdfast_contract::settings::checked::{Checked, CheckedDesign, Knob};
+use holdfast_contract::settings::limits::Limit;
 use holdfast_family::family::Protocols;
 
 use crate::catalog::{Entry, Family};
@@ -41,9 +42,30 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
     tables.join("\n")
 }
 
+/// A table of the checked designs, with the knobs that all of them have in the last row.
+pub(super) fn designs(checked: &Checked) -> String {
+    let knobs = |knobs: &[Knob]| {
+        let each = knobs.iter().map(|(name, values)| match values {
+            [] => format!("`{name}`"),
+            values => format!("`{name}` ({})", values.join(", ")),
+        });
+        Vec::from_iter(each).join("; ")
+    };
+    let row = |design: &CheckedDesign| {
+        let lines = design.settings.iter().map(|(name, value)| format!("`{name} = \"{value}\"`"));
+        let lines = Vec::from_iter(lines).join(", ");
+        let lines = if lines.is_empty() { "the defaults".to_owned() } else { lines };
+        [design.name.to_owned(), lines, knobs(design.knobs)]
+    };
+    let common = ["all of these".to_owned(), String::new(), knobs(checked.knobs)];
+    let rows = checked.designs.iter().map(row).chain((!checked.knobs.is_empty()).then_some(common));
+    markdown_table(&["checked design", "policies", "may vary"], 0..0, rows)
+}
+
 /// A table with a row for each condition under which guarantees are given up.
-pub(super) fn limits(all: &[GivenUp]) -> String {
-    let rows = all.chunk_by(|one, other| one.when == other.when).map(|limit| {
+pub(super) fn limits<P: 'static>(all: impl Iterator<Item = &'static Limit<P>>) -> String {
+    let rows = all.map(|limit| {
+        let limit = Vec::from_iter(limit.given_up());
         let shown = limit.chunk_by(|one, other| one.scenario == other.scenario).map(|same| {
             let names = Vec::from_iter(same.iter().map(|it| format!("`{}`", it.property)));
             format!("{} (`{}`)", names.join(", "), same[0].scenario)

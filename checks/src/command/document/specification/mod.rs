@@ -81,11 +81,13 @@ fn part<P: Protocols>(root: &Path, protocol: &str, words: &[String]) -> Result<S
         }
         Some(("settings", [])) => Rules::of(&sources)?.differences(&other_settings(&nodes)),
         Some(("promises", [])) => Ok(evidence::promises(&nodes, family)),
-        Some(("limits", [])) => Ok(evidence::limits(&deployment.limits)),
+        Some(("designs", [])) => Ok(evidence::designs(&deployment.checked)),
+        Some(("limits", [])) => Ok(evidence::limits(deployment.limits.iter().copied().flatten())),
+        Some(("hazards", [])) => Ok(evidence::limits(deployment.hazards.iter())),
         Some(("safeguards", [])) => Ok(evidence::safeguards::<P>(family, &sources)),
         Some(("theorems", chosen)) => theorems::presented(family, chosen),
         Some(_) | None => Err(Failure::Usage(
-            "a specification has a page, rules, defaults, settings, promises, limits, safeguards and theorems"
+            "a specification has a page, rules, defaults, settings, promises, designs, limits, hazards, safeguards and theorems"
                 .to_owned(),
         )),
     }

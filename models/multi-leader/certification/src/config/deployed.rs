@@ -2,19 +2,21 @@
 //! single-leader nodes. Nodes reject log settings that are unsafe for transactions. For example, a
 //! transaction must not read an entry that a new leader may truncate.
 
-use super::designs;
+use super::{checked, designs};
 use crate::{Certification, SnapshotRule};
+use holdfast_contract::settings::checked::Checked;
 use holdfast_contract::settings::limits::{
-    FRESH_READS, Faults, LINEARIZABILITY, Limit, Outage, PROGRESS, newly_given_up,
+    FRESH_READS, Faults, LINEARIZABILITY, Limit, newly_given_up,
 };
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
-use holdfast_contract::vocabulary::is_majority;
 use holdfast_single_leader::{AckMeans, Election, ReadRule, SingleLeader, Visibility};
 
 impl Deployed for Certification {
     const PROTOCOL: &'static str = "multi-leader/certification";
     const ABSENT: &'static [&'static str] = SingleLeader::ABSENT;
     const DESIGNS: &'static [Design<Self>] = &[designs::CERTIFICATION];
+    const CHECKED: Checked = checked::CHECKED;
+    const LIMITS: &'static [&'static [Limit<Self>]] = &[LIMITS];
 
     fn of_nodes(nodes: u8) -> Self {
         Self::over(SingleLeader::of_nodes(nodes))
@@ -48,18 +50,19 @@ impl Deployed for Certification {
         own.flat_map(Limit::given_up).chain(self.log_for_limits().withheld(faults)).collect()
     }
 
-    fn limits() -> Vec<GivenUp> {
-        LIMITS.iter().flat_map(Limit::given_up).chain(SingleLeader::limits()).collect()
+    fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
+        !LIMITS.iter().any(|it| it.withholds(guarantee, self, faults))
+            && self.log_for_limits().guarantees(guarantee, faults)
     }
 
     fn gives_up(&self) -> Vec<GivenUp> {
         let usual = Self { log: self.log.with_defaults(), ..*self };
-        newly_given_up((self, &usual), &self.log.usual_troubles(), Self::withheld)
+        newly_given_up(self, &usual, &self.log.usual_troubles())
     }
 }
 
 /// The limits of certification itself. It also has those of its log.
-pub(crate) const LIMITS: &[Limit<Certification>] = &[
+const LIMITS: &[Limit<Certification>] = &[
     Limit::new(
         "snapshot",
         "a replica answers a read before it has applied an acknowledged write",
@@ -75,29 +78,9 @@ pub(crate) const LIMITS: &[Limit<Certification>] = &[
         |it, _| it.log.ack_means == AckMeans::Applied,
         &[(LINEARIZABILITY, "follower-is-ahead-of-the-barrier")],
     ),
-    Limit::new(
-        "visibility",
-        "no majority is left to make an entry visible, so that its transaction is never decided",
-        |it, faults| faults.outage.is_some_and(|outage| !it.decides_despite(outage)),
-        &[(PROGRESS, "lone-replica-cannot-certify")],
-    ),
-    Limit::new(
-        "visibility",
-        "a restart erases a vote, and two leaders of one epoch lose the follower that would make an entry visible",
-        |it, faults| it.log.visibility == Visibility::Committed && it.log.strands_rivals(faults),
-        &[(PROGRESS, "rivals-cannot-certify")],
-    ),
 ];
 
 impl Certification {
-    /// Whether the replicas that run apply what the log commits. A transaction is decided only when
-    /// its entry is applied.
-    pub(crate) fn decides_despite(&self, outage: Outage) -> bool {
-        let present = outage.members.difference(outage.down).difference(outage.recovering);
-        self.log.visibility != Visibility::Committed
-            || is_majority(present.difference(self.log.arbiters), outage.members)
-    }
-
     /// The log as its limits apply here. Without a barrier, every replica reads its own copy,
     /// whatever the log's setting is.
     pub(crate) fn log_for_limits(&self) -> SingleLeader {

@@ -3,6 +3,7 @@
 
 pub(crate) mod policy;
 mod settings;
-pub(crate) mod deployed;
+mod checked;
+mod deployed;
 pub(crate) mod designs;
 pub(crate) mod safeguard;

@@ -1,12 +1,13 @@
 //! The default settings of convergent nodes, the combinations of settings that nodes refuse, and
 //! the guarantees that other settings give up.
 
-use super::{designs, limits};
+use super::{checked, designs, limits};
 use crate::{
     Collection, Convergent, CounterRule, Delivery, Limit as Floor, Propagation, RegisterRule,
     SetRule, Topology,
 };
-use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up, withheld};
+use holdfast_contract::settings::checked::Checked;
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 /// The default for the maximum number of updates in one message. It is large, so that a lagging
@@ -17,6 +18,9 @@ impl Deployed for Convergent {
     const PROTOCOL: &'static str = "multi-leader/convergent";
     const ABSENT: &'static [&'static str] = &["replicas"];
     const DESIGNS: &'static [Design<Self>] = &[designs::LAST_WRITER_WINS, designs::MERGING];
+    const CHECKED: Checked = checked::CHECKED;
+    const LIMITS: &'static [&'static [Limit<Self>]] = limits::LIMITS;
+    const HAZARDS: &'static [Limit<Self>] = limits::HAZARDS;
 
     fn of_nodes(nodes: u8) -> Self {
         Self { batch: BATCH, ..Self::keeping_all(nodes) }
@@ -30,17 +34,9 @@ impl Deployed for Convergent {
         Self { batch: self.batch.min(2), ..self }
     }
 
-    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
-        withheld(limits::all(), self, faults)
-    }
-
-    fn limits() -> Vec<GivenUp> {
-        limits::all().flat_map(Limit::given_up).collect()
-    }
-
     fn gives_up(&self) -> Vec<GivenUp> {
         let usual = Self::of_nodes(self.replicas);
-        newly_given_up((self, &usual), &Faults::usual(), Self::withheld)
+        newly_given_up(self, &usual, &Faults::usual())
     }
 }
 

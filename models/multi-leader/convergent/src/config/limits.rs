@@ -1,8 +1,8 @@
 //! Lists the settings and faults under which convergent replication gives up a guarantee.
 //!
-//! `check` demands every guarantee wherever no entry of this file applies. So if it finds a
-//! violation, fix the protocol. Add an entry only for a limit of the design, and show it in a
-//! scenario.
+//! `check` demands every guarantee of a checked design wherever no limit applies. So if it finds a
+//! violation, fix the protocol. Add a limit only if a published system of that design has it too,
+//! and show it in a scenario.
 
 use crate::{
     Collection, Convergent, CounterRule, Delivery, Propagation, RegisterRule, SetRule, Ties,
@@ -12,14 +12,9 @@ use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LINEARIZABILITY, Limit,
 };
 
-/// The settings with which the result of merging depends on the order of arrival.
-const DIVERGING: &[Limit<Convergent>] = &[
-    Limit::new(
-        "register",
-        "a register keeps the write that arrives last, or compares only two writes at a time",
-        |it, _| !it.registers_merge(),
-        &[(DURABILITY, "last-arrival-loses-a-write"), (CONVERGENCE, "last-arrival-loses-a-write")],
-    ),
+/// The settings that lose data, and that no checked design or preset has. With each, the result of
+/// merging depends on the order of arrival.
+pub(super) const HAZARDS: &[Limit<Convergent>] = &[
     Limit::new(
         "counter",
         "a counter merges by its total, or adds what arrives twice",
@@ -53,8 +48,13 @@ const DIVERGING: &[Limit<Convergent>] = &[
     ),
 ];
 
-/// The other limits.
-const OTHERS: &[Limit<Convergent>] = &[
+pub(super) const LIMITS: &[&[Limit<Convergent>]] = &[&[
+    Limit::new(
+        "register",
+        "a register keeps the write that arrives last, or compares only two writes at a time",
+        |it, _| !it.registers_merge(),
+        &[(DURABILITY, "last-arrival-loses-a-write"), (CONVERGENCE, "last-arrival-loses-a-write")],
+    ),
     Limit::new(
         "register",
         "a register keeps one version, and a later write gets a lower timestamp",
@@ -95,22 +95,6 @@ const OTHERS: &[Limit<Convergent>] = &[
         &[(CONVERGENCE, "unnoticed-copy-reuses-an-id")],
     ),
     Limit::new(
-        "register",
-        "a disk is restored from a backup, and registers keep only winners, which allows no recovery",
-        |it, faults| it.misses_a_recovery(faults) && it.register == RegisterRule::KeepWinner,
-        &[(CONVERGENCE, "winners-allow-no-recovery")],
-    ),
-    Limit::new(
-        "collection",
-        "a disk is restored from a backup, and sets drop their tombstones, which allows no recovery",
-        |it, faults| {
-            it.misses_a_recovery(faults)
-                && it.set == SetRule::Tombstones
-                && it.collection != Collection::Never
-        },
-        &[(CONVERGENCE, "dropped-tombstones-allow-no-recovery")],
-    ),
-    Limit::new(
         "",
         "a machine is lost for good, so that the recovery of another replica's disk cannot end",
         |it, faults| faults.restored_disks > 0 && faults.lost_machines > 0 && it.replicas > 2,
@@ -126,28 +110,13 @@ const OTHERS: &[Limit<Convergent>] = &[
             (LINEARIZABILITY, "write-has-not-arrived-yet"),
         ],
     ),
-];
-
-/// All limits.
-pub(crate) fn all() -> impl Iterator<Item = &'static Limit<Convergent>> {
-    [DIVERGING, OTHERS].into_iter().flatten()
-}
+]];
 
 impl Convergent {
-    /// Whether no limit withholds `guarantee` under `faults`.
-    #[must_use]
-    pub fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
-        !all().any(|it| it.withholds(guarantee, self, faults))
-    }
-
     /// Whether replicas that have the same updates hold the same, in whichever order they arrived.
     #[cfg(feature = "model-checking")]
     pub(crate) fn merges_in_any_order(&self) -> bool {
-        !DIVERGING.iter().any(|it| (it.applies)(self, &Faults::default()))
-    }
-
-    fn misses_a_recovery(&self, faults: &Faults) -> bool {
-        faults.restored_disks > 0 && self.replicas > 1 && !self.can_recover()
+        self.registers_merge() && !HAZARDS.iter().any(|it| (it.applies)(self, &Faults::default()))
     }
 
     const fn registers_merge(&self) -> bool {

@@ -4,6 +4,7 @@
 pub(crate) mod policy;
 pub mod spelling;
 mod settings;
+mod checked;
 mod deployed;
 pub(crate) mod limits;
 pub(crate) mod designs;

@@ -1,8 +1,9 @@
 //! The default settings of home-region nodes, and the guarantees that other settings give up.
 
-use super::{designs, limits};
+use super::{checked, designs, limits};
 use crate::HomeRegion;
-use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up, withheld};
+use holdfast_contract::settings::checked::Checked;
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 /// The default for the maximum number of log entries in one message. It is large, so that a lagging
@@ -13,6 +14,8 @@ impl Deployed for HomeRegion {
     const PROTOCOL: &'static str = "multi-leader/home-region";
     const ABSENT: &'static [&'static str] = &["replicas"];
     const DESIGNS: &'static [Design<Self>] = &[designs::HOME_REGIONS];
+    const CHECKED: Checked = checked::CHECKED;
+    const LIMITS: &'static [&'static [Limit<Self>]] = limits::LIMITS;
 
     fn of_nodes(nodes: u8) -> Self {
         Self { batch: BATCH, ..Self::fixed(nodes) }
@@ -26,16 +29,8 @@ impl Deployed for HomeRegion {
         Self { batch: self.batch.min(2), ..self }
     }
 
-    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
-        withheld(limits::all(), self, faults)
-    }
-
-    fn limits() -> Vec<GivenUp> {
-        limits::all().flat_map(Limit::given_up).collect()
-    }
-
     fn gives_up(&self) -> Vec<GivenUp> {
         let usual = Self::of_nodes(self.replicas);
-        newly_given_up((self, &usual), &Faults::usual(), Self::withheld)
+        newly_given_up(self, &usual, &Faults::usual())
     }
 }

@@ -1,8 +1,8 @@
 //! Lists the settings and faults under which replication with home regions gives up a guarantee.
 //!
-//! `check` demands every guarantee wherever no entry of this file applies. So if it finds a
-//! violation, fix the protocol. Add an entry only for a limit of the design, and show it in a
-//! scenario.
+//! `check` demands every guarantee of a checked design wherever no limit applies. So if it finds a
+//! violation, fix the protocol. Add a limit only if a published system of that design has it too,
+//! and show it in a scenario.
 
 use crate::{Disaster, HomeRegion, ReadRule};
 use holdfast_contract::settings::limits::{
@@ -67,18 +67,9 @@ const OTHERS: &[Limit<HomeRegion>] = &[
     ),
 ];
 
-/// All limits.
-pub(crate) fn all() -> impl Iterator<Item = &'static Limit<HomeRegion>> {
-    [LOSSES, OTHERS].into_iter().flatten()
-}
+pub(super) const LIMITS: &[&[Limit<HomeRegion>]] = &[LOSSES, OTHERS];
 
 impl HomeRegion {
-    /// Whether no limit withholds `guarantee` under `faults`.
-    #[must_use]
-    pub fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
-        !all().any(|it| it.withholds(guarantee, self, faults))
-    }
-
     /// Whether an acknowledged write can be lost.
     pub(crate) fn loses_writes(&self, faults: &Faults) -> bool {
         LOSSES.iter().any(|it| (it.applies)(self, faults))

@@ -3,6 +3,7 @@
 
 pub(crate) mod policy;
 mod settings;
+mod checked;
 mod deployed;
 pub(crate) mod limits;
 pub(crate) mod designs;

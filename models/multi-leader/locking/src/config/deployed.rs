@@ -1,15 +1,18 @@
 //! The configuration of nodes that run the locking protocol: their defaults, and the settings that
 //! they reject.
 
-use super::{designs, limits};
+use super::{checked, designs, limits};
 use crate::{Conflict, LockLife, Locking};
-use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up, withheld};
+use holdfast_contract::settings::checked::Checked;
+use holdfast_contract::settings::limits::{Faults, Limit, newly_given_up};
 use holdfast_contract::settings::{Deployed, Design, GivenUp, Unfit};
 
 impl Deployed for Locking {
     const PROTOCOL: &'static str = "multi-leader/locking";
     const ABSENT: &'static [&'static str] = &["replicas"];
     const DESIGNS: &'static [Design<Self>] = &[designs::LOCKING];
+    const CHECKED: Checked = checked::CHECKED;
+    const LIMITS: &'static [&'static [Limit<Self>]] = limits::LIMITS;
 
     fn of_nodes(nodes: u8) -> Self {
         Self::wait_die(nodes)
@@ -36,16 +39,8 @@ impl Deployed for Locking {
         }
     }
 
-    fn withheld(&self, faults: &Faults) -> Vec<GivenUp> {
-        withheld(limits::all(), self, faults)
-    }
-
-    fn limits() -> Vec<GivenUp> {
-        limits::all().flat_map(Limit::given_up).collect()
-    }
-
     fn gives_up(&self) -> Vec<GivenUp> {
         let usual = Self::of_nodes(self.replicas);
-        newly_given_up((self, &usual), &Faults::usual(), Self::withheld)
+        newly_given_up(self, &usual, &Faults::usual())
     }
 }

@@ -1,10 +1,10 @@
 //! Lists the settings and faults under which locking gives up a guarantee.
 //!
-//! `check` demands every guarantee wherever no entry of this file applies. So if it finds a
-//! violation, fix the protocol. Add an entry only for a limit of the design, and show it in a
-//! scenario.
+//! `check` demands every guarantee of a checked design wherever no limit applies. So if it finds a
+//! violation, fix the protocol. Add a limit only if a published system of that design has it too,
+//! and show it in a scenario.
 
-use crate::{Locking, ReadRule};
+use crate::Locking;
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LINEARIZABILITY, Limit,
 };
@@ -28,16 +28,6 @@ const LOSSES: &[Limit<Locking>] = &[
 /// The other limits.
 const OTHERS: &[Limit<Locking>] = &[
     Limit::new(
-        "read",
-        "a read ignores a prepared transaction that has committed",
-        |it, _| it.read == ReadRule::Heedless,
-        &[
-            (INTERSECTION, "read-ignores-a-commit"),
-            (FRESH_READS, "read-ignores-a-commit"),
-            (LINEARIZABILITY, "read-ignores-a-commit"),
-        ],
-    ),
-    Limit::new(
         "",
         "an acknowledged write can be lost",
         Locking::loses_writes,
@@ -55,18 +45,9 @@ const OTHERS: &[Limit<Locking>] = &[
     ),
 ];
 
-/// All limits.
-pub(crate) fn all() -> impl Iterator<Item = &'static Limit<Locking>> {
-    [LOSSES, OTHERS].into_iter().flatten()
-}
+pub(super) const LIMITS: &[&[Limit<Locking>]] = &[LOSSES, OTHERS];
 
 impl Locking {
-    /// Whether no limit withholds `guarantee` under `faults`.
-    #[must_use]
-    pub fn guarantees(&self, guarantee: &str, faults: &Faults) -> bool {
-        !all().any(|it| it.withholds(guarantee, self, faults))
-    }
-
     /// Whether an acknowledged write can be lost.
     pub(crate) fn loses_writes(&self, faults: &Faults) -> bool {
         LOSSES.iter().any(|it| (it.applies)(self, faults))

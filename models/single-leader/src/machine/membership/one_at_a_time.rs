@@ -140,20 +140,16 @@ impl Leading<'_> {
     ///   rule 5.3) until a majority has stored the last membership change and `epoch_start`. While
     ///   no majority has that change, the leader compacts (rule 5.1) only what a majority has.
     pub(crate) fn is_ahead_of_majority(&self) -> bool {
-        self.may_outrun_majority() && {
+        self.policy.may_outrun_majority() && {
             let stored = self.held_by_majority();
             stored < self.leader.epoch_start || self.changes_after(stored)
         }
     }
 
-    fn may_outrun_majority(&self) -> bool {
-        self.policy.elects_by_majority() && !self.policy.commits_by_majority()
-    }
-
     /// Whether this leader may compact its log up to `position`. A snapshot would not show that no
     /// majority has the last change yet.
     pub(crate) fn may_compact(&self, position: LogPosition) -> bool {
-        !self.may_outrun_majority() || {
+        !self.policy.may_outrun_majority() || {
             let stored = self.held_by_majority();
             position <= stored || !self.changes_after(stored)
         }

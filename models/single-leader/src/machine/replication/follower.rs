@@ -136,19 +136,7 @@ impl Turn<'_> {
         let position = previous.position.plus(entries.len());
         let epoch = entries.last().map_or(previous.epoch, |entry| entry.epoch);
         let reaches_base = position >= log.base().position;
-        if reaches_base { Some(true) } else { self.compare_with_log(LogMark { epoch, position }) }
-    }
-
-    /// Whether this log has the entry `mark` of its leader, if the entry is not compacted or can be
-    /// compared with the base.
-    ///
-    /// # Other settings
-    /// - `persistence log-only`: a replica that has forgotten its epoch may follow a leader from
-    ///   before its base. That leader could never settle an undecided log id (rule 5.6), so the
-    ///   log id conflicts instead.
-    pub(crate) fn compare_with_log(&self, mark: LogMark) -> Option<bool> {
-        let Durable { log, epoch, .. } = &self.replica.durable;
-        log.agrees_with(mark).or((log.base().epoch > *epoch).then_some(false))
+        if reaches_base { Some(true) } else { log.agrees_with(LogMark { epoch, position }) }
     }
 
     /// The position in this log after which the message's entries belong, or `None` if this log is

@@ -71,7 +71,7 @@ impl Turn<'_> {
         }
         let position = log.last_position();
         let base = self.replica.durable.log.base();
-        match self.compare_with_log(log.last_mark()) {
+        match self.replica.durable.log.agrees_with(log.last_mark()) {
             Some(false) => self.replace_log(snapshot, log),
             // The message ends before this replica's last compacted entry, so the logs cannot be
             // compared. Holdfast's leaders never cause this case, because they send their whole

@@ -142,7 +142,7 @@ fn win(turn: &mut Turn<'_>) {
 
 /// Votes for `candidate` if the election rules allow that, and returns whether it did.
 fn grant_vote(turn: &mut Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
-    let accepts = abstains(turn) || yields_to(turn, candidate) || is_up_to_date(turn, last);
+    let accepts = abstains(turn) || is_up_to_date(turn, last);
     if turn.policy.election == Election::BestReachable {
         // With this setting, a vote only compares logs, and commits the voter to nothing.
         return accepts;
@@ -154,7 +154,6 @@ fn grant_vote(turn: &mut Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool 
     if granted && vote != Some(candidate) {
         turn.replica.durable.vote = Some(candidate);
         turn.persist(SyncPolicy::BeforeRelease);
-        expect_newcomer(turn, candidate, last);
     }
     granted
 }
@@ -178,16 +177,6 @@ fn abstains(turn: &Turn<'_>) -> bool {
     turn.policy.has_impostors() && !turn.policy.leaver_has_a_veto() && turn.is_outsider()
 }
 
-/// Whether the log of `candidate` counts as equal to this replica's. The only member needs a
-/// vote if it has returned to a backup, and a refusal would leave no leader.
-///
-/// # Other settings
-/// - `election best-reachable`, `election fenced`: a replica that starts no election because
-///   there is only one member takes the log of that member as up to date (rule 2.5).
-fn yields_to(turn: &Turn<'_>, candidate: ReplicaId) -> bool {
-    follows_the_only_member(turn) && turn.replica.members.contains(candidate)
-}
-
 /// Whether the log ends with an entry of the only member. That member commits alone, so it may
 /// have acknowledged later writes, and it needs no other replica to lead.
 ///
@@ -198,20 +187,6 @@ fn yields_to(turn: &Turn<'_>, candidate: ReplicaId) -> bool {
 pub(super) fn follows_the_only_member(turn: &Turn<'_>) -> bool {
     let author = owner(turn.replica.durable.log.last_mark().epoch);
     turn.policy.commits_by_majority() && turn.replica.members == ReplicaSet::EMPTY.with(author)
-}
-
-/// Prepares to follow a `candidate` that has this replica's vote, but that it does not know as
-/// a member. If that candidate's log extends this one, following it overwrites nothing.
-///
-/// # Other settings
-/// - `election fenced`: a member that votes for a non-member (rule 2.5) sets `leader` to it if
-///   both logs end in the same epoch. So it follows a candidate whose addition it has missed.
-fn expect_newcomer(turn: &mut Turn<'_>, candidate: ReplicaId, last: LogMark) {
-    let (members, own) = (turn.replica.members, turn.replica.durable.log.last_mark());
-    let is_newcomer = members.contains(turn.me) && !members.contains(candidate);
-    if turn.policy.election == Election::Fenced && is_newcomer && last.epoch == own.epoch {
-        turn.replica.leader = Some(candidate);
-    }
 }
 
 /// The replicas to which this one sends entries or vote requests.
