@@ -18,12 +18,13 @@ const LOSES: [&str; 8] = [
 #[test]
 fn an_unchecked_combination_is_searched_and_the_answer_names_the_nearest_design() {
     let asked = |more: &[&str]| {
-        let question = ["ask", "single-leader", "--ack", "async", "--only-small", "--no-advice"];
-        check(&[&question, more].concat())
+        let question = "ask single-leader --replicas 2 --ack async --only-small --no-advice \
+                        --property no-acknowledged-update-is-lost";
+        check(&[&Vec::from_iter(question.split(' ')), more].concat())
     };
     let text = asked(&["--election", "fenced"]);
     assert_eq!(text.code, 1, "{}", text.out);
-    assert!(text.out.replace('\n', " ").contains("nearest checked design is asynchronous"));
+    assert!(text.out.replace('\n', " ").contains("nearest checked design, asynchronous, set"));
     let note = |election| {
         let out = asked(&["--election", election, "--format", "json"]).out;
         serde_json::from_str::<Value>(&out).expect("it is JSON")["not_a_checked_design"].take()

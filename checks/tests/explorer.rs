@@ -180,7 +180,7 @@ fn a_changed_row_says_if_it_is_not_a_checked_design() {
     let served = Served::start(&mut command(&["explore"]));
     let page =
         |change| get(&served, "localhost", &format!("/designs?row=design-synchronous+{change}")).1;
-    assert!(page("election=fenced").contains("The nearest checked design is synchronous"));
+    assert!(page("election=fenced").contains("the nearest checked design, synchronous, set"));
     assert!(!page("election=majority").contains("checked design"));
 }
 

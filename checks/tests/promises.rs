@@ -15,6 +15,7 @@ use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent::Convergent;
 use holdfast_models::multi_leader::home_region::HomeRegion;
 use holdfast_models::multi_leader::locking::Locking;
+use holdfast_models::settings::checked::CheckedDesign;
 use holdfast_models::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LINEARIZABILITY, Limit, PROGRESS,
 };
@@ -143,7 +144,8 @@ fn listed<P: Protocols + Deployed>(nodes: u8) -> Vec<(String, P)> {
 fn the_checked_designs_have_the_rows_of_the_table_and_the_defaults_and_no_hazard() {
     fn wrong<P: Protocols + Deployed>() -> Vec<String> {
         let deployment = Deployment::<P>::of();
-        let rows = P::DESIGNS.iter().map(|it| (it.name.to_owned(), it.settings.clone()));
+        let rows =
+            <P as Deployed>::DESIGNS.iter().map(|it| (it.name.to_owned(), it.settings.clone()));
         let defaults = (1..=7).map(|nodes| {
             (format!("{nodes} nodes"), deployment.read(nodes, &[]).expect("defaults fit"))
         });
@@ -166,6 +168,7 @@ fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
         let (generated, table) =
             (family.generated().expect("nodes run it"), <P as Configured>::table());
         let mut missing = Vec::from_iter(P::CHECKED.designs.iter().chain(P::CHECKED.presets));
+        let is_preset = |of: &CheckedDesign| P::CHECKED.presets.iter().any(|it| it.name == of.name);
         let mut wrong = Vec::new();
         for seed in 0..640 {
             let run = generated.world(&format!("seed={seed}")).expect("every seed has a scenario");
@@ -177,7 +180,10 @@ fn random_runs_draw_every_checked_design_and_preset_and_nothing_else() {
             let has = |(name, value): &(&str, &str)| {
                 table.find(name).is_some_and(|it| it.text(&policy) == *value)
             };
-            missing.retain(|design| !design.settings.iter().all(has));
+            missing.retain(|design| match deployment.unchecked(&policy) {
+                Some(unchecked) => unchecked.preset != Some(design.name),
+                None => is_preset(design) || !design.settings.iter().all(has),
+            });
         }
         wrong
             .into_iter()
@@ -241,7 +247,9 @@ fn first_members<P: Protocols>(policy: &P) -> ReplicaSet {
 fn every_guarantee_is_either_checked_or_withheld_by_a_limit() {
     fn wrong<P: Protocols + Deployed>() -> Vec<String> {
         let mut wrong = Vec::new();
-        for (chosen, policy) in [2, 3, 5].into_iter().flat_map(listed::<P>) {
+        for (chosen, policy) in
+            [2, 3, 5].into_iter().flat_map(|it| [listed::<P>(it), pairs(it)].concat())
+        {
             for under in troubles() {
                 let withheld = policy.withheld(&under.for_limits(first_members(&policy)));
                 let is_withheld = |name: &str| withheld.iter().any(|it| it.property == name);

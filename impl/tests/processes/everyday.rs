@@ -96,8 +96,8 @@ fn check_config_accepts_an_unchecked_combination_and_names_the_nearest_design() 
         assert!(checked.status.success(), "{policies}");
         String::from_utf8_lossy(&checked.stdout).into_owned()
     };
-    let warning = "\n# warning: These settings are not a checked design, so Holdfast promises nothing \
-                   for them. The nearest checked design is synchronous, which has election = \"majority\".\n";
+    let warning = "\n# warning: These settings are not a checked design, so Holdfast guarantees nothing \
+                   for them. To use the nearest checked design, synchronous, set election = \"majority\".\n";
     assert!(said("ack = \"all\"\nelection = \"fenced\"").contains(warning));
     assert!(!said("ack = \"all\"\nelection = \"anyone\"").contains("checked design"));
 }

@@ -40,7 +40,7 @@ pub(crate) enum Guarantees {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Among {
     CheckedDesigns,
-    /// All that nodes accept. Only regression seeds use it, since nothing is promised for most.
+    /// All that nodes accept. Only regression seeds use it, since most have no guarantees.
     Any,
 }
 

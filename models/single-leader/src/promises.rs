@@ -9,7 +9,9 @@ use crate::{
     Safeguards, SingleLeader, Truncation,
 };
 use holdfast_cluster::answers::{Consistency, Freshness, Reference, Specified};
-use holdfast_cluster::{Conditions, NetworkKind, Promise, Property, Session, UNLESS_LIMITED};
+use holdfast_cluster::{
+    Conditions, FaultBudget, NetworkKind, Promise, Property, Session, UNLESS_LIMITED,
+};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_contract::settings::Deployed;
 use holdfast_contract::settings::limits::{
@@ -256,9 +258,13 @@ impl SingleLeader {
     }
 
     /// Whether both members of a pair can win one epoch (`pair-elects-two-leaders`). That takes
-    /// three restores that erase votes, and a vote for an earlier start, which nodes drop.
+    /// three restarts that erase votes, and a vote for an earlier start, which nodes drop.
     fn elects_both(&self, under: &Conditions) -> bool {
-        let erasures = under.faults().forgets.saturating_add(under.faults().amnesias);
+        let FaultBudget { crashes, unclean_crashes, forgets, amnesias, .. } = under.faults();
+        let mut erasures = forgets.saturating_add(amnesias);
+        if self.erases_votes(&under.for_limits(self.members)) {
+            erasures = erasures.saturating_add(crashes).saturating_add(unclean_crashes);
+        }
         let is_ordered = under.environment.network == NetworkKind::Fifo;
         let is_pair = self.replicas == 2 || self.members.len() == 2;
         is_pair && self.elects_by_majority() && erasures >= 3 && !is_ordered

@@ -1,6 +1,6 @@
 //! The checked designs of a protocol: the combinations of settings for which `check` demands the
 //! guarantees. Nodes also run other combinations, and `check ask` searches them, but nothing is
-//! promised for those.
+//! guaranteed for those.
 
 use std::fmt;
 
@@ -110,19 +110,17 @@ fn matches(pattern: &str, value: &str) -> bool {
 
 impl fmt::Display for Unchecked {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "These settings are not a checked design, so Holdfast promises nothing for them"
-        )?;
-        if let Some(preset) = self.preset {
-            write!(
-                f,
-                ". It tries them as a model of {preset}, with fixed members and intact disks"
-            )?;
-        }
         let changes = self.changes.iter().map(|(name, value)| format!("{name} = \"{value}\""));
         let changes = Vec::from_iter(changes).join(" and ");
-        write!(f, ". The nearest checked design is {}, which has {changes}.", self.nearest)
+        write!(f, "These settings are not a checked design")?;
+        match self.preset {
+            Some(preset) => write!(
+                f,
+                ". They match the preset for {preset}, which is tested only with fixed members and intact disks"
+            )?,
+            None => write!(f, ", so Holdfast guarantees nothing for them")?,
+        }
+        write!(f, ". To use the nearest checked design, {}, set {changes}.", self.nearest)
     }
 }
 

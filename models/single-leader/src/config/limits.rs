@@ -12,7 +12,7 @@ use crate::{
 };
 use holdfast_contract::settings::limits::{
     CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LASTING_READS, LINEARIZABILITY,
-    Limit, Outage, PROGRESS,
+    Limit, Outage,
 };
 use holdfast_contract::settings::{Deployed, GivenUp};
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, majority};
@@ -56,7 +56,6 @@ const LOSSES: &[Limit<SingleLeader>] = &[
         &[
             (DURABILITY, "majority-on-lazy-disks"),
             (CONVERGENCE, "leader-resumes-without-its-entries"),
-            (PROGRESS, "forgotten-vote-elects-a-rival"),
         ],
     ),
     Limit::new(
@@ -361,7 +360,7 @@ impl SingleLeader {
             && matches!(self.eviction, Eviction::Never | Eviction::Registered)
     }
 
-    fn restarts_forget(&self, faults: &Faults) -> bool {
+    pub(super) fn restarts_forget(&self, faults: &Faults) -> bool {
         match self.persistence {
             Persistence::BeforeAck => false,
             Persistence::WhileSending | Persistence::InParallel => {

@@ -1,6 +1,6 @@
 //! Lists the limits under which the cluster stops serving although enough replicas run.
 
-use crate::{Election, Joining, SingleLeader};
+use crate::{Election, Joining, Persistence, ReadRule, SingleLeader};
 use holdfast_contract::settings::limits::{CONVERGENCE, Faults, Limit, PROGRESS};
 use holdfast_contract::vocabulary::majority;
 
@@ -29,6 +29,15 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
         &[(PROGRESS, "two-leaders-share-a-follower")],
     ),
     Limit::new(
+        "persistence",
+        "a restart erases a vote, so that one epoch has two leaders, and each needs the other, for example because all followers must acknowledge or the rest are lost",
+        |it, faults| it.erases_votes(faults) && it.replicas >= 3 && it.needs_its_rival(faults),
+        &[
+            (PROGRESS, "forgotten-vote-elects-a-rival"),
+            (PROGRESS, "rivals-lose-their-only-follower"),
+        ],
+    ),
+    Limit::new(
         "joining",
         "a machine is lost, and a change of members is accepted that leaves too few running members",
         |it, faults| {
@@ -55,6 +64,23 @@ pub(super) const STALLS: &[Limit<SingleLeader>] = &[
 ];
 
 impl SingleLeader {
+    /// Whether a restart erases a vote.
+    pub(crate) fn erases_votes(&self, faults: &Faults) -> bool {
+        use Persistence::{Lazy, LogOnly, Nothing};
+        let is_unsynced = matches!(self.persistence, Lazy | LogOnly | Nothing);
+        is_unsynced && self.restarts_forget(faults) && self.elects_by_majority()
+    }
+
+    /// Whether a leader stays in office, and needs a replica that has not voted for it.
+    fn needs_its_rival(&self, faults: &Faults) -> bool {
+        let (members, copies) = (self.members.len(), self.copies_among(self.members.len()));
+        let serves_alone = copies <= 1
+            && !self.commits_by_majority()
+            && !matches!(self.read, ReadRule::ReadIndex | ReadRule::Lease { .. });
+        let is_stranded = faults.lost_disks() > 0 && self.election == Election::Majority;
+        copies > majority(members) || is_stranded && !serves_alone
+    }
+
     fn needs_a_witness(&self, faults: &Faults) -> bool {
         let members = faults.fewest_members;
         !self.witnesses.is_empty()

@@ -42,24 +42,27 @@ pub(super) fn promises<P: Protocols>(nodes: &P, family: &Family) -> String {
     tables.join("\n")
 }
 
-/// A table of the checked designs, with the knobs that all of them have in the last row.
+/// A table of the checked designs, with a row for each knob.
 pub(super) fn designs(checked: &Checked) -> String {
-    let knobs = |knobs: &[Knob]| {
-        let each = knobs.iter().map(|(name, values)| match values {
-            [] => format!("`{name}`"),
-            values => format!("`{name}` ({})", values.join(", ")),
+    let rows = |name: String, knobs: &[Knob]| {
+        let each = knobs.iter().map(|(name, values)| {
+            let values = Vec::from_iter(values.iter().map(|it| format!("`{it}`"))).join(", ");
+            [format!("`{name}`"), if values.is_empty() { "any".to_owned() } else { values }]
         });
-        Vec::from_iter(each).join("; ")
+        let each = each.chain(knobs.is_empty().then(Default::default));
+        let names = std::iter::once(name).chain(std::iter::repeat(String::new()));
+        Vec::from_iter(names.zip(each).map(|(name, [setting, values])| [name, setting, values]))
     };
-    let row = |design: &CheckedDesign| {
+    let of_design = |design: &CheckedDesign| {
         let lines = design.settings.iter().map(|(name, value)| format!("`{name} = \"{value}\"`"));
         let lines = Vec::from_iter(lines).join(", ");
-        let lines = if lines.is_empty() { "the defaults".to_owned() } else { lines };
-        [design.name.to_owned(), lines, knobs(design.knobs)]
+        let lines = if lines.is_empty() { "the defaults" } else { &lines };
+        rows(format!("**{}**: {lines}", design.name), design.knobs)
     };
-    let common = ["all of these".to_owned(), String::new(), knobs(checked.knobs)];
-    let rows = checked.designs.iter().map(row).chain((!checked.knobs.is_empty()).then_some(common));
-    markdown_table(&["checked design", "policies", "may vary"], 0..0, rows)
+    let common =
+        (!checked.knobs.is_empty()).then(|| rows("every design".to_owned(), checked.knobs));
+    let all = checked.designs.iter().map(of_design).chain(common).flatten();
+    markdown_table(&["checked design, and its policies", "may vary in", "values"], 0..0, all)
 }
 
 /// A table with a row for each condition under which guarantees are given up.

@@ -7,7 +7,9 @@ use holdfast_contract::vocabulary::{
 };
 
 use super::{Postconditions, Verdict};
-use crate::{AckRule, Leader, Message, Progress, ReadRule, Rejoin, Role, Timer, Visibility};
+use crate::{
+    AckRule, Leader, Message, Persistence, Progress, ReadRule, Rejoin, Role, Timer, Visibility,
+};
 
 impl Postconditions<'_> {
     pub(super) fn leads(&self) -> Verdict {
@@ -227,6 +229,15 @@ impl Postconditions<'_> {
                 incarnation: known.incarnation,
                 nonce: 0,
             };
+            let forgets =
+                [Persistence::LogOnly, Persistence::Nothing].contains(&self.policy.persistence);
+            let is_due = forgets
+                && incarnation == known.incarnation
+                && self.policy.without_data().is_empty();
+            demand(
+                !is_due || self.step.sent_to(from).any(carries_log),
+                "replace what a deposed leader may have sent to a follower that has restarted",
+            )?;
             let is_done = resume.is_none() && self.policy.rejoin == Rejoin::Trusted
                 || sent.any(|it| *it == reminder);
             return demand(is_done, "remind a follower that claims less than it has acknowledged");
