@@ -226,7 +226,10 @@ fn every_mentioned_scenario_and_property_exists() {
         known.extend(family.name.strip_prefix("multi-leader-").map(str::to_owned));
         known.extend(family.designs.iter().map(|it| it.name.to_owned()));
         known.extend(family.safeguards.iter().cloned());
-        known.extend(family.choices().into_iter().flatten().map(|choice| choice.name.to_owned()));
+        for choice in family.choices().into_iter().flatten() {
+            known.insert(choice.name.to_owned());
+            known.extend(choice.value);
+        }
         known.extend(family.theorems.iter().map(|theorem| theorem.name.to_owned()));
         known.extend(family.properties.iter().map(|property| property.name.to_owned()));
         let alone = family.alone();

@@ -86,12 +86,14 @@ fn long_runs_find_ten_missing_safeguards_with_traces_of_at_most_forty_steps() {
 #[test]
 fn seeds_draw_many_sizes_and_settings_and_most_are_checked_by_the_reference() {
     for family in families() {
-        let Some(drawn) = family.generated().map(|it| it.walked()) else { continue };
-        let sizes: BTreeSet<_> = drawn.iter().map(|it| it.cluster.columns()).collect();
+        let Some(generated) = family.generated() else { continue };
+        let long_runs = (0..320).flat_map(|seed| generated.world(&format!("seed={seed}")));
+        let sizes: BTreeSet<_> = long_runs.map(|it| it.cluster.columns()).collect();
+        let drawn = generated.walked();
         let settings: BTreeSet<_> = drawn.iter().map(|it| format!("{:?}", it.settings)).collect();
         let checked = drawn.iter().filter(|it| it.property("answers-are-allowed").is_ok()).count();
         assert!(
-            sizes.len() >= 6 && settings.len() >= 15 && checked >= 8,
+            sizes.len() >= 7 && settings.len() >= 15 && checked >= 8,
             "{}: {sizes:?}, {}, {checked}",
             family.name,
             settings.len()

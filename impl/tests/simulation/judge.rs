@@ -55,7 +55,7 @@ fn broken<P: Subject>(plan: &Plan<P>, history: &History, promised: &[Guarantee])
 pub(crate) fn run<P: Subject>(plan: &Plan<P>, promised: &[Guarantee]) -> Verdict {
     shapes::forget();
     let verdict = catch_unwind(AssertUnwindSafe(|| run_unguarded(plan, promised)));
-    match (verdict, shapes::unlisted::<P>()) {
+    match (verdict, shapes::unlisted(&plan.policy)) {
         (Ok(Verdict::Kept), Some(reason)) => Verdict::Broken(reason),
         (verdict, _) => verdict.unwrap_or_else(|_| Verdict::Broken("panic: see above".to_owned())),
     }

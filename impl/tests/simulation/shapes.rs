@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use holdfast_laws::shape::{listed, shapes};
 use holdfast_models::protocol::{Input, Protocol, Readings};
+use holdfast_models::settings::Deployment;
 
 use super::subject::Subject;
 
@@ -23,9 +24,12 @@ pub(crate) fn forget() {
     GIVEN.take();
 }
 
-/// The violation in words, if the run has given shapes that the file lacks.
-pub(crate) fn unlisted<P: Subject>() -> Option<String> {
+/// The violation in words, if a run of a checked design has given shapes that the file lacks.
+pub(crate) fn unlisted<P: Subject>(policy: &P) -> Option<String> {
     let (mut given, protocol) = (GIVEN.take(), P::PROTOCOL);
+    if Deployment::<P>::of().unchecked(policy).is_some() {
+        return None;
+    }
     listed(include_str!("shapes.txt"), protocol).for_each(|it| _ = given.remove(it));
     let lines = Vec::from_iter(given).join("\n");
     (!lines.is_empty()).then(|| format!("new shapes: add these to impl/tests/simulation/shapes.txt, and let `check` draw them\n[{protocol}]\n{lines}\n"))
