@@ -40,7 +40,7 @@ fn tour<P: Subject>() -> Option<String> {
             );
         }
     }
-    world.violation.take().or_else(unlisted::<P>)
+    world.violation.take().or_else(|| unlisted(&deployed::<P>(3, &[])))
 }
 
 #[test]
