@@ -129,7 +129,12 @@ fn measurements_are_recorded_and_written_between_markers() {
 fn the_default_plan_has_a_large_a_middle_and_a_small_scenario() {
     let families = families();
     let plan = Plan::usual();
-    assert_eq!(plan.comparisons.len(), 4);
+    assert_eq!(plan.comparisons.len(), 5);
+    let has_invariants = |it: &Comparison| {
+        let claims = &find(&families, &it.scenario).expect("a scenario").claims;
+        claims.iter().any(|(property, _)| property.name == "quorums-intersect")
+    };
+    assert!(plan.comparisons.iter().any(has_invariants));
     for Comparison { scenario, .. } in plan.comparisons {
         assert!(find(&families, &scenario).is_ok(), "{scenario}");
     }

@@ -14,6 +14,8 @@ use crate::error::Failure;
 const MILLION: &str = "duplicate-reaches-later-leaders";
 /// A scenario with some hundred thousand states.
 const MIDDLE: &str = "removed-replica-is-not-waited-for";
+/// A scenario with the three invariants, which cost more than its steps.
+const INVARIANTS: &str = "design-certification-write";
 /// A scenario with more than ten million states.
 const TEN_MILLION: &str = "promise-outlives-its-lease-at-length";
 
@@ -61,11 +63,11 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// The default plan: speed with a large, a middle and a small scenario, memory with a very
-    /// large one, the quick tier, and the startup time.
+    /// The default plan: speed with a large, a middle and a small scenario and with the three
+    /// invariants, memory with a very large one, the quick tier, and the startup time.
     #[must_use]
     pub fn usual() -> Self {
-        let in_speed = [MILLION, MIDDLE, SMALL].map(Comparison::in_speed);
+        let in_speed = [MILLION, MIDDLE, INVARIANTS, SMALL].map(Comparison::in_speed);
         let in_memory = Comparison::in_memory(TEN_MILLION);
         Self {
             comparisons: in_speed.into_iter().chain([in_memory]).collect(),

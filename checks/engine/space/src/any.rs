@@ -45,12 +45,6 @@ impl AnyCluster {
         if self.0.protocol.is_black_box() { Arc::new(Audited(self)) } else { Arc::new(self) }
     }
 
-    /// Returns a copy of the cluster with a new cache for its replicas' steps.
-    #[must_use]
-    pub(crate) fn memoised(&self) -> Self {
-        Self(Cluster { protocol: self.0.protocol.memoised(), ..self.0.clone() })
-    }
-
     // These wrappers are not generic, so they are compiled once in this optimised package instead
     // of in each caller.
 
@@ -112,7 +106,7 @@ impl AnyCluster {
         options: SearchOptions<'_>,
         ticket: &Arc<Ticket>,
     ) -> Exploration {
-        let mut cluster = self.memoised().0;
+        let mut cluster = self.0.memoised();
         if reductions == Reductions::None {
             cluster.environment.symmetry = Symmetry::NONE;
         }

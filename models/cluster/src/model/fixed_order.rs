@@ -4,13 +4,13 @@
 //! Every message arrives before the next timer fires, unless its link is cut. Orderly runs are used
 //! to prepare the initial state of a search, and to check progress after the last fault.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use crate::model::recording::{Event, Recording};
 use crate::model::replica_step::Extent;
 use crate::{
     Action, Address, Body, Cluster, Crash, CrashPoints, Envelope, Environment, FaultBudget,
-    Network, NetworkKind, Shared, State, View,
+    Network, NetworkKind, Place, Shared, State, View,
 };
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{
@@ -46,11 +46,41 @@ pub(crate) struct FixedOrderRun<P: Protocol> {
     pub(crate) recording: Option<Recording<P>>,
 }
 
+/// The part of a [`FixedOrderRun`] that its steps change, if no link is slow.
+#[derive(Clone, PartialEq, Eq, Hash)]
+pub(crate) struct RunState<P: Protocol> {
+    pub(crate) places: Vec<Place<P>>,
+    network: Network<P::Message>,
+    panicked: Option<Arc<str>>,
+    unreached: Vec<ReplicaSet>,
+    terms: Terms,
+    token: Token,
+    awaited: Option<(ClientId, RequestId, Option<Outcome>)>,
+}
+
+impl<P: Protocol> RunState<P> {
+    /// See [`FixedOrderRun::answer`].
+    pub(crate) fn answer(&self) -> Option<&Outcome> {
+        self.awaited.as_ref()?.2.as_ref()
+    }
+}
+
 impl<P: Protocol> FixedOrderRun<P> {
     /// The run from `state`. All links work, and the messages in flight are lost. The notices of
     /// disks do not cross the network, so they still arrive.
     pub(crate) fn new(cluster: &Cluster<P>, mut state: State<P>) -> Self {
-        state.network.forget(|it| !it.is_notice());
+        let places = std::mem::take(&mut state.places);
+        Self::with_places(cluster, &state, places)
+    }
+
+    /// The same, with `places` instead of those of `state`.
+    pub(crate) fn with_places(
+        cluster: &Cluster<P>,
+        state: &State<P>,
+        places: Vec<Place<P>>,
+    ) -> Self {
+        let mut network = state.network.clone();
+        network.forget(|it| !it.is_notice());
         let environment = Environment {
             network: NetworkKind::Fifo,
             crash_points: CrashPoints::BetweenSteps,
@@ -64,15 +94,18 @@ impl<P: Protocol> FixedOrderRun<P> {
             slow: Vec::new(),
             delayed: Vec::new(),
             closes: cluster.closes_connections(Crash::Clean),
-            unreached: vec![ReplicaSet::EMPTY; state.places.len()],
+            unreached: vec![ReplicaSet::EMPTY; places.len()],
             cluster: Cluster { protocol, environment, clients, properties: Vec::new(), stop },
             state: State {
+                places,
+                network,
+                history: state.history.clone(),
+                panicked: state.panicked.clone(),
                 clients: Vec::new(),
                 partitioned: false,
                 stable: false,
                 broken: 0,
                 budget: FaultBudget { repeats, suspicions, ..FaultBudget::NONE },
-                ..state
             },
             terms: Terms::default(),
             token: Token::default(),
@@ -81,12 +114,58 @@ impl<P: Protocol> FixedOrderRun<P> {
         }
     }
 
+    /// Everything that the rest of this run depends on, besides its cluster and the history.
+    pub(crate) fn saved(&self) -> RunState<P> {
+        // No field is skipped with `..`, so that a new one cannot be missed in the key of a cache.
+        let Self {
+            cluster: _,
+            closes: _,
+            recording: _,
+            slow,
+            delayed: _,
+            state,
+            unreached,
+            terms,
+            token,
+            awaited,
+        } = self;
+        let State {
+            places,
+            network,
+            panicked,
+            clients: _,
+            history: _,
+            budget: _,
+            partitioned: _,
+            stable: _,
+            broken: _,
+        } = state;
+        assert!(slow.is_empty(), "only a preparation delays messages");
+        RunState {
+            places: places.clone(),
+            network: network.clone(),
+            panicked: panicked.clone(),
+            unreached: unreached.clone(),
+            terms: terms.clone(),
+            token: *token,
+            awaited: awaited.clone(),
+        }
+    }
+
+    /// Continues a run that began in a state of `cluster` with the same history as `origin`.
+    pub(crate) fn resumed(cluster: &Cluster<P>, origin: &State<P>, saved: RunState<P>) -> Self {
+        let RunState { places, network, panicked, unreached, terms, token, awaited } = saved;
+        let run = Self::with_places(cluster, origin, places);
+        let state = State { network, panicked, ..run.state };
+        Self { state, unreached, terms, token, awaited, ..run }
+    }
+
     /// Notes the event that has led to the present state.
     pub(crate) fn record(&mut self, event: impl FnOnce() -> Event<P>) {
         let has_ended = |it: &Recording<P>| it.last().is_some_and(|it| it.1.panicked.is_some());
         let is_idle = self.state.panicked.is_some();
         if let Some(recording) = self.recording.as_mut().filter(|it| !(is_idle && has_ended(it))) {
-            recording.push(Rc::new((event(), self.state.clone())));
+            recording.push(Arc::new((event(), self.state.clone())));
         }
     }
 

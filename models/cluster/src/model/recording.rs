@@ -1,7 +1,7 @@
 //! Records the steps of a calm period, so that a trace can show the one that fails. A search
 //! records nothing.
 
-use std::rc::Rc;
+use std::sync::Arc;
 
 use crate::{Action, Envelope, Shared, State};
 use holdfast_contract::protocol::Protocol;
@@ -26,4 +26,4 @@ pub(crate) enum Event<P: Protocol> {
 
 /// The events of one run, each with the state after it. A run is cloned for every request that a
 /// property tries, so the clones share their events.
-pub(crate) type Recording<P> = Vec<Rc<(Event<P>, State<P>)>>;
+pub(crate) type Recording<P> = Vec<Arc<(Event<P>, State<P>)>>;

@@ -9,10 +9,13 @@
 //! This fault-free run is repeated once for each replica, with that replica timing out first. The
 //! check therefore shows progress for these few schedules, but not for every fair schedule.
 
+pub(crate) mod cache;
 mod final_reads;
 mod full_service;
 pub mod invariants;
 pub(crate) mod probe;
+mod pause;
+mod settling;
 
 use std::cmp::Reverse;
 
@@ -23,8 +26,8 @@ use crate::model::recording::Event;
 use crate::properties;
 use crate::properties::view::{Data, Goal, Rules};
 use crate::{
-    Ask, Cluster, Crash, Directive, Property, Role, Stage, State, Step, View, Violation, Watch,
-    preparation,
+    Ask, Cluster, Crash, Directive, Place, Property, Role, Stage, State, Step, View, Violation,
+    Watch, preparation,
 };
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{
@@ -212,8 +215,10 @@ impl<P: Protocol> Cluster<P> {
         goal: Goal,
         rules: &Rules<P>,
     ) -> Result<(), String> {
-        let calm =
-            || Calm::without(view, rules, ReplicaSet::EMPTY).restarted(view, ReplicaSet::EMPTY);
+        let calm = || {
+            let places = view.ids().map(|id| view.place(id).clone()).collect();
+            Calm::new(view, rules, places).restarted(view, ReplicaSet::EMPTY)
+        };
         // A replica whose clock was set back keeps its promises for that much longer.
         let patient = || {
             let mut calm = calm();
@@ -371,18 +376,12 @@ pub(crate) struct Calm<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Calm<'a, P> {
-    /// The calm period after `view`, before any step. All links work, and the `absent` replicas
-    /// take no part.
-    fn without(view: &View<'a, P>, rules: &'a Rules<P>, absent: ReplicaSet) -> Self {
+    /// The calm period after `view`, with its `places`, before any step. All links work.
+    fn new(view: &View<'a, P>, rules: &'a Rules<P>, places: Vec<Place<P>>) -> Self {
         let own = view.own();
-        let places = view.ids().map(|id| view.place(id).clone()).collect();
-        let mut run = FixedOrderRun::new(own.cluster, State { places, ..own.state.clone() });
+        let mut run = FixedOrderRun::with_places(own.cluster, own.state, places);
         run.recording = notes::are_collected().then(Vec::new);
         run.record(|| Event::Begin);
-        if !absent.is_empty() {
-            absent.iter().for_each(|id| run.state.place_mut(id).process = None);
-            run.record(|| Event::Isolate(absent));
-        }
         let client = ClientId(view.clients().len() as u64);
         Self {
             rules,

@@ -10,9 +10,10 @@ use holdfast_contract::settings::limits;
 use holdfast_contract::vocabulary::{Key, Outcome};
 use holdfast_reference::updated_keys;
 
+use super::pause::{Pause, Reads};
 pub use super::probe::Replicated;
-use super::probe::{KEYS, Probe, Reads, passes};
-use super::{Calm, subsets};
+use super::probe::{KEYS, Probe, passes};
+use super::{named, subsets};
 use crate::properties::view::{Check, CopyOf, Rules};
 use crate::{Property, Role, View};
 
@@ -24,17 +25,20 @@ pub const DURABILITY: (&str, &str) = (
 );
 
 fn no_acknowledged_write_is_lost<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
-    for settled in probe.settle(probe.survivors()) {
+    for settled in probe.settle_all() {
         for key in &probe.keys {
             match probe.read(&settled, key) {
                 Reads::Complete { .. } => {}
                 // A replica cannot catch up while too few others run.
                 Reads::Miss(..)
-                    if settled.is_stalled(key) && probe.hidden(&settled, key).is_none() => {}
-                Reads::Miss(_, update, read) => return read.fails(format!("Lost: {update}")),
+                    if probe.is_stalled(&settled, key) && probe.hidden(&settled, key).is_none() => {
+                }
+                Reads::Miss(_, update, read) => {
+                    return probe.fails(&read, format!("Lost: {update}"));
+                }
                 Reads::Unanswered(read) => {
                     if let Some(update) = probe.hidden(&settled, key) {
-                        return read.as_deref().unwrap_or(&settled).fails(format!(
+                        return probe.fails(&read.unwrap_or(settled), format!(
                             "Lost: \"{update}\" was acknowledged, but no replica answers, and no \
                              surviving disk holds it"
                         ));
@@ -55,7 +59,8 @@ pub const INTERSECTION: (&str, &str) = (
 );
 
 fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
-    let sides: Vec<_> = subsets(probe.survivors()).flat_map(|side| probe.settle(side)).collect();
+    let periods = &probe.periods;
+    let sides = Vec::from_iter(subsets(periods.survivors()).flat_map(|side| periods.settle(side)));
     for key in &probe.keys {
         let reads: Vec<_> = sides.iter().map(|side| probe.read(side, key)).collect();
         // An update that no set shows is lost, whatever the quorums are. For example, a skewed
@@ -65,30 +70,34 @@ fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
         let is_kept = || sides.last().is_some_and(|all| probe.hidden(all, key).is_none());
         // A local read may lag at a replica that is no part of the write quorum. If the others can
         // write without that replica, they are tested as a set of their own.
-        let writes_with = |side: &Calm<'_, P>, replica| {
-            let mut others = sides.iter().filter(|it| it.side == side.side.without(replica));
-            side.write(key).is_ok() && others.all(|it| it.write(key).is_err())
+        let writes_with = |side: &Pause<P>, replica| {
+            let mut others =
+                sides.iter().filter(|it| it.state.side == side.state.side.without(replica));
+            probe.write(side, key).is_ok() && others.all(|it| probe.write(it, key).is_err())
         };
         for (side, reads) in sides.iter().zip(reads) {
             match reads {
                 Reads::Miss(_, update, read) if is_shown && probe.data.has_read_quorums => {
-                    return read.fails(format!("Disjoint quorums: {update}"));
+                    return probe.fails(&read, format!("Disjoint quorums: {update}"));
                 }
                 Reads::Miss(at, update, read) if is_shown && writes_with(side, at) => {
                     // The trace shows both requests, unless the read has got in the write's way.
-                    return match read.write(key) {
-                        Ok(both) => both.fails(format!(
-                            "Disjoint quorums: {update}, and a write then succeeds"
-                        )),
-                        Err(_) => read.fails(format!("Disjoint quorums: {update}")),
+                    let why = format!("Disjoint quorums: {update}");
+                    return match probe.write(&read, key) {
+                        Ok(both) => probe.fails(&both, why + ", and a write then succeeds"),
+                        Err(_) => probe.fails(&read, why),
                     };
                 }
                 Reads::Unanswered(_) => {
                     if let Some(update) = probe.hidden(side, key).filter(|_| is_kept())
-                        && let Ok(write) = side.write(key)
+                        && let Ok(write) = probe.write(side, key)
                     {
-                        let without = side.writes_without(update);
-                        return write.fails(format!("Disjoint quorums: {without}"));
+                        let why = format!(
+                            "Disjoint quorums: \"{update}\" was acknowledged, but a write then \
+                             succeeds with only {}, where no disk holds it",
+                            named(side.state.side)
+                        );
+                        return probe.fails(&write, why);
                     }
                 }
                 Reads::Miss(..) | Reads::Complete { .. } => {}
@@ -106,8 +115,12 @@ pub const CONVERGENCE: (&str, &str) = (
 );
 
 fn replicas_converge<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
-    probe.settle(probe.survivors()).try_for_each(|settled| {
-        copies_are_equal(&settled.view(), probe.data.copy).or_else(|why| settled.fails(why))
+    probe.settle_all().try_for_each(|settled| {
+        let compare =
+            || copies_are_equal(&probe.periods.resume(&settled).view(), probe.data.copy).err();
+        let difference =
+            probe.periods.recall(|it| &it.differences, || settled.state.clone(), compare);
+        difference.map_or(Ok(()), |why| probe.fails(&settled, why))
     })
 }
 

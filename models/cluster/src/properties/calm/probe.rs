@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use holdfast_contract::consistency::Record;
 use holdfast_contract::protocol::Protocol;
-use holdfast_contract::vocabulary::{
-    Context, Key, Operation, Outcome, Refusal, ReplicaId, ReplicaSet,
-};
+use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId};
 use holdfast_reference::{missing_unseen, missing_update, shows_only_acknowledged};
 
 use super::Recovering;
-use super::{ATTEMPTS, Calm, named, reach_with};
+use super::pause::{Pause, Reads};
+use super::settling::Periods;
+use super::{named, reach_with};
 use crate::inspection::notes;
 use crate::model::fixed_order::is_success;
 use crate::properties::view::{Check, Data, Goal, Rules};
@@ -64,98 +64,76 @@ pub(crate) fn passes<P: Replicated>(view: &View<'_, P>, check: Check) -> bool {
     let some_have_contexts = view.terms().any(|it| it.context.is_some());
     let takes_only_seen = view.protocol().keeps_siblings(some_have_contexts);
     let (copy, on_disk) = (P::copy, P::on_disk);
-    let typed = Data { copy, on_disk, has_read_quorums, keeps_siblings, takes_only_seen };
+    let typed =
+        Data { copy, on_disk, has_read_quorums, keeps_siblings, takes_only_seen, cache: None };
     let erased = Data::<crate::erased::Erased> {
         copy: |view, replica, key| view.typed(|view| P::copy(view, replica, key)),
         on_disk: |durable, key| P::on_disk(durable.typed(), key),
         has_read_quorums,
         keeps_siblings,
         takes_only_seen,
+        cache: view.erased().and_then(|it| it.protocol().calm_periods.clone()),
     };
     let result = reach_with(view, Goal::Probe(check), Some((typed, erased)));
     result.map_err(|why| notes::note(|it| (it.violation, it.objection) = (Some(why), None))).is_ok()
 }
 
-/// A state from which calm periods start.
-pub(crate) struct Probe<'a, P: Protocol> {
-    view: &'a View<'a, P>,
-    rules: &'a Rules<P>,
-    pub(crate) data: &'a Data<P>,
-    pub(crate) keys: BTreeSet<Key>,
-}
-
-/// What the replicas of one side answer to a read.
-pub(crate) enum Reads<'a, P: Protocol> {
-    /// Every answer shows all acknowledged updates, or updates that may replace them.
-    Complete {
-        /// Whether that is also true if no unanswered update has taken effect.
-        is_certain: bool,
-    },
-    /// This replica's answer lacks an update, as the text describes. The run ends with that answer.
-    Miss(ReplicaId, String, Box<Calm<'a, P>>),
-    /// No read succeeds. The run ends with the last one that was tried, if any was.
-    Unanswered(Option<Box<Calm<'a, P>>>),
+/// A state from which calm periods start, with the keys to try in them.
+pub(super) struct Probe<'a, P: Protocol> {
+    pub(super) periods: Periods<'a, P>,
+    pub(super) data: &'a Data<P>,
+    pub(super) keys: BTreeSet<Key>,
 }
 
 impl<'a, P: Protocol> Probe<'a, P> {
     pub(super) fn new(view: &'a View<'a, P>, rules: &'a Rules<P>, keys: BTreeSet<Key>) -> Self {
         let data = rules.data.as_ref().expect("a probe comes with the protocol's data");
-        Self { view, rules, data, keys }
+        Self { periods: Periods::new(view, rules, data.cache.as_deref()), data, keys }
     }
 
-    /// The replicas that run, or can restart.
-    pub(crate) fn survivors(&self) -> ReplicaSet {
-        let down = self.view.environment().down;
-        self.view.ids().filter(|id| !self.view.is_gone(*id) && !down.contains(*id)).collect()
+    /// The results of letting all replicas settle that run, or can restart.
+    pub(super) fn settle_all(&self) -> impl Iterator<Item = Pause<P>> {
+        self.periods.settle(self.periods.survivors())
     }
 
-    /// Lets the replicas of `side` run without the others. If that takes a timeout, there is one
-    /// result for each replica that may time out first.
-    pub(crate) fn settle(&self, side: ReplicaSet) -> impl Iterator<Item = Calm<'a, P>> {
-        let absent = self.survivors().difference(side);
-        let mut start = Calm::without(self.view, self.rules, absent);
-        // A probe starts from any state, and a search does not show it the notices in flight.
-        start.run.repeat_notices();
-        // The guarantees may rest on the read quorum that the clients choose.
-        start.run.terms.read_quorum = self.view.terms().next().and_then(|it| it.read_quorum);
-        let start = start.restarted(self.view, absent);
-        let mut firsts = side.iter();
-        let settled = move |next| Calm { next, ..start.clone() }.settled();
-        std::iter::successors(Some(settled(firsts.next().unwrap_or(ReplicaId(0)))), move |last| {
-            firsts.next().filter(|_| last.has_timed_out).map(&settled)
-        })
+    /// Reports a violation at the end of the run `pause`.
+    pub(super) fn fails(&self, pause: &Pause<P>, why: String) -> Result<(), String> {
+        self.periods.resume(pause).fails(why)
     }
 
     /// Reads `key` at each replica that holds a copy, or that can ask a quorum for it. A read may
     /// repair, so each read starts from the same state.
-    pub(crate) fn read(&self, calm: &Calm<'a, P>, key: &Key) -> Reads<'a, P> {
-        let mut reads = Reads::Unanswered(None);
-        for replica in calm.side.iter() {
-            let copy_at = |replica| (self.data.copy)(&calm.view(), replica, key);
-            let asked = match copy_at(replica) {
-                _ if self.data.has_read_quorums => calm.side,
-                Some(_) => ReplicaSet::EMPTY.with(replica),
-                None => continue,
+    pub(super) fn read(&self, pause: &Pause<P>, key: &Key) -> Reads<P> {
+        let question = || (pause.state.clone(), key.clone());
+        self.periods.recall(|it| &it.reads, question, || self.read_anew(pause, key))
+    }
+
+    fn read_anew(&self, pause: &Pause<P>, key: &Key) -> Reads<P> {
+        let (calm, mut reads) = (self.periods.resume(pause), Reads::Unanswered(None));
+        let copies = calm.side.iter().map(|id| (id, (self.data.copy)(&calm.view(), id, key)));
+        let all = Vec::from_iter(copies);
+        for (replica, own) in
+            all.iter().filter(|(_, it)| it.is_some() || self.data.has_read_quorums)
+        {
+            let copies = match self.data.has_read_quorums {
+                true => Vec::from_iter(all.iter().filter_map(|(_, copy)| copy.as_ref())),
+                false => Vec::from_iter(own),
             };
-            let copies = Vec::from_iter(asked.iter().filter_map(copy_at));
-            let read = calm.after(Operation::Read { key: key.clone() }, replica);
-            let Some(answer) = read.run.answer().filter(is_success) else {
+            let read = self.periods.after(pause, &Operation::Read { key: key.clone() }, *replica);
+            let Some(answer) = read.state.run.answer().filter(|it| is_success(it)) else {
                 if let Reads::Unanswered(last) = &mut reads {
-                    *last = Some(Box::new(read));
+                    *last = Some(read);
                 }
                 continue;
             };
             // A read cannot show a deletion that is kept as the sibling of a value.
             let may_be_sibling =
                 |it: &&Vec<_>| it.len() > 1 || self.data.keeps_siblings && copies.len() > 1;
-            let tombstone = copies
-                .iter()
-                .filter(may_be_sibling)
-                .flatten()
-                .find(|it| **it == Outcome::Found(None));
-            let versions = Vec::from_iter([&answer].into_iter().chain(tombstone).cloned());
+            let mut siblings = copies.iter().copied().filter(may_be_sibling).flatten();
+            let tombstone = siblings.find(|it| **it == Outcome::Found(None));
+            let versions = Vec::from_iter([answer].into_iter().chain(tombstone).cloned());
             if let Some(update) = self.missing(key, &versions) {
-                let absent = self.survivors().difference(calm.side);
+                let absent = self.periods.survivors().difference(calm.side);
                 let when = match absent.is_empty() {
                     true => "once faults end".to_owned(),
                     false => format!("without {}", named(absent)),
@@ -164,35 +142,40 @@ impl<'a, P: Protocol> Probe<'a, P> {
                     "\"{}\" was acknowledged, but {when}, a read at {replica} finds {answer}",
                     update.operation
                 );
-                return Reads::Miss(replica, miss, Box::new(read));
+                return Reads::Miss(*replica, miss, read);
             }
             let is_certain = !matches!(reads, Reads::Complete { is_certain: false })
-                && shows_only_acknowledged(self.view.history(), key, &versions);
+                && shows_only_acknowledged(self.periods.history(), key, &versions);
             reads = Reads::Complete { is_certain };
         }
         reads
     }
 
     /// An acknowledged update of `key` that no disk of this side holds.
-    pub(crate) fn hidden(&self, calm: &Calm<'a, P>, key: &Key) -> Option<&Operation> {
-        // A replica that is down all the time keeps its disk.
-        let machines = self.view.ids().zip(&calm.run.state.places);
-        let absent = self.survivors().difference(calm.side);
-        let machines = machines.filter(|(id, it)| !it.is_gone && !absent.contains(*id));
-        let disks = machines.filter_map(|(_, it)| it.disk.written.as_deref());
-        let versions: Vec<_> = disks.flat_map(|it| (self.data.on_disk)(it, key)).collect();
-        self.missing(key, &versions).map(|it| &it.operation)
+    pub(super) fn hidden(&self, pause: &Pause<P>, key: &Key) -> Option<Operation> {
+        let question = || (pause.state.clone(), key.clone());
+        self.periods.recall(
+            |it| &it.hidden,
+            question,
+            || {
+                // A replica that is down all the time keeps its disk.
+                let disks =
+                    pause.state.run.places.iter().filter_map(|it| it.disk.written.as_deref());
+                let versions: Vec<_> = disks.flat_map(|it| (self.data.on_disk)(it, key)).collect();
+                self.missing(key, &versions).map(|it| it.operation.clone())
+            },
+        )
     }
 
     fn missing(&self, key: &Key, versions: &[Outcome]) -> Option<&Record> {
-        let history = self.view.history();
-        let has_contexts = || self.view.terms().all(|it| it.context.is_some());
+        let (history, view) = (self.periods.history(), self.periods.view);
+        let has_contexts = || view.terms().all(|it| it.context.is_some());
         let sibling = || {
             missing_unseen(history, key, versions, has_contexts())
                 .filter(|_| self.data.keeps_siblings)
         };
         let has_context = |record: &Record| {
-            let mut sessions = history.sessions().iter().zip(self.view.clients());
+            let mut sessions = history.sessions().iter().zip(view.clients());
             let own = sessions.find(|(own, _)| own.iter().any(|it| std::ptr::eq(it, record)));
             own.is_some_and(|(_, client)| client.terms().any(|it| it.context.is_some()))
         };
@@ -202,90 +185,36 @@ impl<'a, P: Protocol> Probe<'a, P> {
     }
 
     pub(super) fn require_writable(&self, count: usize) -> Result<(), String> {
-        self.settle(self.survivors()).try_for_each(|calm| {
+        self.settle_all().try_for_each(|settled| {
             let mut refused =
-                self.keys.iter().filter_map(|key| Some((key, calm.write(key).err()?)));
+                self.keys.iter().filter_map(|key| Some((key, self.write(&settled, key).err()?)));
             let Some((key, write)) = refused.nth(self.keys.len() - count) else { return Ok(()) };
-            let left = named(calm.side);
-            write.as_deref().unwrap_or(&calm).fails(format!(
-                "Unavailable: with only {left}, no write of the key {key} completes"
-            ))
+            let left = named(settled.state.side);
+            let why = format!("Unavailable: with only {left}, no write of the key {key} completes");
+            self.fails(&write.unwrap_or(settled), why)
         })
     }
-}
 
-impl<P: Protocol> Calm<'_, P> {
     /// Whether too few replicas run to serve, and they accept no write of `key`.
-    pub(crate) fn is_stalled(&self, key: &Key) -> bool {
-        !(self.rules.suffice)(&self.view(), self.side) && self.write(key).is_err()
-    }
-
-    pub(crate) fn writes_without(&self, update: &Operation) -> String {
-        format!(
-            "\"{update}\" was acknowledged, but a write then succeeds with only {}, where no disk \
-             holds it",
-            named(self.side)
-        )
+    pub(super) fn is_stalled(&self, pause: &Pause<P>, key: &Key) -> bool {
+        let calm = self.periods.resume(pause);
+        !(calm.rules.suffice)(&calm.view(), calm.side) && self.write(pause, key).is_err()
     }
 
     /// The run in which some replica accepts a write of `key`, or else the first that was tried.
-    pub(crate) fn write(&self, key: &Key) -> Result<Self, Option<Box<Self>>> {
+    pub(super) fn write(&self, pause: &Pause<P>, key: &Key) -> Result<Pause<P>, Option<Pause<P>>> {
         // A replica that objects to the key's data type would accept an update of that type.
-        let is_accepted = |it| is_success(&it) || it == Outcome::Refused(Refusal::AnotherKind);
-        let mut first = None;
-        for replica in self.side.iter() {
-            let write = Operation::Write { key: key.clone(), value: "probe".into() };
-            let after = self.after(write, replica);
-            if after.run.answer().is_some_and(is_accepted) {
+        let is_accepted =
+            |it: &Outcome| is_success(it) || *it == Outcome::Refused(Refusal::AnotherKind);
+        let (write, mut first) =
+            (Operation::Write { key: key.clone(), value: "probe".into() }, None);
+        for replica in pause.state.side.iter() {
+            let after = self.periods.after(pause, &write, replica);
+            if after.state.run.answer().is_some_and(is_accepted) {
                 return Ok(after);
             }
-            first = first.or_else(|| Some(Box::new(after)));
+            first = first.or(Some(after));
         }
         Err(first)
-    }
-
-    fn settled(mut self) -> Self {
-        for _ in 0..self.rounds() {
-            if !self.round() && (self.rules.has_recovered)(&self.view()) {
-                return self;
-            }
-        }
-        // The last timeout may have elected a leader, whose heartbeat carries its commit index.
-        self.pass_time();
-        self.pass_on_panic();
-        self
-    }
-
-    /// Lets time pass and one replica time out. Returns whether anything has happened.
-    fn round(&mut self) -> bool {
-        let (before, turns) = (self.run.state.places.clone(), self.turns);
-        self.pass_time();
-        self.time_out();
-        self.pass_on_panic();
-        let mut places = before.iter().zip(&self.run.state.places);
-        self.turns > turns || places.any(|(before, after)| before.process != after.process)
-    }
-
-    /// A copy of the run, in which a new client has asked `replica` and waited for its answer.
-    fn after(&self, operation: Operation, replica: ReplicaId) -> Self {
-        let mut calm = self.clone();
-        // Only a read with a causal context shows all siblings.
-        calm.run.terms.context = Some(Context::default());
-        calm.ask(operation, replica);
-        for _ in 0..ATTEMPTS {
-            if calm.run.answer().is_none() {
-                calm.round();
-            }
-        }
-        calm.pass_on_panic();
-        calm
-    }
-
-    /// A handler's panic must not pass for silence.
-    fn pass_on_panic(&mut self) {
-        self.run.end_livelock();
-        if let Some(message) = &self.run.state.panicked {
-            panic!("after the faults, a handler panics: {message}");
-        }
     }
 }

@@ -1,9 +1,12 @@
 //! Holds the cluster state that a checked property inspects through a `View`. The state either has
 //! the protocol's own types, or is type-erased and is converted back to those types.
 
+use std::sync::Arc;
+
 use super::View;
 use crate::erased::{Erased, KeptPlace, Places};
 use crate::model::handled::Trial;
+use crate::properties::calm::cache::Cache;
 use crate::{Cluster, Place, State};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId, ReplicaSet};
@@ -60,7 +63,7 @@ pub(crate) enum Check {
     SomeKeyIsWritable,
 }
 
-/// The items of [`Replicated`](crate::invariants::Replicated) as a value.
+/// The items of [`Replicated`](crate::invariants::Replicated) as a value, and a search's cache.
 pub(crate) struct Data<P: Protocol> {
     pub(crate) copy: CopyOf<P>,
     pub(crate) on_disk: fn(&P::Durable, &Key) -> Vec<Outcome>,
@@ -68,6 +71,7 @@ pub(crate) struct Data<P: Protocol> {
     pub(crate) keeps_siblings: bool,
     /// Whether a `Take` may remove only the values that it has seen, and so none if it finds none.
     pub(crate) takes_only_seen: bool,
+    pub(crate) cache: Option<Arc<Cache<P>>>,
 }
 
 pub(crate) type CopyOf<P> = fn(&View<'_, P>, ReplicaId, &Key) -> Option<Vec<Outcome>>;

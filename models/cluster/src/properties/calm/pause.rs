@@ -1,0 +1,54 @@
+//! The states at which a calm period begins or pauses, and what reads find there.
+
+use crate::model::fixed_order::RunState;
+use crate::model::recording::Recording;
+use crate::{Place, Shared};
+use holdfast_contract::protocol::Protocol;
+use holdfast_contract::vocabulary::{ClientId, ReplicaId, ReplicaSet};
+
+/// The items of a protocol's `Rules` that may differ between the states of one search.
+pub(super) type Pace = (u64, bool);
+
+/// Everything that the beginning of a calm period reads.
+#[derive(PartialEq, Eq, Hash)]
+pub(super) struct Start<P: Protocol> {
+    pub(super) places: Vec<Place<P>>,
+    /// The replicas that take no part. Their places are blank.
+    pub(super) absent: ReplicaSet,
+    /// The replica that times out first.
+    pub(super) next: ReplicaId,
+    pub(super) pace: Pace,
+}
+
+/// Everything that the rest of a calm period reads, besides the history.
+#[derive(PartialEq, Eq, Hash)]
+pub(super) struct Paused<P: Protocol> {
+    pub(super) run: RunState<P>,
+    pub(super) side: ReplicaSet,
+    pub(super) next: ReplicaId,
+    pub(super) has_timed_out: bool,
+    pub(super) turns: usize,
+    pub(super) client: ClientId,
+    pub(super) pace: Pace,
+}
+
+/// A calm period between two steps.
+#[derive(Clone)]
+pub(super) struct Pause<P: Protocol> {
+    pub(super) state: Shared<Paused<P>>,
+    pub(super) recording: Option<Recording<P>>,
+}
+
+/// What the replicas of one side answer to a read.
+#[derive(Clone)]
+pub(super) enum Reads<P: Protocol> {
+    /// Every answer shows all acknowledged updates, or updates that may replace them.
+    Complete {
+        /// Whether that is also true if no unanswered update has taken effect.
+        is_certain: bool,
+    },
+    /// This replica's answer lacks an update, as the text describes. The run ends with that answer.
+    Miss(ReplicaId, String, Pause<P>),
+    /// No read succeeds. The run ends with the last one that was tried, if any was.
+    Unanswered(Option<Pause<P>>),
+}
