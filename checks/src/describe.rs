@@ -169,6 +169,10 @@ fn step(step: &Step) -> String {
             }
             None => format!("asks {} to {}", replica(at), ask.operation()),
         },
+        Step::OneOf(asks, at) => {
+            let each = Vec::from_iter(asks.iter().map(|ask| ask.operation().to_string()));
+            format!("asks {} to {}", replica(at), each.join(" or "))
+        }
         Step::Next(next, at) => {
             format!("asks {} what follows from its answers by `{next:?}`", replica(at))
         }

@@ -68,6 +68,12 @@ fn scenarios_that_have_failed_in_the_thorough_tier_pass() {
 }
 
 #[test]
+fn run_repeats_the_random_run_of_a_seed() {
+    let ran = check(&["run", "single-leader:seed=358"]);
+    assert!(ran.code == 0 && ran.out.contains("Random runs: 0 of 1 failed"), "{}", ran.out);
+}
+
+#[test]
 fn prepared_worlds_are_explored_as_stateright_explores_them() {
     assert_agrees_with_stateright("single-leader:replaced+restart-all+failover+lean");
     assert_agrees_with_stateright("leaderless:lagging+crash");

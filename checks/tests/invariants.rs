@@ -5,14 +5,18 @@ use holdfast_check::explore::{End, Explorable, SearchOptions, Sought};
 use holdfast_cluster::calm::Recovering;
 use holdfast_cluster::designs::A_WRITE;
 use holdfast_cluster::invariants::Replicated;
-use holdfast_cluster::{Cluster, Environment, Narrate, Process, Property, Shared, View};
+use holdfast_cluster::script::{client, one_of};
+use holdfast_cluster::{
+    Ask, Client, Cluster, Environment, Narrate, Process, Property, Shared, View,
+};
 use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings, Renamer};
 use holdfast_contract::settings::Deployed;
-use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId, ReplicaSet, Timestamp};
+use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, ReplicaSet, Timestamp};
 use holdfast_space::any::AnyCluster;
 
 use crate::support::binary::check;
 use crate::support::supervised::supervised;
+use crate::workloads::reachable;
 
 /// A protocol with its settings, and a bug in its handlers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -22,6 +26,7 @@ struct Buggy<P>(P, Option<Bug<P>>);
 enum Bug<P> {
     NeverPersists,
     NeverRetransmits,
+    DeletesAnotherKey,
     /// The handlers behave as with these weaker settings, which no property can see.
     ActsAs(P),
 }
@@ -124,7 +129,14 @@ impl<P: Protocol> Protocol for Buggy<P> {
         effects: &mut Effects<Self>,
     ) {
         let input = match input {
-            Input::Request { from, request } => Input::Request { from, request },
+            Input::Request { from, mut request } => {
+                if let (Some(Bug::DeletesAnotherKey), Operation::Delete { key }) =
+                    (&self.1, &mut request.operation)
+                {
+                    *key = "another".into();
+                }
+                Input::Request { from, request }
+            }
             Input::Message { from, message } => Input::Message { from, message },
             Input::Timeout(timer) => Input::Timeout(timer),
         };
@@ -230,6 +242,42 @@ fn each_invariant_detects_a_bug_in_each_protocol() {
     );
     assert_bugs_are_detected::<holdfast_convergent::Convergent>("merging", None);
     assert_bugs_are_detected::<holdfast_leaderless::Leaderless>("strict-quorums", Some(("r", "1")));
+}
+
+/// Compares the cached invariants with the uncached ones in every state, under each bug.
+fn assert_cache_changes_nothing<P: Replicated + Deployed>(design: &str) {
+    const CHOICE: &[Ask] = &[Ask::Write("z", "1"), Ask::Delete("z")];
+    const CHOOSING: &[Client] = &[client(&[one_of(CHOICE, 0), one_of(CHOICE, 0)])];
+    let settings = &P::DESIGNS.iter().find(|it| it.name == design).expect("a design").settings;
+    let ordered = Environment::CALM.in_order();
+    for (bug, clients, faults) in [
+        (Bug::NeverPersists, A_WRITE, ordered.with_crashes(1)),
+        (Bug::NeverRetransmits, A_WRITE, ordered),
+        (Bug::DeletesAnotherKey, CHOOSING, ordered),
+    ] {
+        let (buggy, invariants) =
+            (Buggy(settings.clone(), Some(bug.clone())), Property::INVARIANTS);
+        let plain = Cluster { clients, ..cluster(buggy, faults, invariants.to_vec()) }.erased();
+        let (cached, mut has_failed) = (plain.memoised(), false);
+        for state in reachable(&plain) {
+            let verdicts = |of: &Cluster<_>| [0, 1, 2].map(|index| of.judge(index, &state));
+            let uncached = verdicts(&plain);
+            assert_eq!(verdicts(&cached), uncached, "{design}, {bug:?}");
+            has_failed |= uncached.contains(&false);
+        }
+        // One disk that stays empty need not lose a write.
+        assert!(has_failed || bug == Bug::NeverPersists, "{design}, {bug:?}");
+    }
+}
+
+#[test]
+fn caching_calm_periods_changes_no_verdict() {
+    assert_cache_changes_nothing::<holdfast_single_leader::SingleLeader>("majority");
+    assert_cache_changes_nothing::<holdfast_single_leader::SingleLeader>("asynchronous");
+    assert_cache_changes_nothing::<holdfast_locking::Locking>("locking");
+    assert_cache_changes_nothing::<holdfast_home_region::HomeRegion>("home-regions");
+    assert_cache_changes_nothing::<holdfast_convergent::Convergent>("merging");
+    assert_cache_changes_nothing::<holdfast_leaderless::Leaderless>("strict-quorums");
 }
 
 #[test]

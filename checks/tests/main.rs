@@ -54,6 +54,7 @@ mod unsupported;
 mod vectors;
 mod verdicts;
 mod width;
+mod workloads;
 
 // The program's allocator, so that memory limits have the same meaning.
 use holdfast_allocator as _;

@@ -27,6 +27,7 @@ use crate::generated::{Generated, SEPARATOR};
 use crate::suggest::unknown;
 use crate::trial::{self, Trial};
 use crate::verdict::Statement;
+use crate::workloads::{Depth, Workloads};
 use runs::RandomRuns;
 use variant::Variant;
 
@@ -69,6 +70,7 @@ pub struct Family {
     by_flags: ByFlags,
     in_file: InFile,
     generated: fn() -> Option<Generated>,
+    workloads: fn(Depth) -> Vec<Workloads>,
     alone: fn(Wanted<'_>) -> Vec<Entry>,
 }
 
@@ -121,6 +123,7 @@ impl Family {
             chosen: Configuration::chosen::<P>,
             by_flags: ByFlags::of::<P>(),
             generated: Generated::of::<P>,
+            workloads: Workloads::all::<P>,
             alone: alone::worlds::<P>,
             in_file: cluster_file::settings::<P>,
         }

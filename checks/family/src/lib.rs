@@ -39,6 +39,7 @@ pub mod trial;
 pub mod units;
 pub mod verdict;
 pub mod walks;
+pub mod workloads;
 
 pub use holdfast_search::error;
 

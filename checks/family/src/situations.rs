@@ -119,7 +119,12 @@ fn adapted<P: Protocols>(clients: &[Client], question: &Question<P>) -> Vec<Clie
     let last = question.replicas - 1;
     let whom = |step: &Step| match step {
         Step::Ask(ask, At::Replica(at)) => Step::Ask(*ask, At::Replica((*at).min(last))),
-        Step::Ask(_, At::Any) | Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => *step,
+        Step::OneOf(asks, At::Replica(at)) => Step::OneOf(asks, At::Replica((*at).min(last))),
+        Step::Ask(_, At::Any)
+        | Step::OneOf(_, At::Any)
+        | Step::Next(..)
+        | Step::Tell(_)
+        | Step::HearFrom(_) => *step,
     };
     let adapt = |client: &Client| {
         let is_there = client.script.iter().all(|step| *step == whom(step));

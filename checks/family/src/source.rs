@@ -184,6 +184,10 @@ fn plain(step: &Step) -> String {
         Step::Ask(Ask::Read(key), At::Replica(at)) => format!("read({key:?}, {at})"),
         Step::Ask(Ask::Custom(request), At::Replica(at)) => format!("call(&{:?}, {at})", request.0),
         Step::Ask(ask, at) => format!("Step::Ask({}, At::{at:?})", ask.source()),
+        Step::OneOf(asks, at) => {
+            let each = Vec::from_iter(asks.iter().map(|ask| ask.source()));
+            format!("Step::OneOf(&[{}], At::{at:?})", each.join(", "))
+        }
         Step::Next(next, At::Replica(at)) => format!("then!({next:?}, {at})"),
         Step::Next(next, At::Any) => format!("then!({next:?})"),
         Step::Tell(_) | Step::HearFrom(_) => format!("Step::{step:?}"),

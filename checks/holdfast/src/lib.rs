@@ -113,8 +113,8 @@ pub mod cluster {
     pub mod script {
         pub use holdfast_cluster::script::{
             add, add_anywhere, call, client, client_with_context, client_with_token,
-            compare_and_set, delete, erase, exclude, include, insert, read, read_anywhere, take,
-            transact, write, write_anywhere,
+            compare_and_set, delete, erase, exclude, include, insert, one_of, read, read_anywhere,
+            take, transact, write, write_anywhere,
         };
     }
 }

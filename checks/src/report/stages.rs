@@ -9,11 +9,14 @@ use super::{Findings, Length, Tone, designs, random, single_replica, width};
 use crate::designs::{Cell, Designs};
 use crate::run::plan::Plan;
 use crate::run::stages::scenarios::Part;
+use crate::run::stages::workloads::WorkloadResult;
 use crate::run::{STAGES, Stage};
 use crate::verdict::Status;
 
 /// A run of up to this many scenarios ends so soon that its stages get no lines on the way.
 const FEW: usize = 20;
+
+pub(super) const MAPPING_IS_TRUSTED: &str = "An edited refinement mapping is trusted: no check shows that it is sound, so have it reviewed.";
 
 /// The result of one stage.
 pub(super) struct Line {
@@ -49,6 +52,13 @@ pub(super) fn lines(findings: &Findings<'_>) -> impl Iterator<Item = Line> {
                 findings.backlogs.len(),
                 sum(&findings.backlogs, |it| *it.answers.as_ref().unwrap_or(&0))
             ),
+            Stage::Workloads => workloads(name, &findings.workloads),
+            Stage::LongerWorkloads => {
+                let is_remapped = findings.longer_workloads.iter().any(|it| it.is_remapped);
+                let trusted =
+                    if is_remapped { format!(" {MAPPING_IS_TRUSTED}") } else { String::new() };
+                workloads(name, &findings.longer_workloads) + &trusted
+            }
             Stage::CheapScenarios => scenarios(Part::Cheap),
             Stage::Theorems => theorems(findings),
             Stage::SlowScenarios => scenarios(Part::Slow),
@@ -72,6 +82,17 @@ fn vectors(Findings { vectors, .. }: &Findings<'_>) -> String {
         }
         _ => format!("Test vectors: the behaviour of {} changed.", changed.join(", ")),
     }
+}
+
+fn workloads(name: &str, all: &[WorkloadResult]) -> String {
+    let mut said = format!("{name}: {} passed", sum(all, |it| it.passed));
+    if all.iter().any(|it| !it.failed.is_empty()) {
+        said += &format!(", and {} scenarios did not", sum(all, |it| it.failed.len()));
+    }
+    if all.iter().any(|it| it.not_tried > 0) {
+        said += &format!(". {} were not tried", sum(all, |it| it.not_tried));
+    }
+    said + "."
 }
 
 fn theorems(findings: &Findings<'_>) -> String {

@@ -197,7 +197,11 @@ fn remaining(findings: &Findings<'_>, gravity: Gravity, locator: &dyn Locate) ->
             let first = findings.backlogs.iter().find(|it| it.gravity() == Some(gravity));
             sentences.extend(first.into_iter().flat_map(|it| it.sentences()));
         }
-        Gravity::Proof | Gravity::Length => {}
+        Gravity::Proof => {
+            let is_harmless = findings.is_harmless_so_far();
+            sentences.extend(is_harmless.then(|| stages::MAPPING_IS_TRUSTED.to_owned()));
+        }
+        Gravity::Length => {}
         Gravity::Disagreement => sentences.extend(findings.disagreements()),
         Gravity::Behaviour => {
             sentences.extend(findings.generated.iter().filter_map(GeneratedResult::lost));

@@ -17,6 +17,7 @@ use crate::run::gaps::{Deliverer, Gap};
 use crate::run::plan::{Options, Owner, Plan};
 use crate::run::stages::scenarios::Part;
 use crate::run::stages::stateright;
+use crate::run::stages::workloads::WorkloadResult;
 use crate::run::{STAGES, Stage, run};
 use crate::scenarios::explore;
 use crate::verdict::{Finding, Status};
@@ -54,6 +55,11 @@ fn fail(stage: Stage, findings: &mut Findings<'_>) -> (&'static str, bool) {
                 "✗ A guarantee to clients is broken: a backlog run of multi-leader-home-region.",
                 false,
             );
+        }
+        Stage::Workloads => findings.workloads[0].failed.push(violation()),
+        Stage::LongerWorkloads => {
+            let failed = vec![violation()];
+            findings.longer_workloads = vec![WorkloadResult { failed, ..Default::default() }];
         }
         Stage::CheapScenarios => add(Part::Cheap),
         Stage::Theorems => {

@@ -16,6 +16,7 @@ use super::stages::theorems::{self, TheoremResult};
 use super::stages::too_large::Fallback;
 use super::stages::vanished::Vanished;
 use super::stages::vectors::BehaviourDiff;
+use super::stages::workloads::WorkloadResult;
 use super::{STAGES, Stage};
 use crate::designs::Designs;
 use crate::outcome::differences::{Difference, Gravity, differences};
@@ -40,6 +41,8 @@ pub(crate) struct Findings<'a> {
     pub(crate) single_replica: Vec<SingleReplicaResult>,
     pub(crate) random: Vec<RandomResult>,
     pub(crate) backlogs: Vec<BacklogResult>,
+    pub(crate) workloads: Vec<WorkloadResult>,
+    pub(crate) longer_workloads: Vec<WorkloadResult>,
     pub(crate) generated: Vec<GeneratedResult>,
     /// The scenarios that were explored again without dropping obsolete messages, and that did not
     /// pass then.
@@ -80,13 +83,15 @@ impl<'a> Findings<'a> {
         Self { scenarios: scenarios.to_vec(), ..Self::default() }
     }
 
-    /// The handwritten scenarios, followed by the single-replica, random, generated and relaxed
-    /// ones that did not pass.
+    /// The handwritten scenarios, followed by those of the other stages that did not pass.
     pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome<'a>> {
         let single = self.single_replica.iter().flat_map(|it| &it.failed);
         let generated = self.generated.iter().flat_map(|it| &it.failed);
         let random = self.random.iter().flat_map(|it| &it.failed);
-        self.scenarios.iter().chain(single).chain(random).chain(generated).chain(&self.relaxed)
+        let workloads =
+            self.workloads.iter().chain(&self.longer_workloads).flat_map(|it| &it.failed);
+        let others = single.chain(random).chain(workloads).chain(generated);
+        self.scenarios.iter().chain(others).chain(&self.relaxed)
     }
 
     /// The handwritten scenarios of one stage.
@@ -109,6 +114,10 @@ impl<'a> Findings<'a> {
             }
             Stage::RandomRuns => self.random.iter().map(RandomResult::status).max(),
             Stage::Backlogs => self.backlogs.iter().map(BacklogResult::status).max(),
+            Stage::Workloads => self.workloads.iter().map(WorkloadResult::status).max(),
+            Stage::LongerWorkloads => {
+                self.longer_workloads.iter().map(WorkloadResult::status).max()
+            }
             Stage::CheapScenarios => of_part(Part::Cheap),
             Stage::Theorems => self.theorems.iter().map(TheoremResult::status).max(),
             Stage::SlowScenarios => of_part(Part::Slow),
@@ -154,7 +163,7 @@ impl<'a> Findings<'a> {
     /// Sentences about what was never exercised, and where to add it.
     pub(crate) fn unexercised(&self, locator: &dyn Locate) -> Vec<String> {
         let gaps = self.gaps.iter().map(|gap| gap.explained(locator));
-        gaps.chain(self.generated.iter().filter_map(GeneratedResult::never_acting)).collect()
+        gaps.chain(self.generated.iter().filter_map(|it| it.never_acting(locator))).collect()
     }
 
     /// The behaviour diffs that are not accepted, as sentences.
@@ -180,6 +189,24 @@ impl<'a> Findings<'a> {
     pub(super) fn suspected_family(&self) -> Option<&'static str> {
         let gravest = *self.differences().first()?;
         matches!(gravest.gravity, Gravity::Proof | Gravity::Check).then_some(gravest.entry.family)
+    }
+
+    /// Whether `family` behaves differently than recorded, or takes a step that a check rejects,
+    /// while no client is known to be harmed.
+    pub(super) fn is_in_question(&self, family: &str) -> bool {
+        let differences = self.differences();
+        let is_rejected =
+            |it: &Difference<'_>| it.entry.family == family && it.gravity.is_violation();
+        let has_changed = self.vectors.iter().any(|it| it.family == family && !it.is_empty());
+        (has_changed || differences.iter().any(is_rejected))
+            && self.gravities(&differences).first().is_none_or(|it| *it >= Gravity::Proof)
+    }
+
+    /// Whether longer workloads were explored, and all of them have passed.
+    pub(crate) fn is_harmless_so_far(&self) -> bool {
+        self.status_of(Stage::LongerWorkloads) == Some(Status::Fine)
+            && self.longer_workloads.iter().all(|it| it.passed > 0)
+            && !self.is_interrupted
     }
 
     pub(crate) fn disagreements(&self) -> impl Iterator<Item = String> {
@@ -293,8 +320,15 @@ impl<'a> Findings<'a> {
             let check = check.or(theorem.map(|it| format!("the theorem {}", it.theorem.name)));
             let backlog = self.backlogs.iter().find(|it| it.gravity() == Some(gravity));
             let check = check.or(backlog.map(|it| format!("a backlog run of {}", it.family)));
+            let bounds = match gravity == Gravity::Proof && self.is_harmless_so_far() {
+                true => {
+                    " No client is harmed in the workloads of up to four requests that were \
+                         explored. If the change is right, the proof needs an edit."
+                }
+                false => "",
+            };
             return Some(format!(
-                "✗ {}{}.",
+                "✗ {}{}.{bounds}",
                 gravity.heading(),
                 check.map(|it| format!(": {it}")).unwrap_or_default()
             ));

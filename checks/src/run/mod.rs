@@ -19,6 +19,7 @@ pub(crate) mod rows;
 pub(crate) mod stages;
 
 use holdfast_family::progress::labelled;
+use holdfast_family::workloads::Depth;
 
 use crate::catalog::is_own;
 use crate::designs::Designs;
@@ -29,6 +30,7 @@ use plan::{Options, Plan};
 use stages::scenarios::{Part, Scenarios};
 use stages::{
     backlogs, follow_up, generated, random, single_replica, stateright, theorems, vectors,
+    workloads,
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +45,10 @@ pub(crate) enum Stage {
     RandomRuns,
     /// Are the answers right when thousands of requests pile up, with the nodes' real sizes?
     Backlogs,
+    /// Do the table's designs keep their guarantees, whichever few requests clients send?
+    Workloads,
+    /// The same with one more request, for the protocols that have changed.
+    LongerWorkloads,
     /// Do the handwritten scenarios with few states have their claimed verdicts?
     CheapScenarios,
     /// Does the prover still prove the theorems?
@@ -60,16 +66,18 @@ pub(crate) enum Stage {
 
 /// The stages with their names, in the order of a run. Those that find most in a second come first,
 /// and the last two use the results of the others.
-pub(crate) const STAGES: [(Stage, &str); 11] = [
+pub(crate) const STAGES: [(Stage, &str); 13] = [
     (Stage::Vectors, "Test vectors"),
     (Stage::Table, "Table of designs"),
     (Stage::SingleReplica, "Single-replica check"),
     (Stage::RandomRuns, "Random runs"),
     (Stage::Backlogs, "Backlogs"),
     (Stage::CheapScenarios, "Cheap scenarios"),
+    (Stage::Workloads, "Small workloads"),
     (Stage::Theorems, "Theorems"),
     (Stage::SlowScenarios, "Slow scenarios"),
     (Stage::Generated, "Generated scenarios"),
+    (Stage::LongerWorkloads, "Longer workloads"),
     (Stage::FollowUp, "Follow-up"),
     (Stage::Stateright, "Stateright"),
 ];
@@ -108,11 +116,11 @@ fn has_to_stop(plan: &Plan<'_>, findings: &Findings<'_>) -> bool {
     interrupt::is_raised() || plan.options.fail_fast && findings.has_violation()
 }
 
-/// A run that stops at a wrong step still takes that protocol's random runs, which show whether the
-/// step harms clients.
+/// A run that stops at a wrong step still takes that protocol's random runs and workloads, which
+/// show whether the step harms clients.
 fn is_skipped(stage: Stage, plan: &Plan<'_>, findings: &Findings<'_>) -> bool {
-    has_to_stop(plan, findings)
-        && !(stage == Stage::RandomRuns && findings.suspected_family().is_some())
+    let seeks_harm = matches!(stage, Stage::RandomRuns | Stage::Workloads | Stage::LongerWorkloads);
+    has_to_stop(plan, findings) && !(seeks_harm && findings.suspected_family().is_some())
 }
 
 fn perform<'a>(
@@ -121,6 +129,7 @@ fn perform<'a>(
     scenarios: &mut Scenarios<'_, 'a>,
     findings: &mut Findings<'a>,
 ) -> Result<(), Failure> {
+    let only = findings.suspected_family().filter(|_| has_to_stop(plan, findings));
     let mut explore = |part| scenarios.run(part, &mut findings.scenarios);
     match stage {
         Stage::Vectors => findings.vectors = vectors::run(plan)?,
@@ -132,9 +141,14 @@ fn perform<'a>(
             }
         }
         Stage::SingleReplica => findings.single_replica = single_replica::run(plan),
-        Stage::RandomRuns => {
-            let only = findings.suspected_family().filter(|_| has_to_stop(plan, findings));
-            findings.random = random::run(plan, only);
+        Stage::RandomRuns => findings.random = random::run(plan, only),
+        Stage::Workloads => {
+            findings.workloads = workloads::run(plan, &plan.tabled(only), Depth::Usual)?;
+        }
+        Stage::LongerWorkloads => {
+            let mut changed = plan.tabled(only);
+            changed.retain(|it| findings.is_in_question(it.name) || plan.is_remapped(it.name));
+            findings.longer_workloads = workloads::run(plan, &changed, Depth::Deeper)?;
         }
         Stage::Backlogs => findings.backlogs = backlogs::run(plan),
         Stage::CheapScenarios => explore(Part::Cheap),

@@ -6,6 +6,7 @@ use holdfast_cluster::Tier;
 use holdfast_family::alone::ALONE;
 use holdfast_family::generated::GENERATED;
 use holdfast_family::progress::announce;
+use holdfast_family::runs::RandomRuns;
 
 use super::deliveries::Deliveries;
 use super::exploring::Exploring;
@@ -57,6 +58,8 @@ pub(crate) struct Plan<'a> {
     pub(crate) isolating: Vec<&'a Family>,
     /// The families whose packages differ from the last commit.
     edited: Vec<&'static str>,
+    /// Those among them whose refinement mapping differs.
+    remapped: Vec<&'static str>,
     /// The scenarios that are recorded to reach an edited function which most others do not reach.
     pub(super) reaching: BTreeSet<String>,
     pub(super) deliveries: Deliveries,
@@ -78,17 +81,24 @@ impl<'a> Plan<'a> {
             generating: Vec::new(),
             isolating: Vec::new(),
             edited: Vec::new(),
+            remapped: Vec::new(),
             reaching: BTreeSet::new(),
             deliveries: Deliveries::default(),
         };
         match (plan.options.accept, plan.options.filter.and_then(|it| it.strip_suffix(ALONE))) {
             (Some(names @ [_, ..]), _) => plan.select_named(names)?,
             (_, Some(family)) => plan.select_single_replica(family)?,
+            (_, None) if plan.seed().is_some() => {}
             (_, None) => plan.select_by_filter()?,
         }
         plan.find_edits();
         plan.deliveries = Deliveries::of(plan.delivering());
         Ok(plan)
+    }
+
+    /// The one random run that the filter names, such as `single-leader:seed=17`.
+    pub(super) fn seed(&self) -> Option<(&'a Family, RandomRuns, u64)> {
+        RandomRuns::named(self.families, self.options.filter?)
     }
 
     fn select_named(&mut self, names: &[String]) -> Result<(), Failure> {
@@ -145,6 +155,10 @@ impl<'a> Plan<'a> {
             covered
                 .retain(|family| sources.package_of(family).is_some_and(|it| changed.touches(it)));
             self.edited = covered.iter().map(|it| it.name).collect();
+            covered.retain(|family| {
+                sources.package_of(family).is_some_and(|it| changed.touches(&it.join("src/proof")))
+            });
+            self.remapped = covered.iter().map(|it| it.name).collect();
             self.reaching = reaching(&sources.root, &changed);
         }
     }
@@ -163,6 +177,14 @@ impl<'a> Plan<'a> {
         let has_scenarios = self.owner == Owner::User && !self.scenarios.is_empty();
         let is_generated = |name| self.generating.iter().any(|it| it.name == name);
         self.isolating.iter().copied().filter(|it| has_scenarios || is_generated(it.name)).collect()
+    }
+
+    /// The built-in families whose rows of the table the run covers, or `only` one of them.
+    pub(super) fn tabled(&self, only: Option<&str>) -> Vec<&'a Family> {
+        let is_covered = self.owner == Owner::Holdfast && self.options.tiers.include(Tier::Quick);
+        let mut families = self.whole();
+        families.retain(|it| is_covered && only.is_none_or(|only| only == it.name));
+        families
     }
 
     /// The families that have to deliver all they send. A part of a stage is not expected to.
@@ -186,6 +208,10 @@ impl<'a> Plan<'a> {
 
     pub(super) fn is_edited(&self, family: &str) -> bool {
         self.edited.contains(&family)
+    }
+
+    pub(super) fn is_remapped(&self, family: &str) -> bool {
+        self.remapped.contains(&family)
     }
 
     pub(super) fn edited_first(&self, families: &[&'a Family]) -> Vec<&'a Family> {

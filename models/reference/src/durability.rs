@@ -64,10 +64,16 @@ pub fn missing_update<'a>(
 }
 
 /// Whether `versions` show every acknowledged update of `key` even if no unanswered update has
-/// taken effect.
+/// taken effect. All deletions look alike, so an unanswered one may be what `versions` show.
 #[must_use]
 pub fn shows_only_acknowledged(history: &History, key: &Key, versions: &[Outcome]) -> bool {
-    missing_among(history, key, versions, |it| it.returned.is_some()).is_none()
+    let may_be_shown = |record: &Record| {
+        matches!(&record.operation, Operation::Delete { key: it } | Operation::Take { key: it } if it == key)
+            && record.returned.is_none()
+            && versions.contains(&Outcome::Found(None))
+    };
+    !history.operations().any(|(_, it)| may_be_shown(it))
+        && missing_among(history, key, versions, |it| it.returned.is_some()).is_none()
 }
 
 fn missing_among<'a>(

@@ -58,31 +58,39 @@ pub(crate) fn smaller(cluster: &Cluster) -> Option<Cluster> {
     Some(Cluster { environment, clients: Vec::leak(clients), ..cluster.clone() })
 }
 
-/// For each client and step of its script, the replicas that the client asked.
-type Asked = BTreeMap<(usize, usize), BTreeSet<ReplicaId>>;
+/// For each client and step of its script, the chosen request and the replicas that it asked.
+type Asked = BTreeMap<(usize, usize), (u8, BTreeSet<ReplicaId>)>;
 
 fn asked(path: &Path) -> Asked {
     let mut asked = Asked::new();
     for (state, action) in path {
-        if let Some(Action::Ask { client, at } | Action::Retry { client, at }) = action {
+        if let Some(Action::Ask { client, at, .. } | Action::Retry { client, at }) = action {
             let client = client.0 as usize;
-            asked.entry((client, state.clients[client].next)).or_default().insert(*at);
+            let (chosen, replicas) = asked.entry((client, state.clients[client].next)).or_default();
+            replicas.insert(*at);
+            if let Some(Action::Ask { choice, .. }) = action {
+                *chosen = *choice;
+            }
         }
     }
     asked
 }
 
-/// Returns `script` with each request to any replica pinned to the replica that the client actually
-/// asked.
+/// Returns `script` with the requests that the client actually chose, and the replicas that it
+/// actually asked.
 fn pinned<'a>(
     script: &'static [Step],
-    asked: impl Fn(usize) -> Option<&'a BTreeSet<ReplicaId>>,
+    asked: impl Fn(usize) -> Option<&'a (u8, BTreeSet<ReplicaId>)>,
 ) -> &'static [Step] {
     let pin = |(number, step): (usize, &Step)| match (step, asked(number)) {
-        (Step::Ask(ask, At::Any), Some(replicas)) if replicas.len() == 1 => {
-            replicas.first().map_or(*step, |replica| Step::Ask(*ask, At::Replica(replica.0)))
+        (Step::Ask(_, at) | Step::OneOf(_, at), Some((choice, replicas))) => {
+            let only = replicas.first().filter(|_| replicas.len() == 1);
+            Step::Ask(step.asks()[usize::from(*choice)], only.map_or(*at, |it| At::Replica(it.0)))
         }
-        (Step::Ask(..) | Step::Next(..) | Step::Tell(_) | Step::HearFrom(_), _) => *step,
+        (
+            Step::Ask(..) | Step::OneOf(..) | Step::Next(..) | Step::Tell(_) | Step::HearFrom(_),
+            _,
+        ) => *step,
     };
     let pinned: Vec<_> = script.iter().enumerate().map(pin).collect();
     if pinned == script { script } else { Box::leak(pinned.into_boxed_slice()) }

@@ -8,6 +8,7 @@
 //! | `design-majority+ack=async` | a row |
 //! | `design-majority-write+ack=async` | its scenario for the trial *write* |
 //! | `design-majority-regular-17+ack=async` | the random run with seed 17 that checks `regular` |
+//! | `design-majority-calm-any,any@0-any@1` | its scenario for these [`Workloads`] |
 
 use std::path::Path;
 
@@ -22,6 +23,7 @@ use crate::error::Failure;
 use crate::family::Setting;
 use crate::promised::Promised;
 use crate::suggest::unknown;
+use crate::workloads::{Depth, Workloads};
 
 pub use crate::configuration::occasion::VARIANTS;
 
@@ -120,6 +122,17 @@ impl<'a> Variant<'a> {
         self.entry(trial.name, trial.question, OccasionKind::Trial(trial))
     }
 
+    /// The scenarios in which clients choose their requests, the cheapest first.
+    #[must_use]
+    pub fn workloads(&self, depth: Depth) -> Vec<Entry> {
+        (self.family.workloads)(depth).iter().map(|it| self.of_workloads(it)).collect()
+    }
+
+    fn of_workloads(&self, workloads: &Workloads) -> Entry {
+        let question = "Are the guarantees kept, whichever requests the clients choose,";
+        self.entry(&workloads.to_string(), question, OccasionKind::Workloads(workloads))
+    }
+
     /// Takes the random runs that check `property`. Returns the first that fails, with only the
     /// requests and faults that it needs.
     #[must_use]
@@ -155,6 +168,9 @@ impl<'a> Variant<'a> {
     pub(super) fn scenario(&self, part: &str) -> Option<Entry> {
         if let Some(trial) = TRIALS.iter().find(|it| it.name == part) {
             return Some(self.trial(trial));
+        }
+        if let Some(workloads) = Workloads::named(part) {
+            return Some(self.of_workloads(&workloads));
         }
         let (property, seed) = part.rsplit_once('-')?;
         TRIALS.iter().find(|it| it.properties.contains(&property))?;

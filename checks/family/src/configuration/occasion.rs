@@ -10,6 +10,7 @@ use crate::entry::Entry;
 use crate::error::Failure;
 use crate::family::Protocols;
 use crate::generated::design_run;
+use crate::workloads::Workloads;
 
 /// The section of these scenarios. They claim that every property holds, which is only a
 /// placeholder.
@@ -26,6 +27,7 @@ pub(crate) struct Occasion<'a> {
 
 pub(crate) enum OccasionKind<'a> {
     Trial(&'static Trial),
+    Workloads(&'a Workloads),
     /// The random run of a seed that checks a property, with other bounds than the drawn ones.
     Run(u64, &'a str, Option<(Environment, &'static [Client])>),
 }
@@ -41,12 +43,18 @@ pub(crate) fn entry<P: Protocols>(question: &Question<P>, occasion: &Occasion<'_
             let environment = protocol.patient(environment, trial.clients);
             (environment, trial.clients, witnesses.chain(checked).collect())
         }
+        OccasionKind::Workloads(workloads) => {
+            let clients = workloads.clients(&protocol);
+            let environment = protocol.patient(workloads.environment(&protocol), clients);
+            (environment, clients, workloads.properties(&protocol, environment, clients))
+        }
         OccasionKind::Run(seed, property, bounds) => {
             let (environment, clients) = bounds.unwrap_or_else(|| design_run(&protocol, seed));
             (environment, clients, Vec::from_iter(of_columns().find(|it| it.name == property)))
         }
     };
-    let environment = Environment { spared: question.spared, ..environment };
+    let environment =
+        Environment { spared: environment.spared.union(question.spared), ..environment };
     let claim =
         |it: Property<P>| (it, if it.is_witness() { Verdict::Reached } else { Verdict::Holds });
     // The leak is bounded by the rows that a user opens.

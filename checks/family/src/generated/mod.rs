@@ -28,7 +28,7 @@ use std::sync::Arc;
 use holdfast_cluster::Tier;
 
 pub use crate::repertoire::{Events, Failover, Repertoire, Roles};
-pub(crate) use generator::design_run;
+pub(crate) use generator::{design_run, holding_cells};
 pub use plan::Coverage;
 
 use crate::entry::Entry;

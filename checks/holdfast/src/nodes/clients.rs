@@ -139,6 +139,10 @@ impl<P: Own> RunningClients<'_, P> {
         for step in self.clients[me].script {
             match step {
                 Step::Ask(ask, at) => self.ask(me, ask.operation(), *at, &mut connections)?,
+                // Nodes run only once, so the first request stands for all.
+                Step::OneOf(asks, at) => {
+                    self.ask(me, asks[0].operation(), *at, &mut connections)?
+                }
                 Step::Next(next, at) => {
                     let request = || (next.request)(Heard::of(&self.told().history.sessions()[me]));
                     while let Some(operation) = request() {

@@ -7,6 +7,7 @@ use holdfast_cluster::{Ask, At, Client, Step};
 pub(super) fn anywhere(clients: &[Client]) -> &'static [Client] {
     edited(clients, |step| match step {
         Step::Ask(ask, _) => vec![Step::Ask(ask, At::Any)],
+        Step::OneOf(asks, _) => vec![Step::OneOf(asks, At::Any)],
         Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => vec![step],
     })
 }
@@ -18,7 +19,9 @@ pub(super) fn twice(clients: &[Client]) -> &'static [Client] {
             vec![step, Step::Ask(Ask::Write(key, format!("{value}0").leak()), at)]
         }
         Step::Ask(ask, _) if ask.operation().is_update() => vec![step, step],
-        Step::Ask(..) | Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => vec![step],
+        Step::Ask(..) | Step::OneOf(..) | Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => {
+            vec![step]
+        }
     })
 }
 

@@ -9,16 +9,17 @@ use holdfast_family::generated::{Coverage, Generated, Plan, SEPARATOR};
 use holdfast_family::progress::counting;
 use serde::Serialize;
 
+use super::bounded;
 use crate::catalog::{Entry, Family};
-use crate::explore::{Cause, Storage, Ticket};
+use crate::explore::Storage;
 use crate::outcome::Outcome;
-use crate::outcome::differences::Difference;
+use crate::outcome::locate::Locate;
 use crate::partition::Partition;
 use crate::run::deliveries::Deliveries;
 use crate::run::exploring::Exploring;
 use crate::run::plan;
-use crate::schedule::{Observer, on_threads};
-use crate::verdict::{Judgement, Status};
+use crate::schedule::on_threads;
+use crate::verdict::Status;
 
 /// The results of the generated scenarios of one family and tier.
 #[derive(Clone, Debug)]
@@ -99,12 +100,15 @@ impl GeneratedResult {
         })
     }
 
-    /// Names the features that never took effect, if there are any.
-    pub(crate) fn never_acting(&self) -> Option<String> {
+    /// Names the features that never took effect, if there are any, and where to help them.
+    pub(crate) fn never_acting(&self, locator: &dyn Locate) -> Option<String> {
         let features = Some(self.coverage.never_acting.join(", ")).filter(|it| !it.is_empty())?;
+        let place = locator.function(self.family, "family", "repertoire");
         Some(format!(
-            "These features had no effect in any generated scenario of {}: {features}.",
-            self.family
+            "These features had no effect in any generated scenario of {}: {features}. List the \
+             features that each of them depends on in the `needs` of the protocol's repertoire{}.",
+            self.family,
+            place.map(|it| format!(", at {it}")).unwrap_or_default()
         ))
     }
 
@@ -196,11 +200,10 @@ fn explore_all(
             break;
         }
         let told = exploring.reports_progressively.then_some(&mut told);
-        let mut watch = Watch { batch: &batch, most_states, exceeded: BTreeSet::new(), told };
-        let outcomes = exploring.explore(&batch.iter().collect::<Vec<_>>(), &mut watch);
-        for (job, Outcome { entry, judgement }) in outcomes.into_iter().enumerate() {
+        let outcomes = bounded::explore(&Vec::from_iter(&batch), most_states, told, exploring);
+        for (Outcome { entry, judgement }, is_too_large) in outcomes {
             survey.time += judgement.exploration.time;
-            if watch.exceeded.contains(&job) && judgement.status() <= Status::Truncated {
+            if is_too_large {
                 survey.dropped.push(entry.name);
                 continue;
             }
@@ -217,35 +220,6 @@ fn explore_all(
         }
     }
     GeneratedResult { coverage: plan.coverage_without(&survey.dropped), ..survey }
-}
-
-/// Follows the searches of a batch while they run.
-struct Watch<'a> {
-    batch: &'a [Entry],
-    most_states: Option<usize>,
-    exceeded: BTreeSet<usize>,
-    /// The properties whose first violation was printed, if any are to be.
-    told: Option<&'a mut BTreeSet<String>>,
-}
-
-impl Observer for Watch<'_> {
-    fn finished(&mut self, job: usize, judgement: &Judgement) -> Vec<String> {
-        let Some(told) = &mut self.told else { return Vec::new() };
-        let gravest =
-            Difference::all(&self.batch[job], judgement).into_iter().min_by_key(|it| it.gravity);
-        let new = gravest.filter(|it| it.gravity.is_violation() && told.insert(it.name.to_owned()));
-        new.iter().map(Difference::news).collect()
-    }
-
-    /// Stops the searches that have too many states. One that finishes just beyond the limit has
-    /// exceeded it too, so timing does not decide which scenarios are dropped. Only a violation
-    /// just beyond the limit may or may not be found.
-    fn running(&mut self, job: usize, ticket: &Ticket) {
-        if self.most_states.is_some_and(|most| ticket.states() > most) {
-            self.exceeded.insert(job);
-            ticket.stop(Cause::Time);
-        }
-    }
 }
 
 /// For the first few violated guarantees, replaces the scenario with the shortest trace by one with

@@ -12,3 +12,5 @@ pub(crate) mod theorems;
 pub(crate) mod too_large;
 pub(crate) mod vanished;
 pub(crate) mod vectors;
+pub(crate) mod workloads;
+mod bounded;

@@ -82,6 +82,11 @@ pub(crate) struct Runs<'a> {
 
 /// Takes the runs of the families that are checked as a whole, or `only` those of one.
 pub(crate) fn run(plan: &Plan<'_>, only: Option<&str>) -> Vec<RandomResult> {
+    if let Some((family, source, seed)) = plan.seed() {
+        let mut runs = Runs::of((family, &source), Options::USUAL, plan.threads());
+        runs.take(&[seed]);
+        return vec![runs.finish()];
+    }
     let mut all: Vec<RandomResult> = Vec::new();
     let edited = plan.whole().iter().filter(|it| plan.is_edited(it.name)).count() as u64;
     for family in plan.edited_first(&plan.whole()) {

@@ -24,13 +24,10 @@ pub struct Client {
 }
 
 impl Client {
-    /// The requests that its script names, in order. Those that follow from answers are not among
-    /// them.
+    /// The requests that its script names, in order, with all that it may choose from. Those that
+    /// follow from answers are not among them.
     pub fn asks(&self) -> impl Iterator<Item = Ask> + use<> {
-        self.script.iter().filter_map(|step| match step {
-            Step::Ask(ask, _) => Some(*ask),
-            Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => None,
-        })
+        self.script.iter().flat_map(Step::asks).copied()
     }
 
     /// The request that the client sends for `operation` in the `state` that it has reached.
@@ -65,8 +62,7 @@ impl Client {
     /// but without its operation.
     pub(crate) fn blank_requests(&self) -> impl Iterator<Item = (&Step, Request)> {
         let sends = |(_, step): &(usize, &Step)| {
-            matches!(step, Step::Ask(..) | Step::Next(..))
-                && !matches!(step.directive(), Some(Directive::Prepare(_)))
+            step.at().is_some() && !matches!(step.directive(), Some(Directive::Prepare(_)))
         };
         self.script.iter().enumerate().filter(sends).map(|(next, step)| {
             let state = ClientState { next, ..ClientState::default() };
@@ -93,12 +89,35 @@ pub enum Session {
 pub enum Step {
     /// Send a request to a replica.
     Ask(Ask, At),
+    /// Send one of these requests to a replica. The search tries each.
+    OneOf(&'static [Ask], At),
     /// Send the requests that follow from the answers so far, one after the other, to a replica.
     Next(Next, At),
     /// Tell another client, outside the store, that the last request was answered.
     Tell(u8),
     /// Wait to be told by another client.
     HearFrom(u8),
+}
+
+impl Step {
+    /// The requests that the step names.
+    #[must_use]
+    pub const fn asks(&self) -> &[Ask] {
+        match self {
+            Self::Ask(ask, _) => std::slice::from_ref(ask),
+            Self::OneOf(asks, _) => asks,
+            Self::Next(..) | Self::Tell(_) | Self::HearFrom(_) => &[],
+        }
+    }
+
+    /// Where its requests go, if it sends any.
+    #[must_use]
+    pub const fn at(&self) -> Option<At> {
+        match self {
+            Self::Ask(_, at) | Self::OneOf(_, at) | Self::Next(_, at) => Some(*at),
+            Self::Tell(_) | Self::HearFrom(_) => None,
+        }
+    }
 }
 
 /// The replica that a request is sent to.

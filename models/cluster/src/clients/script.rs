@@ -100,6 +100,11 @@ pub const fn read_anywhere(key: &'static str) -> Step {
     Step::Ask(Ask::Read(key), At::Any)
 }
 
+/// One of `requests`, at a replica. The search tries each.
+pub const fn one_of(requests: &'static [Ask], replica: u8) -> Step {
+    Step::OneOf(requests, At::Replica(replica))
+}
+
 /// A request of the protocol's own type, at a replica.
 pub const fn call(request: &'static dyn CustomRequest, replica: u8) -> Step {
     Step::Ask(Ask::Custom(Custom(request)), At::Replica(replica))

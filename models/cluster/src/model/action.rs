@@ -14,6 +14,8 @@ pub enum Action<P: Protocol> {
         client: ClientId,
         /// The replica.
         at: ReplicaId,
+        /// The index of the request in a [`Step::OneOf`](crate::Step::OneOf), and otherwise 0.
+        choice: u8,
     },
     /// A client tells another one, outside the store, what it has done.
     Tell {

@@ -12,9 +12,15 @@ use holdfast_contract::vocabulary::{
 };
 
 impl<P: Protocol> Cluster<P> {
-    pub(crate) fn ask(&self, state: &mut State<P>, client: ClientId, at: ReplicaId) -> bool {
+    pub(crate) fn ask(
+        &self,
+        state: &mut State<P>,
+        client: ClientId,
+        at: ReplicaId,
+        choice: u8,
+    ) -> bool {
         let index = client.0 as usize;
-        let Some(operation) = self.next_request(state, client) else { return false };
+        let Some(operation) = self.next_request(state, client, choice) else { return false };
         let sent_again =
             operation.is_update() && preparation(self.clients).contains(&Stage::RepeatUpdates);
         let mut history = History::clone(&state.history);
@@ -103,11 +109,17 @@ impl<P: Protocol> Cluster<P> {
         self.clients.get(client)?.script.get(state.clients.get(client)?.next)
     }
 
-    /// The request that a client sends next, if it is about to send one.
-    pub(crate) fn next_request(&self, state: &State<P>, client: ClientId) -> Option<Operation> {
+    /// The request that a client sends next with this `choice`, if it is about to send one.
+    pub(crate) fn next_request(
+        &self,
+        state: &State<P>,
+        client: ClientId,
+        choice: u8,
+    ) -> Option<Operation> {
         let index = client.0 as usize;
         match self.next_step(state, index)? {
-            step @ Step::Ask(ask, _) => {
+            step @ (Step::Ask(..) | Step::OneOf(..)) => {
+                let ask = step.asks().get(usize::from(choice))?;
                 let operation = ask.after(state.clients[index].token, &|key| {
                     last_seen(&state.history, index, key)
                 });
@@ -133,8 +145,8 @@ impl<P: Protocol> Cluster<P> {
         while let Some(step) = self.next_step(state, client) {
             let is_finished = match step {
                 Step::HearFrom(teller) => state.clients[client].has_heard_from(*teller),
-                Step::Next(..) => self.next_request(state, ClientId(client as u64)).is_none(),
-                Step::Ask(..) | Step::Tell(_) => false,
+                Step::Next(..) => self.next_request(state, ClientId(client as u64), 0).is_none(),
+                Step::Ask(..) | Step::OneOf(..) | Step::Tell(_) => false,
             };
             if !is_finished {
                 return;

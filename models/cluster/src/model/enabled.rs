@@ -66,10 +66,16 @@ impl<P: Protocol> Cluster<P> {
         for (index, (client, at)) in self.clients.iter().zip(&state.clients).enumerate() {
             let id = ClientId(index as u64);
             match client.script.get(at.next) {
-                Some(Step::Ask(_, whom) | Step::Next(_, whom)) if at.waiting.is_none() => {
-                    self.for_each_asked(*whom, |at| actions.push(Action::Ask { client: id, at }));
+                Some(step @ (Step::Ask(_, whom) | Step::OneOf(_, whom) | Step::Next(_, whom)))
+                    if at.waiting.is_none() =>
+                {
+                    for choice in 0..step.asks().len().max(1) as u8 {
+                        self.for_each_asked(*whom, |at| {
+                            actions.push(Action::Ask { client: id, at, choice });
+                        });
+                    }
                 }
-                Some(Step::Ask(_, whom) | Step::Next(_, whom)) => {
+                Some(Step::Ask(_, whom) | Step::OneOf(_, whom) | Step::Next(_, whom)) => {
                     if state.budget.retries > 0 {
                         self.for_each_asked(*whom, |at| {
                             actions.push(Action::Retry { client: id, at });

@@ -91,7 +91,9 @@ impl<P: Protocol> Cluster<P> {
         }
         let mut happened = true;
         match action {
-            Action::Ask { client, at } => happened = self.ask(&mut state, *client, *at),
+            Action::Ask { client, at, choice } => {
+                happened = self.ask(&mut state, *client, *at, *choice)
+            }
             Action::Tell { client } => happened = self.tell(&mut state, *client),
             Action::Retry { client, at } => happened = self.retry(&mut state, *client, *at),
             Action::GiveUp { client } => happened = self.give_up(&mut state, *client),

@@ -7,6 +7,7 @@ use crate::properties::judging::{
     records, shortest_ttl, was_answered,
 };
 use crate::{Property, Subject};
+use holdfast_contract::consistency::Record;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::Outcome;
 
@@ -100,6 +101,13 @@ impl<P: Protocol> Property<P> {
         /// Every fault of the budget has happened, and every client has been answered.
         pub const EVERYTHING_HAPPENS = witness("everything-happens", |view| {
             view.clients_are_done() && view.faults_are_spent()
+        });
+
+        /// Every fault of the budget has happened, and each client's updates have succeeded.
+        pub const UPDATES_MEET_THE_FAULTS = witness("updates-meet-the-faults", |view| {
+            let is_done = |it: &Record| it.operation.is_update() && it.is_acknowledged();
+            view.faults_are_spent()
+                && view.history().sessions().iter().all(|own| own.iter().any(is_done))
         });
 
         /// In the end every client has an answer to each of its requests.

@@ -155,12 +155,9 @@ impl Conditions {
                 | Stage::StepWallClock { .. } => {}
             }
         }
-        let request = |step: &Step| match (step, step.directive()) {
-            (_, Some(Directive::Prepare(_))) => None,
-            (Step::Ask(ask, _), _) => Some(ask.operation()),
-            (Step::Next(..) | Step::Tell(_) | Step::HearFrom(_), _) => None,
-        };
-        operations.extend(clients.iter().flat_map(|client| client.script).filter_map(request));
+        let steps = clients.iter().flat_map(|client| client.script);
+        let sending = steps.filter(|step| !matches!(step.directive(), Some(Directive::Prepare(_))));
+        operations.extend(sending.flat_map(Step::asks).map(|ask| ask.operation()));
         if environment.keeps_disks {
             faults.forgets = faults.forgets.saturating_mul(2);
         }
@@ -302,7 +299,8 @@ impl Conditions {
     #[must_use]
     pub fn retries_elsewhere(&self) -> bool {
         let mut steps = self.clients.iter().flat_map(|client| client.script);
-        self.faults().retries > 0 && steps.any(|step| matches!(step, Step::Ask(_, At::Any)))
+        self.faults().retries > 0
+            && steps.any(|step| matches!(step, Step::Ask(_, At::Any) | Step::OneOf(_, At::Any)))
     }
 
     /// Whether an operator adds or removes replicas.

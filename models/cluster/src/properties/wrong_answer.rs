@@ -40,10 +40,10 @@ pub(crate) fn check_scripted(
 ) -> Result<(), String> {
     let replica_of = |id: OperationId| {
         let script = clients.get(id.session)?.script.iter();
-        let mut requests = script.filter(|it| matches!(it, Step::Ask(..) | Step::Next(..)));
+        let mut requests = script.filter(|it| it.at().is_some());
         // Any other step may send several requests, or none.
         let replica = |step: &Step| match step {
-            Step::Ask(_, at) if step.directive().is_none() => Some(*at),
+            Step::Ask(_, at) | Step::OneOf(_, at) if step.directive().is_none() => Some(*at),
             _ => None,
         };
         requests.by_ref().take(id.index).try_for_each(|it| replica(it).map(drop))?;

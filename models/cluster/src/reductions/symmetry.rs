@@ -98,8 +98,8 @@ impl<P: Protocol> Cluster<P> {
         let becomes: BTreeSet<_> = values.values().copied().collect();
         let is_one_to_one = becomes.len() == values.len();
         values.retain(|before, after| before != after);
-        let mut asked = self.clients.iter().flat_map(|client| client.script);
-        let counts = asked.any(|step| matches!(step, Step::Ask(Ask::Add(..), _)));
+        let mut asked = self.clients.iter().flat_map(Client::asks);
+        let counts = asked.any(|ask| matches!(ask, Ask::Add(..)));
         // Numbers in counters cannot be renamed.
         if !is_one_to_one || counts && !values.is_empty() {
             return None;
@@ -200,15 +200,25 @@ fn is_renamed(client: &Client, other: &Client, by: &Renaming, values: &mut Value
     client.session == other.session
         && client.script.len() == other.script.len()
         && client.script.iter().zip(other.script).all(|(step, other)| match (step, other) {
-            (Step::Ask(ask, at), Step::Ask(other, whom)) => {
-                renamed(at) == *whom && asks_the_same(*ask, *other, by, values)
+            (Step::Ask(_, at), Step::Ask(_, whom)) | (Step::OneOf(_, at), Step::OneOf(_, whom)) => {
+                let mut asks = step.asks().iter().zip(other.asks());
+                renamed(at) == *whom
+                    && step.asks().len() == other.asks().len()
+                    && asks.all(|(ask, other)| asks_the_same(*ask, *other, by, values))
             }
             // The names in such a request are unknown.
             (Step::Next(next, at), Step::Next(same, whom)) => next == same && renamed(at) == *whom,
             (Step::Tell(old), Step::Tell(new)) | (Step::HearFrom(old), Step::HearFrom(new)) => {
                 ClientId(u64::from(*old)).renamed(by) == ClientId(u64::from(*new))
             }
-            (Step::Ask(..) | Step::Next(..) | Step::Tell(_) | Step::HearFrom(_), _) => false,
+            (
+                Step::Ask(..)
+                | Step::OneOf(..)
+                | Step::Next(..)
+                | Step::Tell(_)
+                | Step::HearFrom(_),
+                _,
+            ) => false,
         })
 }
 

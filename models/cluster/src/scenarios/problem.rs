@@ -1,9 +1,10 @@
 //! Detects scenarios that are not worth exploring, for example because their search could never
 //! end.
 
-use crate::{At, Cluster, Directive, FaultBudget, NetworkKind, Property, Stage, Step};
+use crate::{Ask, At, Cluster, Custom, Directive, FaultBudget, NetworkKind, Property, Stage, Step};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::ReplicaSet;
+use holdfast_contract::vocabulary::{Request, RequestId};
 
 impl<P: Protocol> Cluster<P> {
     /// Why it makes no sense to explore this cluster, as a sentence without its full stop. `None`
@@ -92,11 +93,19 @@ impl<P: Protocol> Cluster<P> {
             ));
         }
         match step {
-            Step::Ask(_, At::Replica(at)) | Step::Next(_, At::Replica(at)) => (*at >= replicas)
-                .then(|| {
-                    format!("client {me} asks replica {at}, and the last one is {}", replicas - 1)
-                }),
-            Step::Ask(_, At::Any) | Step::Next(_, At::Any) => None,
+            Step::OneOf(asks, _) if asks.is_empty() || asks.len() > usize::from(u8::MAX) => {
+                Some(format!("client {me} needs 1 to 255 requests to choose from"))
+            }
+            Step::OneOf(asks, _) if !asks.iter().all(is_plain) => Some(format!(
+                "client {me} cannot choose a directive, or a request with terms of its own"
+            )),
+            Step::Ask(_, at) | Step::OneOf(_, at) | Step::Next(_, at) => match *at {
+                At::Replica(at) if at >= replicas => Some(format!(
+                    "client {me} asks replica {at}, and the last one is {}",
+                    replicas - 1
+                )),
+                At::Replica(_) | At::Any => None,
+            },
             Step::Tell(other) => (!has_client(other))
                 .then(|| format!("client {me} tells client {other}, which does not exist")),
             Step::HearFrom(other) => {
@@ -109,4 +118,14 @@ impl<P: Protocol> Cluster<P> {
             }
         }
     }
+}
+
+/// Whether the history says all about `ask`. A state does not remember a client's choice otherwise.
+fn is_plain(ask: &Ask) -> bool {
+    let Ask::Custom(Custom(custom)) = ask else { return true };
+    let (token, terms) = Default::default();
+    let plain = Request { id: RequestId(1), token, operation: custom.operation(), terms };
+    let mut amended = plain.clone();
+    custom.amend(&mut amended);
+    custom.directive().is_none() && amended == plain
 }

@@ -185,8 +185,9 @@ pub(crate) fn moment<P: Narrate>(
         _ => None,
     };
     let headline = match action {
-        Action::Ask { client, at } => {
-            let what = cluster.next_request(before, *client).map(|asked| asked.to_string());
+        Action::Ask { client, at, choice } => {
+            let what =
+                cluster.next_request(before, *client, *choice).map(|asked| asked.to_string());
             let at = cluster.protocol.title(*at).to_lowercase();
             format!("{} asks {at} to {}", client_title(*client), what.unwrap_or_default())
         }
@@ -249,7 +250,7 @@ pub(crate) fn headline<P: Narrate>(cluster: &Cluster<P>, action: &Action<P>) -> 
     let title = |replica: ReplicaId| cluster.protocol.title(replica);
     let timeout = |replica, timer| format!("{} {}", title(replica), P::timeout(timer));
     match action {
-        Action::Ask { client, at } => {
+        Action::Ask { client, at, .. } => {
             format!("{} sends a request to {}", client_title(*client), title(*at).to_lowercase())
         }
         Action::Tell { client } => format!("{} tells another client", client_title(*client)),

@@ -1,6 +1,6 @@
 //! Decides which configurations each theorem applies to, and which properties follow from it.
 
-use holdfast_cluster::{Ask, Client, Conditions, Environment, NetworkKind, Step};
+use holdfast_cluster::{Ask, Client, Conditions, Environment, NetworkKind};
 use holdfast_contract::consistency::Guarantee;
 use holdfast_prove::theorem::Theorem;
 
@@ -102,11 +102,8 @@ fn happens_once(environment: &Environment) -> bool {
 
 /// Whether no client changes a value depending on the current one: that is a read and a write here.
 fn only_reads_and_writes(clients: &[Client]) -> bool {
-    let is_plain = |step: &Step| match step {
-        Step::Ask(ask, _) => matches!(ask, Ask::Read(_) | Ask::Write(..) | Ask::Delete(_)),
-        Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => true,
-    };
-    clients.iter().flat_map(|client| client.script).all(is_plain)
+    let is_plain = |ask| matches!(ask, Ask::Read(_) | Ask::Write(..) | Ask::Delete(_));
+    clients.iter().flat_map(Client::asks).all(is_plain)
 }
 
 /// Whether a request of `clients` overrides a configured quorum.

@@ -207,7 +207,7 @@ impl Driven<'_> {
             Order::Any | Order::Oldest | Order::Newest => None,
         };
         let is_preferred = |action: &&Action| match (class, action) {
-            (_, Action::Ask { client, at } | Action::Retry { client, at }) => {
+            (_, Action::Ask { client, at, .. } | Action::Retry { client, at }) => {
                 stays && self.clients[client.0 as usize].prefers == *at
             }
             // A crash is most harmful directly after a step of the same replica.

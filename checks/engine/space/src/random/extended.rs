@@ -34,7 +34,7 @@ pub(super) fn extended(scenario: &Cluster, claimed: &[usize], seed: u64) -> (Clu
         // Otherwise the first lost message would stop a client for good.
         (environment, clients) =
             (environment.with_give_ups(FaultBudget::UNLIMITED), repeated(clients));
-    } else if steps().all(|it| matches!(it, Step::Ask(..) | Step::Next(..)))
+    } else if steps().all(|it| it.at().is_some())
         && scenario.properties.iter().any(is_guarantee)
         && random.one_in(2)
     {

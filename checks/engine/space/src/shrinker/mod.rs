@@ -118,7 +118,7 @@ fn scripts(clients: &'static [Client], moves: &[Move]) -> &'static [Client] {
         scripts[0].push(clients[0].script[0]);
     }
     for Move { action, request, .. } in moves {
-        if let (Action::Ask { client, at }, Some(request)) = (action, request)
+        if let (Action::Ask { client, at, .. }, Some(request)) = (action, request)
             && let Step::Ask(ask, _) = clients[client.0 as usize].script[*request]
         {
             scripts[client.0 as usize].push(Step::Ask(ask, At::Replica(at.0)));

@@ -115,12 +115,12 @@ impl Replay {
     pub(super) fn take(&mut self, cluster: &Cluster, wanted: &Move, find: Find, skips: bool) {
         let Some(mut action) = self.resolved(wanted, find) else { return };
         let (mut request, mut skipped) = (None, None);
-        if skips && let Action::Ask { client, at } | Action::Retry { client, at } = action {
+        if skips && let Action::Ask { client, at, .. } | Action::Retry { client, at } = action {
             let (index, state) = (client.0 as usize, self.end());
             let next = *request.insert(wanted.request.unwrap_or(state.clients[index].next));
             if state.clients[index].waiting.is_none() && next >= state.clients[index].next {
                 // A retry becomes the first attempt if that is gone.
-                action = Action::Ask { client, at };
+                action = Action::Ask { client, at, choice: 0 };
                 skipped.insert(state.clone()).clients[index].next = next;
             }
         }

@@ -82,7 +82,7 @@ impl Convergent {
 /// Whether a client may send such a request. One that follows from answers may be of any kind.
 fn may_ask(clients: &[Client], is_such: fn(&Operation) -> bool) -> bool {
     clients.iter().flat_map(|client| client.script).any(|step| match step {
-        Step::Ask(ask, _) => is_such(&ask.operation()),
+        Step::Ask(..) | Step::OneOf(..) => step.asks().iter().any(|it| is_such(&it.operation())),
         Step::Next(..) => true,
         Step::Tell(_) | Step::HearFrom(_) => false,
     })

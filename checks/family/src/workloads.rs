@@ -1,0 +1,175 @@
+//! Lets clients choose their requests, so that one search covers every small workload.
+//!
+//! A *workload* is a sequence of requests for each client. A [`Workloads`] stands for many of them,
+//! because each of its requests is a choice from a menu. Its text is part of a scenario's name. For
+//! example, `crash-plain,plain@0-read@1` has one crash, a client that sends any two writes,
+//! deletions or reads to replica 0, and a client that reads at replica 1.
+
+mod menu;
+mod scope;
+
+use std::fmt;
+
+use holdfast_cluster::answers::ANSWERS_ARE_ALLOWED;
+use holdfast_cluster::designs::FRESH;
+use holdfast_cluster::{At, Client, Conditions, Environment, Property, Session, Step};
+use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+
+use crate::family::Protocols;
+use crate::generated::holding_cells;
+use crate::promised::{Promised, promised};
+use crate::repertoire::Roles;
+use menu::Menu;
+pub use scope::Depth;
+
+/// What goes wrong besides the delay of messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Faults {
+    /// Nothing, and each link delivers in order.
+    Calm,
+    /// Replica 1 takes over.
+    Failover,
+    /// Replica 0 crashes, and restarts.
+    Crash,
+    /// Messages may overtake each other, or never arrive.
+    Unordered,
+}
+
+impl Faults {
+    const ALL: [Self; 4] = [Self::Calm, Self::Failover, Self::Crash, Self::Unordered];
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Calm => "calm",
+            Self::Failover => "failover",
+            Self::Crash => "crash",
+            Self::Unordered => "unordered",
+        }
+    }
+}
+
+/// The requests of one client, which stays at one replica.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Script {
+    requests: Vec<&'static Menu>,
+    replica: u8,
+}
+
+/// The workloads and faults of one search.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Workloads {
+    faults: Faults,
+    scripts: Vec<Script>,
+    /// Whether the three invariants are checked. They cost several times as much as the answers.
+    has_invariants: bool,
+}
+
+/// Ends the text of workloads without the three invariants.
+const ONLY_ANSWERS: &str = "-answers";
+
+impl Workloads {
+    /// Parses what [`fmt::Display`] writes.
+    pub(crate) fn named(text: &str) -> Option<Self> {
+        let has_invariants = !text.ends_with(ONLY_ANSWERS);
+        let (faults, scripts) = text.strip_suffix(ONLY_ANSWERS).unwrap_or(text).split_once('-')?;
+        let script = |text: &str| {
+            let (requests, replica) = text.split_once('@')?;
+            let requests = requests.split(',').map(Menu::named).collect::<Option<_>>()?;
+            Some(Script { requests, replica: replica.parse().ok()? })
+        };
+        let faults = Faults::ALL.into_iter().find(|it| it.name() == faults)?;
+        let scripts = scripts.split('-').map(script).collect::<Option<_>>()?;
+        Some(Self { faults, scripts, has_invariants })
+            .filter(|it| it.requests().count() <= menu::VALUES.len())
+    }
+
+    fn requests(&self) -> impl Iterator<Item = &'static Menu> {
+        self.scripts.iter().flat_map(|it| it.requests.iter().copied())
+    }
+
+    pub(crate) fn environment<P: Protocols>(&self, protocol: &P) -> Environment {
+        let ordered = Environment { forgets: true, ..Environment::CALM.in_order() };
+        match self.faults {
+            Faults::Calm => ordered,
+            Faults::Crash => {
+                let spared = ReplicaSet::first(protocol.replicas()).without(ReplicaId(0));
+                Environment { spared, ..ordered.with_crashes(1) }
+            }
+            Faults::Unordered => Environment::CALM.at_most_once(),
+            Faults::Failover => {
+                let Some(repertoire) = P::repertoire() else { return ordered.with_suspicions(1) };
+                let supporters = ReplicaSet::EMPTY.with(ReplicaId(2));
+                let roles = Roles { successor: ReplicaId(1), supporters };
+                let failover = (repertoire.failover)(protocol, roles);
+                Environment { suspecting: failover.suspecting, ..ordered }
+                    .with_suspicions(failover.suspecting.len() as u8)
+                    .with_ticks(failover.ticks)
+            }
+        }
+    }
+
+    /// The clients. They are leaked, which is bounded by the scenarios of a run.
+    pub(crate) fn clients<P: Protocols>(&self, protocol: &P) -> &'static [Client] {
+        let session = if protocol.reads_by_token() { Session::WithToken } else { Session::Plain };
+        let mut numbers = 0..;
+        let clients = self.scripts.iter().map(|Script { requests, replica }| {
+            let steps = requests.iter().zip(&mut numbers).map(|(menu, number)| {
+                match menu.asks(protocol, number)[..] {
+                    [only] => Step::Ask(only, At::Replica(*replica)),
+                    ref asks => Step::OneOf(asks.to_vec().leak(), At::Replica(*replica)),
+                }
+            });
+            Client { session, script: Vec::leak(steps.collect()) }
+        });
+        Vec::leak(clients.collect())
+    }
+
+    /// A witness, and what `protocol` guarantees of the reference's answers and the three
+    /// invariants. Writes, deletions and reads also get each cell of the design's row that holds.
+    pub(crate) fn properties<P: Protocols>(
+        &self,
+        protocol: &P,
+        environment: Environment,
+        clients: &'static [Client],
+    ) -> Vec<Property<P>> {
+        let under = Conditions::of(environment, clients);
+        let made = P::promises().iter().filter(|it| it.is_made(protocol, &under));
+        let answers = made.flat_map(|it| it.properties).find(|it| it.name == ANSWERS_ARE_ALLOWED);
+        let is_plain = self.requests().all(Menu::is_plain);
+        let cells = if is_plain { holding_cells(protocol) } else { Vec::new() };
+        let invariants = P::SHARED_INVARIANTS.iter().filter(|_| self.has_invariants).filter(|it| {
+            cells.iter().any(|cell| cell.name == it.name)
+                || promised(protocol, it.name, environment, clients) == Promised::Here
+        });
+        let fresh = cells.iter().find(|it| it.name == FRESH);
+        // Without a failover, a follower refuses updates.
+        let can_all_update = matches!(self.faults, Faults::Failover | Faults::Crash)
+            && clients.iter().all(|it| it.asks().any(|ask| ask.operation().is_update()));
+        let witness = match can_all_update {
+            true => Property::UPDATES_MEET_THE_FAULTS,
+            false => Property::EVERYTHING_HAPPENS,
+        };
+        let checked = answers.into_iter().chain(fresh).chain(invariants).copied();
+        [witness].into_iter().chain(checked).collect()
+    }
+}
+
+/// The number of workloads that `clients` may choose.
+#[must_use]
+pub fn count(clients: &[Client]) -> usize {
+    clients.iter().flat_map(|it| it.script).map(|it| it.asks().len().max(1)).product()
+}
+
+impl fmt::Display for Workloads {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.faults.name())?;
+        for Script { requests, replica } in &self.scripts {
+            write!(
+                f,
+                "-{}@{replica}",
+                Vec::from_iter(requests.iter().map(|it| it.name)).join(",")
+            )?;
+        }
+        f.write_str(if self.has_invariants { "" } else { ONLY_ANSWERS })
+    }
+}

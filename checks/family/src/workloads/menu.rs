@@ -1,0 +1,120 @@
+//! The sets of requests from which a client chooses.
+
+use holdfast_cluster::Ask;
+use holdfast_contract::vocabulary::{Request, RequestId};
+
+use crate::family::Protocols;
+use crate::repertoire::Events;
+use Kind::{
+    Add, Create, Delete, Erase, Exclude, Include, Insert, Read, Swap, Take, Transact, Write,
+};
+
+/// The value of each request, by its number. No sum of increments turns one into another.
+pub(super) const VALUES: [&str; 6] = ["100", "200", "300", "400", "500", "600"];
+
+const KEY: &str = "z";
+const OTHER_KEY: &str = "y";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    Read,
+    Write,
+    Delete,
+    Take,
+    Add,
+    /// A compare-and-set that expects no value.
+    Create,
+    /// A compare-and-set that expects the value of the first request.
+    Swap,
+    Include,
+    /// Removes the element of the first request from a set.
+    Exclude,
+    Insert,
+    Erase,
+    /// A transaction that reads both keys, and writes one.
+    Transact(&'static str),
+}
+
+/// The kinds of request that a client may choose from, as far as the protocol accepts them.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Menu {
+    pub(super) name: &'static str,
+    kinds: &'static [Kind],
+}
+
+pub(super) const READ: Menu = Menu { name: "read", kinds: &[Read] };
+const WRITE: Menu = Menu { name: "write", kinds: &[Write] };
+const DELETE: Menu = Menu { name: "delete", kinds: &[Delete] };
+pub(super) const UPDATE: Menu = Menu { name: "update", kinds: &[Write, Delete] };
+pub(super) const PLAIN: Menu = Menu { name: "plain", kinds: &[Write, Delete, Read] };
+pub(super) const ANY: Menu =
+    Menu { name: "any", kinds: &[Write, Delete, Read, Take, Add, Create, Swap] };
+pub(super) const COUNTER: Menu = Menu { name: "counter", kinds: &[Add, Read] };
+pub(super) const SET: Menu = Menu { name: "set", kinds: &[Include, Exclude, Read] };
+pub(super) const TEXT: Menu = Menu { name: "text", kinds: &[Insert, Erase, Read] };
+pub(super) const TRANSACTION: Menu =
+    Menu { name: "transaction", kinds: &[Transact(KEY), Transact(OTHER_KEY), Write, Delete] };
+
+impl Menu {
+    pub(super) fn named(name: &str) -> Option<&'static Self> {
+        const ALL: &[Menu] =
+            &[READ, WRITE, DELETE, UPDATE, PLAIN, ANY, COUNTER, SET, TEXT, TRANSACTION];
+        ALL.iter().find(|it| it.name == name)
+    }
+
+    /// Whether it has only writes, deletions and reads.
+    pub(super) fn is_plain(&self) -> bool {
+        self.kinds.iter().all(|it| PLAIN.kinds.contains(it))
+    }
+
+    /// The choices of the request with this `number` among those of all clients.
+    pub(super) fn asks<P: Protocols>(&self, protocol: &P, number: usize) -> Vec<Ask> {
+        let repertoire = P::repertoire();
+        let is_accepted = |kind: &&Kind| {
+            let Some(repertoire) = &repertoire else { return PLAIN.kinds.contains(kind) };
+            let (token, terms) = Default::default();
+            let operation = kind.ask(number).operation();
+            repertoire.events.contains(&kind.needs())
+                && (repertoire.supports)(
+                    protocol,
+                    &Request { id: RequestId(1), token, operation, terms },
+                )
+        };
+        self.kinds.iter().filter(is_accepted).map(|kind| kind.ask(number)).collect()
+    }
+}
+
+impl Kind {
+    fn ask(self, number: usize) -> Ask {
+        let value = VALUES[number];
+        match self {
+            Self::Read => Ask::Read(KEY),
+            Self::Write => Ask::Write(KEY, value),
+            Self::Delete => Ask::Delete(KEY),
+            Self::Take => Ask::Take(KEY),
+            Self::Add => Ask::Add(KEY, 1 << number),
+            Self::Create => Ask::CompareAndSet(KEY, None, value),
+            Self::Swap => Ask::CompareAndSet(KEY, Some(VALUES[0]), value),
+            // The same element, so that additions and removals conflict.
+            Self::Include => Ask::Include(KEY, VALUES[0]),
+            Self::Exclude => Ask::Exclude(KEY, VALUES[0]),
+            Self::Insert => Ask::Insert(KEY, 0, value),
+            Self::Erase => Ask::Erase(KEY, 0),
+            Self::Transact(key) => Ask::Transact(&[KEY, OTHER_KEY], vec![(key, value)].leak()),
+        }
+    }
+
+    const fn needs(self) -> Events {
+        match self {
+            Self::Read
+            | Self::Write
+            | Self::Delete
+            | Self::Take
+            | Self::Add
+            | Self::Create
+            | Self::Swap => Events::Common,
+            Self::Include | Self::Exclude | Self::Insert | Self::Erase => Events::Collections,
+            Self::Transact(_) => Events::Transactions,
+        }
+    }
+}

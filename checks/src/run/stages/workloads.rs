@@ -1,0 +1,108 @@
+//! Lets each design of the table face every small workload, and longer ones after a change.
+
+use holdfast_family::workloads::{Depth, count};
+
+use super::bounded;
+use crate::catalog::variant::Variant;
+use crate::catalog::{Entry, Family};
+use crate::error::Failure;
+use crate::explore::Storage;
+use crate::outcome::Outcome;
+use crate::run::exploring::Exploring;
+use crate::run::plan::Plan;
+use crate::verdict::Status;
+
+/// Longer workloads with more updates are not tried, and neither are those with more states.
+const MOST_UPDATES: usize = 2;
+const MOST_STATES: usize = 1_000_000;
+
+/// The number of longer scenarios that are explored together. No batch follows one that has failed.
+const BATCH: usize = 12;
+
+/// The results for the designs of one family.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct WorkloadResult {
+    pub(crate) family: &'static str,
+    /// The number of workloads that were explored completely, and passed.
+    pub(crate) passed: usize,
+    /// The number of those that were left out, or were too large.
+    pub(crate) not_tried: usize,
+    /// Whether the family's refinement mapping has been edited.
+    pub(crate) is_remapped: bool,
+    /// The scenarios that did not pass.
+    pub(crate) failed: Vec<Outcome<'static>>,
+}
+
+impl WorkloadResult {
+    pub(crate) fn status(&self) -> Status {
+        crate::outcome::status(&self.failed)
+    }
+}
+
+/// Explores the workloads of `families`.
+pub(crate) fn run(
+    plan: &Plan<'_>,
+    families: &[&Family],
+    depth: Depth,
+) -> Result<Vec<WorkloadResult>, Failure> {
+    let exploring = Exploring { storage: Storage::PLAIN, ..plan.exploring() };
+    let mut all: Vec<WorkloadResult> = Vec::new();
+    for family in plan.edited_first(families) {
+        if !exploring.is_over(all.iter().flat_map(|it| &it.failed)) {
+            let mut scenarios = scenarios(family, depth)?;
+            scenarios.retain(|it| plan.options.partition.is_none_or(|own| own.has(it.name)));
+            let result = explore(family, scenarios, depth, &exploring);
+            _ = plan.announce(&result.failed);
+            all.push(WorkloadResult { is_remapped: plan.is_remapped(family.name), ..result });
+        }
+    }
+    all.sort_by_key(|it| plan.position(it.family));
+    Ok(all)
+}
+
+/// The scenarios of all designs of `family`, the cheapest first.
+fn scenarios(family: &Family, depth: Depth) -> Result<Vec<Entry>, Failure> {
+    let mut all = Vec::new();
+    for design in &family.designs {
+        let variant = Variant::new(family, design, std::iter::empty())?;
+        all.extend(variant.workloads(depth).into_iter().enumerate());
+    }
+    all.sort_by_key(|(rank, _)| *rank);
+    Ok(all.into_iter().map(|(_, entry)| entry).collect())
+}
+
+fn explore(
+    family: &Family,
+    scenarios: Vec<Entry>,
+    depth: Depth,
+    exploring: &Exploring<'_>,
+) -> WorkloadResult {
+    let mut result = WorkloadResult { family: family.name, ..WorkloadResult::default() };
+    let (most_updates, most_states, batch) = match depth {
+        Depth::Usual => (usize::MAX, None, usize::MAX),
+        Depth::Deeper => (MOST_UPDATES, Some(MOST_STATES), BATCH),
+    };
+    let all: usize = scenarios.iter().map(|it| count(it.clients)).sum();
+    // The leak is bounded, because the process ends after its report.
+    let tried = Vec::from_iter(scenarios.leak().iter().filter(|it| updates(it) <= most_updates));
+    for batch in tried.chunks(batch) {
+        if !result.failed.is_empty() || exploring.is_over([]) {
+            break;
+        }
+        for (outcome, is_too_large) in bounded::explore(batch, most_states, None, exploring) {
+            match outcome.judgement.status() {
+                _ if is_too_large => {}
+                Status::Fine => result.passed += count(outcome.entry.clients),
+                _ => result.failed.push(outcome),
+            }
+        }
+    }
+    let failed: usize = result.failed.iter().map(|it| count(it.entry.clients)).sum();
+    WorkloadResult { not_tried: all - result.passed - failed, ..result }
+}
+
+/// The number of requests that may be updates.
+fn updates(entry: &Entry) -> usize {
+    let steps = entry.clients.iter().flat_map(|it| it.script);
+    steps.filter(|step| step.asks().iter().any(|it| it.operation().is_update())).count()
+}

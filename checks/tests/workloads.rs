@@ -1,0 +1,93 @@
+//! Tests of clients that choose their requests, and of the workloads that the designs face.
+
+use std::collections::HashSet;
+
+use holdfast_check::catalog::variant::Variant;
+use holdfast_check::catalog::{families, find};
+use holdfast_cluster::erased::Erased;
+use holdfast_cluster::script::{client, one_of};
+use holdfast_cluster::{Ask, Client, Cluster, Custom, Directive, State};
+use holdfast_contract::consistency::History;
+use holdfast_family::workloads::Depth;
+use holdfast_space::any::AnyCluster;
+
+use crate::support::binary::check;
+use crate::support::supervised::assert_agrees_with_stateright;
+
+/// All reachable states, found by the model alone.
+pub(crate) fn reachable(cluster: &Cluster<Erased>) -> HashSet<State<Erased>> {
+    let cluster = AnyCluster(cluster.clone());
+    let (mut seen, mut open) = (HashSet::new(), Vec::from_iter(cluster.prepared_state()));
+    while let Some(state) = open.pop() {
+        if seen.insert(state.clone()) {
+            open.extend(
+                cluster.possible(&state).iter().filter_map(|it| cluster.next_state(&state, it)),
+            );
+        }
+    }
+    seen
+}
+
+fn cluster(name: &str) -> Cluster<Erased> {
+    find(&families(), name).expect("a scenario").cluster.any().expect("a cluster").0.clone()
+}
+
+fn histories(name: &str) -> HashSet<History> {
+    reachable(&cluster(name)).iter().map(|it| History::clone(&it.history)).collect()
+}
+
+#[test]
+fn a_choice_has_exactly_the_histories_of_its_workloads() {
+    let kinds = ["write", "delete", "read"];
+    let pairs = kinds.iter().flat_map(|one| kinds.map(|other| format!("{one}@0-{other}@1")));
+    let each = pairs.flat_map(|it| histories(&format!("design-merging-calm-{it}")));
+    let chosen = histories("design-merging-calm-plain@0-plain@1");
+    assert!(chosen.len() > 50, "{}", chosen.len());
+    assert_eq!(chosen, each.collect());
+}
+
+#[test]
+fn choices_are_explored_as_stateright_explores_them() {
+    assert_agrees_with_stateright("design-merging-crash-plain@0-plain@1");
+    assert_agrees_with_stateright("design-majority-calm-any,read@0");
+}
+
+#[test]
+fn a_trace_names_the_chosen_requests() {
+    let name = "design-majority-failover-plain@0-plain@1";
+    let explained = check(&["explain", name, "updates-meet-the-faults"]);
+    assert_eq!(explained.code, 0, "{}{}", explained.out, explained.err);
+    let out = explained.out.split_whitespace().collect::<Vec<_>>().join(" ");
+    for said in ["to write z = 200 or delete z or read z", "1 asks replica 1 to write z = 200."] {
+        assert!(out.contains(said), "{said}: {out}");
+    }
+}
+
+#[test]
+fn a_choice_that_cannot_be_explored_is_refused() {
+    const INSISTING: Ask = Ask::Custom(Custom(&Directive::Insist(Ask::Read("z"), 2)));
+    const WRONG: [(&[Client], &str); 3] = [
+        (&[client(&[one_of(&[], 0)])], "needs 1 to 255 requests"),
+        (&[client(&[one_of(&[INSISTING], 0)])], "cannot choose a directive"),
+        (&[client(&[one_of(&[Ask::Read("z")], 3)])], "asks replica 3"),
+    ];
+    for (clients, said) in WRONG {
+        let problem = AnyCluster(Cluster { clients, ..cluster("design-majority-read") }).problem();
+        assert!(problem.as_ref().is_some_and(|it| it.contains(said)), "{said}: {problem:?}");
+    }
+}
+
+#[test]
+fn each_workload_of_each_design_has_its_answers_checked_and_is_found_by_its_name() {
+    let families = families();
+    let designs = families.iter().flat_map(|of| of.designs.iter().map(move |it| (of, it)));
+    for (family, design) in designs {
+        let variant = Variant::new(family, design, std::iter::empty()).expect("a design");
+        let usual = variant.workloads(Depth::Usual);
+        assert!(usual.iter().any(|it| it.selected("replicas-converge").is_some()), "{variant:?}");
+        for entry in usual.iter().chain(variant.workloads(Depth::Deeper).first()) {
+            assert!(entry.selected("answers-are-allowed").is_some(), "{}", entry.name);
+            assert_eq!(find(&families, entry.name).expect("a scenario").put_as, entry.put_as);
+        }
+    }
+}
