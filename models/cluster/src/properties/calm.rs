@@ -414,8 +414,11 @@ impl<'a, P: Protocol> Calm<'a, P> {
         let cut = view.own().cluster.environment.cut;
         self.run.cut(|from, to| cut.contain(from, to));
         let is_closed = |side: &ReplicaSet| side.iter().all(|id| self.run.side_of(id) == *side);
-        let mut sides = self.side.iter().map(|replica| self.run.side_of(replica)).filter(is_closed);
-        if let Some(side) = sides.find(|side| (self.rules.suffice)(&self.view(), *side)) {
+        let sides = self.side.iter().map(|replica| self.run.side_of(replica)).filter(is_closed);
+        // A side that hears a leader outside it rightly leaves the serving to that leader.
+        let hears_others = |side: &ReplicaSet| side.iter().any(|id| self.run.heard_by(id) != *side);
+        let sufficient = sides.filter(|side| (self.rules.suffice)(&self.view(), *side));
+        if let Some(side) = sufficient.min_by_key(hears_others) {
             self.side = side;
             return true;
         }
