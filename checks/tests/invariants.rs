@@ -7,11 +7,12 @@ use holdfast_cluster::designs::A_WRITE;
 use holdfast_cluster::invariants::Replicated;
 use holdfast_cluster::script::{client, one_of};
 use holdfast_cluster::{
-    Ask, Client, Cluster, Environment, Narrate, Process, Property, Shared, View,
+    Ask, Client, Cluster, Environment, Links, Narrate, Process, Property, Shared, View,
 };
 use holdfast_contract::protocol::{Effects, Input, Protocol, Purpose, Readings, Renamer};
-use holdfast_contract::settings::Deployed;
+use holdfast_contract::settings::{Deployed, Deployment};
 use holdfast_contract::vocabulary::{Key, Operation, Outcome, ReplicaId, ReplicaSet, Timestamp};
+use holdfast_single_leader::SingleLeader;
 use holdfast_space::any::AnyCluster;
 
 use crate::support::binary::check;
@@ -233,7 +234,7 @@ fn assert_bugs_are_detected<P: Replicated + Deployed>(
 #[test]
 fn each_invariant_detects_a_bug_in_each_protocol() {
     let alone = Some(("ack", "async"));
-    assert_bugs_are_detected::<holdfast_single_leader::SingleLeader>("majority", alone);
+    assert_bugs_are_detected::<SingleLeader>("majority", alone);
     assert_bugs_are_detected::<holdfast_certification::Certification>("certification", alone);
     assert_bugs_are_detected::<holdfast_locking::Locking>("locking", Some(("read", "heedless")));
     assert_bugs_are_detected::<holdfast_home_region::HomeRegion>(
@@ -272,12 +273,25 @@ fn assert_cache_changes_nothing<P: Replicated + Deployed>(design: &str) {
 
 #[test]
 fn caching_calm_periods_changes_no_verdict() {
-    assert_cache_changes_nothing::<holdfast_single_leader::SingleLeader>("majority");
-    assert_cache_changes_nothing::<holdfast_single_leader::SingleLeader>("asynchronous");
+    assert_cache_changes_nothing::<SingleLeader>("majority");
+    assert_cache_changes_nothing::<SingleLeader>("asynchronous");
     assert_cache_changes_nothing::<holdfast_locking::Locking>("locking");
     assert_cache_changes_nothing::<holdfast_home_region::HomeRegion>("home-regions");
     assert_cache_changes_nothing::<holdfast_convergent::Convergent>("merging");
     assert_cache_changes_nothing::<holdfast_leaderless::Leaderless>("strict-quorums");
+}
+
+/// Replica 0 could serve alone, but it hears the leader of the others, who cannot hear it.
+#[test]
+fn progress_is_not_demanded_of_a_replica_that_hears_a_serving_leader() {
+    let settings = [("ack", "k=1"), ("ack-timeout", "degrade"), ("election", "best-reachable")];
+    let protocol = Deployment::<SingleLeader>::of().model(3, &settings).expect("nodes run it");
+    let cut = Links::of(&[(0, 1), (0, 2), (2, 0)]);
+    let faults = Environment { cut, ..Environment::CALM.in_order().with_suspicions(1) };
+    let cluster = AnyCluster(cluster(protocol, faults, vec![Property::MAKES_PROGRESS]).erased());
+    let found =
+        supervised(|ticket| cluster.explore(&Sought::Everything, SearchOptions::default(), ticket));
+    assert!(matches!(found.end, End::Exhausted) && found.traces[0].is_none());
 }
 
 #[test]

@@ -55,7 +55,7 @@ fn choices_are_explored_as_stateright_explores_them() {
 #[test]
 fn a_trace_names_the_chosen_requests() {
     let name = "design-majority-failover-plain@0-plain@1";
-    let explained = check(&["explain", name, "updates-meet-the-faults"]);
+    let explained = check(&["explain", name, "clients-meet-the-faults"]);
     assert_eq!(explained.code, 0, "{}{}", explained.out, explained.err);
     let out = explained.out.split_whitespace().collect::<Vec<_>>().join(" ");
     for said in ["to write z = 200 or delete z or read z", "1 asks replica 1 to write z = 200."] {
@@ -75,6 +75,13 @@ fn a_choice_that_cannot_be_explored_is_refused() {
         let problem = AnyCluster(Cluster { clients, ..cluster("design-majority-read") }).problem();
         assert!(problem.as_ref().is_some_and(|it| it.contains(said)), "{said}: {problem:?}");
     }
+}
+
+#[test]
+fn a_scenario_without_a_successful_request_does_not_pass() {
+    assert_eq!(check(&["run", "design-majority-calm-update@0"]).code, 0);
+    assert_eq!(check(&["run", "design-majority-calm-update@1"]).code, 1);
+    assert!(find(&families(), "design-majority-calm-set@0").is_err());
 }
 
 #[test]

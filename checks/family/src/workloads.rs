@@ -13,7 +13,7 @@ use std::fmt;
 use holdfast_cluster::answers::ANSWERS_ARE_ALLOWED;
 use holdfast_cluster::designs::FRESH;
 use holdfast_cluster::{At, Client, Conditions, Environment, Property, Session, Step};
-use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet};
+use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
 use crate::family::Protocols;
 use crate::generated::holding_cells;
@@ -124,7 +124,7 @@ impl Workloads {
         Vec::leak(clients.collect())
     }
 
-    /// A witness, and what `protocol` guarantees of the reference's answers and the three
+    /// The witnesses, and what `protocol` guarantees of the reference's answers and the three
     /// invariants. Writes, deletions and reads also get each cell of the design's row that holds.
     pub(crate) fn properties<P: Protocols>(
         &self,
@@ -142,15 +142,17 @@ impl Workloads {
                 || promised(protocol, it.name, environment, clients) == Promised::Here
         });
         let fresh = cells.iter().find(|it| it.name == FRESH);
-        // Without a failover, a follower refuses updates.
-        let can_all_update = matches!(self.faults, Faults::Failover | Faults::Crash)
-            && clients.iter().all(|it| it.asks().any(|ask| ask.operation().is_update()));
-        let witness = match can_all_update {
-            true => Property::UPDATES_MEET_THE_FAULTS,
-            false => Property::EVERYTHING_HAPPENS,
-        };
-        let checked = answers.into_iter().chain(fresh).chain(invariants).copied();
-        [witness].into_iter().chain(checked).collect()
+        // Without a failover, a follower may refuse all requests of its client.
+        let witnesses = [
+            (
+                Property::CLIENTS_MEET_THE_FAULTS,
+                matches!(self.faults, Faults::Failover | Faults::Crash),
+            ),
+            (Property::AN_UPDATE_IS_ACKNOWLEDGED, under.asks(Operation::is_update)),
+            (Property::A_READ_IS_ANSWERED, under.asks(|it| !it.is_update())),
+        ];
+        let witnesses = witnesses.into_iter().filter_map(|(it, is_due)| is_due.then_some(it));
+        witnesses.chain(answers.into_iter().chain(fresh).chain(invariants).copied()).collect()
     }
 }
 

@@ -41,7 +41,7 @@ pub(super) const SHORT_LEGEND: [&str; 3] = [
 
 pub(crate) const FAULTS: &str = "Messages may be late or lost. The first column tries a failover with a crash, skewed clocks, \
     two writers with a timeout, and the loss of one machine. The next three try failovers, and the third and fourth also skewed clocks. \
-    Each of these trials has a fixed script of up to three requests. For the first four columns, two clients also send any three writes, deletions and reads of one key, on ordered links with a failover or a crash. Certification gets only two. \
+    Each of these trials has a fixed script of up to three requests. For the first four columns, a client at replica 0 and one at replica 1 also share any three writes, deletions and reads of one key, or two with certification. Links are then ordered, and replica 1 takes over the log, or replica 0 crashes in a design without one. \
     No column tries a power failure or a restored disk. The last column is computed for two sites with a round trip of 10 ms, and a far site that is 80 ms from both. \
     It is for a client at the first site, which has the leader, and for one at the far site. A range depends on the key.";
 

@@ -191,21 +191,30 @@ impl<'a> Findings<'a> {
         matches!(gravest.gravity, Gravity::Proof | Gravity::Check).then_some(gravest.entry.family)
     }
 
-    /// Whether `family` behaves differently than recorded, or takes a step that a check rejects,
-    /// while no client is known to be harmed.
-    pub(super) fn is_in_question(&self, family: &str) -> bool {
+    /// Whether `family` behaves differently than recorded, takes a step that a check rejects or
+    /// `is_remapped`, while no client is known to be harmed.
+    pub(super) fn is_in_question(&self, family: &str, is_remapped: bool) -> bool {
         let differences = self.differences();
         let is_rejected =
             |it: &Difference<'_>| it.entry.family == family && it.gravity.is_violation();
         let has_changed = self.vectors.iter().any(|it| it.family == family && !it.is_empty());
-        (has_changed || differences.iter().any(is_rejected))
+        (is_remapped || has_changed || differences.iter().any(is_rejected))
             && self.gravities(&differences).first().is_none_or(|it| *it >= Gravity::Proof)
     }
 
-    /// Whether longer workloads were explored, and all of them have passed.
+    /// Whether each family with a step that its proof rejects has passed all workloads that it has
+    /// faced, the longer ones too.
     pub(crate) fn is_harmless_so_far(&self) -> bool {
-        self.status_of(Stage::LongerWorkloads) == Some(Status::Fine)
-            && self.longer_workloads.iter().all(|it| it.passed > 0)
+        let has_passed =
+            |family| self.longer_workloads.iter().any(|it| it.family == family && it.passed > 0);
+        let mut rejected = self.differences();
+        rejected.retain(|it| it.gravity == Gravity::Proof);
+        [Stage::Workloads, Stage::LongerWorkloads]
+            .iter()
+            .all(|it| self.status_of(*it) == Some(Status::Fine))
+            && rejected.iter().all(|it| has_passed(it.entry.family))
+            && self.refuted().next().is_none()
+            && self.partition.is_none()
             && !self.is_interrupted
     }
 
@@ -322,8 +331,8 @@ impl<'a> Findings<'a> {
             let check = check.or(backlog.map(|it| format!("a backlog run of {}", it.family)));
             let bounds = match gravity == Gravity::Proof && self.is_harmless_so_far() {
                 true => {
-                    " No client is harmed in the workloads of up to four requests that were \
-                         explored. If the change is right, the proof needs an edit."
+                    " No client gets a wrong answer in the explored workloads, which have up to three \
+                     requests, or four with two updates. If the change is right, the proof needs an edit."
                 }
                 false => "",
             };

@@ -147,7 +147,7 @@ fn perform<'a>(
         }
         Stage::LongerWorkloads => {
             let mut changed = plan.tabled(only);
-            changed.retain(|it| findings.is_in_question(it.name) || plan.is_remapped(it.name));
+            changed.retain(|it| findings.is_in_question(it.name, plan.is_remapped(it.name)));
             findings.longer_workloads = workloads::run(plan, &changed, Depth::Deeper)?;
         }
         Stage::Backlogs => findings.backlogs = backlogs::run(plan),

@@ -35,7 +35,8 @@ enum Kind {
     Transact(&'static str),
 }
 
-/// The kinds of request that a client may choose from, as far as the protocol accepts them.
+/// The kinds of request that a client may choose from, as far as the protocol accepts them. A
+/// protocol that refuses the first kind has no choice at all.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Menu {
     pub(super) name: &'static str,
@@ -80,7 +81,8 @@ impl Menu {
                     &Request { id: RequestId(1), token, operation, terms },
                 )
         };
-        self.kinds.iter().filter(is_accepted).map(|kind| kind.ask(number)).collect()
+        let kinds = if is_accepted(&&self.kinds[0]) { self.kinds } else { &[] };
+        kinds.iter().filter(is_accepted).map(|kind| kind.ask(number)).collect()
     }
 }
 

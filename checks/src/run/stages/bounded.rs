@@ -50,7 +50,9 @@ impl Observer for Watch<'_> {
     /// exceeded it too, so timing does not decide which scenarios are dropped. Only a violation
     /// just beyond the limit may or may not be found.
     fn running(&mut self, job: usize, ticket: &Ticket) {
-        if self.most_states.is_some_and(|most| ticket.states() > most) {
+        let Some(most) = self.most_states else { return };
+        ticket.limit_states(most);
+        if ticket.states() > most {
             self.exceeded.insert(job);
             ticket.stop(Cause::Time);
         }

@@ -86,7 +86,7 @@ fn explore(
     // The leak is bounded, because the process ends after its report.
     let tried = Vec::from_iter(scenarios.leak().iter().filter(|it| updates(it) <= most_updates));
     for batch in tried.chunks(batch) {
-        if !result.failed.is_empty() || exploring.is_over([]) {
+        if result.status() > Status::Truncated || exploring.is_over([]) {
             break;
         }
         for (outcome, is_too_large) in bounded::explore(batch, most_states, None, exploring) {

@@ -7,7 +7,6 @@ use crate::properties::judging::{
     records, shortest_ttl, was_answered,
 };
 use crate::{Property, Subject};
-use holdfast_contract::consistency::Record;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::Outcome;
 
@@ -103,11 +102,14 @@ impl<P: Protocol> Property<P> {
             view.clients_are_done() && view.faults_are_spent()
         });
 
-        /// Every fault of the budget has happened, and each client's updates have succeeded.
-        pub const UPDATES_MEET_THE_FAULTS = witness("updates-meet-the-faults", |view| {
-            let is_done = |it: &Record| it.operation.is_update() && it.is_acknowledged();
-            view.faults_are_spent()
-                && view.history().sessions().iter().all(|own| own.iter().any(is_done))
+        /// Every fault of the budget has happened, and each client has succeeded with an update, or
+        /// with a read if it only reads.
+        pub const CLIENTS_MEET_THE_FAULTS = witness("clients-meet-the-faults", |view| {
+            let mut clients = view.clients().iter().zip(view.history().sessions());
+            view.faults_are_spent() && clients.all(|(client, records)| {
+                let updates = client.asks().any(|it| it.operation().is_update());
+                records.iter().any(|it| it.is_acknowledged() && it.operation.is_update() == updates)
+            })
         });
 
         /// In the end every client has an answer to each of its requests.

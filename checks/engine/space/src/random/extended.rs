@@ -29,8 +29,8 @@ pub(super) fn extended(scenario: &Cluster, claimed: &[usize], seed: u64) -> (Clu
     let steps =
         || scenario.clients.iter().flat_map(|it| it.script).filter(|it| it.directive().is_none());
     let is_guarantee = |it: &Property| Guarantee::called(it.name).is_some();
-    if steps().all(|it| matches!(it, Step::Ask(Ask::Read(_) | Ask::Write(..) | Ask::Delete(_), _)))
-    {
+    let is_plain = |it: &Ask| matches!(it, Ask::Read(_) | Ask::Write(..) | Ask::Delete(_));
+    if steps().all(|it| !it.asks().is_empty() && it.asks().iter().all(is_plain)) {
         // Otherwise the first lost message would stop a client for good.
         (environment, clients) =
             (environment.with_give_ups(FaultBudget::UNLIMITED), repeated(clients));
@@ -99,8 +99,17 @@ fn repeated(clients: &[Client]) -> &'static [Client] {
         let again =
             client.script.iter().filter(is_repeatable).cycle().take(REQUESTS / clients.len());
         let again = again.map_while(|step| {
-            let Step::Ask(Ask::Write(key, _), at) = *step else { return Some(*step) };
-            Some(Step::Ask(Ask::Write(key, values.next()?), at))
+            let mut renewed = |ask: &Ask| match *ask {
+                Ask::Write(key, _) => Some(Ask::Write(key, values.next()?)),
+                other => Some(other),
+            };
+            Some(match *step {
+                Step::Ask(ask, at) => Step::Ask(renewed(&ask)?, at),
+                Step::OneOf(asks, at) => {
+                    Step::OneOf(Vec::leak(asks.iter().map(renewed).collect::<Option<_>>()?), at)
+                }
+                Step::Next(..) | Step::Tell(_) | Step::HearFrom(_) => *step,
+            })
         });
         Client {
             script: Box::leak(client.script.iter().copied().chain(again).collect()),

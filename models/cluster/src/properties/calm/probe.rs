@@ -159,8 +159,8 @@ impl<'a, P: Protocol> Probe<'a, P> {
             question,
             || {
                 // A replica that is down all the time keeps its disk.
-                let disks =
-                    pause.state.run.places.iter().filter_map(|it| it.disk.written.as_deref());
+                let left = pause.state.run.places.iter().filter(|it| !it.is_gone);
+                let disks = left.filter_map(|it| it.disk.written.as_deref());
                 let versions: Vec<_> = disks.flat_map(|it| (self.data.on_disk)(it, key)).collect();
                 self.missing(key, &versions).map(|it| it.operation.clone())
             },
