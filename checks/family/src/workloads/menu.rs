@@ -15,6 +15,9 @@ pub(super) const VALUES: [&str; 6] = ["100", "200", "300", "400", "500", "600"];
 const KEY: &str = "z";
 const OTHER_KEY: &str = "y";
 
+/// A set has only this element, so that additions and removals conflict.
+const ELEMENT: &str = "a";
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     Read,
@@ -27,7 +30,6 @@ enum Kind {
     /// A compare-and-set that expects the value of the first request.
     Swap,
     Include,
-    /// Removes the element of the first request from a set.
     Exclude,
     Insert,
     Erase,
@@ -97,9 +99,8 @@ impl Kind {
             Self::Add => Ask::Add(KEY, 1 << number),
             Self::Create => Ask::CompareAndSet(KEY, None, value),
             Self::Swap => Ask::CompareAndSet(KEY, Some(VALUES[0]), value),
-            // The same element, so that additions and removals conflict.
-            Self::Include => Ask::Include(KEY, VALUES[0]),
-            Self::Exclude => Ask::Exclude(KEY, VALUES[0]),
+            Self::Include => Ask::Include(KEY, ELEMENT),
+            Self::Exclude => Ask::Exclude(KEY, ELEMENT),
             Self::Insert => Ask::Insert(KEY, 0, value),
             Self::Erase => Ask::Erase(KEY, 0),
             Self::Transact(key) => Ask::Transact(&[KEY, OTHER_KEY], vec![(key, value)].leak()),

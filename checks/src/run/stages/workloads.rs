@@ -8,6 +8,7 @@ use crate::catalog::{Entry, Family};
 use crate::error::Failure;
 use crate::explore::Storage;
 use crate::outcome::Outcome;
+use crate::run::deliveries::Deliveries;
 use crate::run::exploring::Exploring;
 use crate::run::plan::Plan;
 use crate::verdict::Status;
@@ -45,7 +46,9 @@ pub(crate) fn run(
     families: &[&Family],
     depth: Depth,
 ) -> Result<Vec<WorkloadResult>, Failure> {
-    let exploring = Exploring { storage: Storage::PLAIN, ..plan.exploring() };
+    // What counts as never delivered must not depend on whether the longer workloads have run.
+    let deliveries = if depth == Depth::Usual { &plan.deliveries } else { &Deliveries::default() };
+    let exploring = Exploring { storage: Storage::PLAIN, deliveries, ..plan.exploring() };
     let mut all: Vec<WorkloadResult> = Vec::new();
     for family in plan.edited_first(families) {
         if !exploring.is_over(all.iter().flat_map(|it| &it.failed)) {
