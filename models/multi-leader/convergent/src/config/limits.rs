@@ -9,7 +9,7 @@ use crate::{
     Topology,
 };
 use holdfast_contract::settings::limits::{
-    CONVERGENCE, DURABILITY, FRESH_READS, Faults, INTERSECTION, LINEARIZABILITY, Limit,
+    CONVERGENCE, DURABILITY, FRESH_READS, INTERSECTION, LINEARIZABILITY, Limit,
 };
 
 /// The settings that lose data, and that no checked design or preset has. With each, the result of
@@ -116,7 +116,7 @@ impl Convergent {
     /// Whether replicas that have the same updates hold the same, in whichever order they arrived.
     #[cfg(feature = "model-checking")]
     pub(crate) fn merges_in_any_order(&self) -> bool {
-        self.registers_merge() && !HAZARDS.iter().any(|it| (it.applies)(self, &Faults::default()))
+        self.registers_merge() && !HAZARDS.iter().any(|it| (it.applies)(self, &Default::default()))
     }
 
     const fn registers_merge(&self) -> bool {
