@@ -88,7 +88,11 @@ fn terms(arguments: &str) -> Terms {
     let (submitter, submitted) =
         Submitter::new(10, vec![Addresses { client, resp: None }], status, || ());
     let seals = Seals { clients: ClientKey::derive("test", None), replicas: BTreeMap::new() };
-    let service = Service { coordination: Coordination::Anyone, guaranteed_followers: 0 };
+    let service = Service {
+        coordination: Coordination::Anyone,
+        guaranteed_followers: 0,
+        reads_compete: false,
+    };
     let sockets = Sockets { client: Some(socket), resp: None };
     let gateway = Gateway::start(sockets, Config::new(seals, service), submitter);
     let gateway = gateway.expect("a gateway");

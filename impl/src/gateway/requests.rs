@@ -131,7 +131,7 @@ impl Requests {
             free: BinaryHeap::new(),
             overdue: Vec::new(),
             waiting: VecDeque::new(),
-            shared_reads: SharedReads::new(coordination),
+            shared_reads: SharedReads::new(config.service),
             admission: Admission::default(),
             due: BTreeSet::new(),
             finished: Vec::new(),

@@ -11,7 +11,7 @@ use std::time::Instant;
 use holdfast_models::vocabulary::{Operation, Terms, Token};
 
 use super::wanted::{Finished, Owner, Wanted};
-use crate::hosted::Coordination;
+use crate::hosted::{Coordination, Service};
 use crate::native::Failure;
 
 /// The number of equal fetches that may be under way. With fewer readers than that, none has to
@@ -21,7 +21,7 @@ const MOST_FETCHES: usize = 4;
 type Read = Arc<(Operation, Terms)>;
 
 pub(super) struct SharedReads {
-    coordination: Coordination,
+    service: Service,
     queues: BTreeMap<Read, Queue>,
     fetches: BTreeMap<Owner, Fetch>,
 }
@@ -40,8 +40,8 @@ struct Fetch {
 }
 
 impl SharedReads {
-    pub(super) const fn new(coordination: Coordination) -> Self {
-        Self { coordination, queues: BTreeMap::new(), fetches: BTreeMap::new() }
+    pub(super) const fn new(service: Service) -> Self {
+        Self { service, queues: BTreeMap::new(), fetches: BTreeMap::new() }
     }
 
     /// Returns the operation, unless it waits for a shared fetch.
@@ -49,13 +49,14 @@ impl SharedReads {
         // A fetch carries the latest session token of its readers. Without a leader, that could get
         // all of them refused.
         let may_share =
-            self.coordination == Coordination::Leader || wanted.seen == Token::default();
+            self.service.coordination == Coordination::Leader || wanted.seen == Token::default();
         if wanted.operation.is_update() || !may_share {
             return Some(wanted);
         }
         let read = Arc::new((wanted.operation.clone(), wanted.terms.clone()));
         let queue = self.queues.entry(Arc::clone(&read)).or_default();
-        if queue.fetches == MOST_FETCHES {
+        // Competing fetches would fail together, and be retried together, for ever.
+        if queue.fetches == if self.service.reads_compete { 1 } else { MOST_FETCHES } {
             queue.waiting.push(wanted);
             return None;
         }
@@ -117,7 +118,11 @@ mod tests {
 
     /// Ten readers. The later ones have later deadlines and tokens.
     fn crowded(now: Instant) -> SharedReads {
-        let mut shared = SharedReads::new(Coordination::Leader);
+        let mut shared = SharedReads::new(Service {
+            coordination: Coordination::Leader,
+            guaranteed_followers: 0,
+            reads_compete: false,
+        });
         let read = |index: usize| Wanted {
             owner: Owner::of_lane(index),
             seen: Token(LogPosition(index as u64)),

@@ -159,7 +159,11 @@ impl Hosted for Convergent {
 
     /// No number of other replicas is guaranteed to hold an acknowledged update.
     fn service(&self) -> Service {
-        Service { coordination: Coordination::Keeper, guaranteed_followers: 0 }
+        Service {
+            coordination: Coordination::Keeper,
+            guaranteed_followers: 0,
+            reads_compete: false,
+        }
     }
 
     fn admits(&self, request: &Request) -> Result<(), Refusal> {

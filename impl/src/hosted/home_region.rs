@@ -136,7 +136,11 @@ impl Hosted for HomeRegion {
 
     /// Any region forwards requests to the key's home, which recognises those that it has answered.
     fn service(&self) -> Service {
-        Service { coordination: Coordination::Leader, guaranteed_followers: 0 }
+        Service {
+            coordination: Coordination::Leader,
+            guaranteed_followers: 0,
+            reads_compete: false,
+        }
     }
 
     fn reads_may_lag(&self) -> bool {

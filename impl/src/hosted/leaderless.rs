@@ -1,7 +1,7 @@
 //! Runs leaderless replication on a node.
 
 use holdfast_models::leaderless::{
-    Cell, Leaderless, Message, Patience as Given, Piece, Register, Replica, Timer,
+    Agreement, Cell, Leaderless, Message, Patience as Given, Piece, Register, Replica, Timer,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{Refusal, ReplicaId, Request, Version};
@@ -151,7 +151,8 @@ impl Hosted for Leaderless {
     /// Any replica coordinates, and no number of others is guaranteed to hold an acknowledged
     /// update.
     fn service(&self) -> Service {
-        Service { coordination: Coordination::Anyone, guaranteed_followers: 0 }
+        let reads_compete = self.agreement != Agreement::Nothing;
+        Service { coordination: Coordination::Anyone, guaranteed_followers: 0, reads_compete }
     }
 
     fn takes_siblings(&self) -> bool {

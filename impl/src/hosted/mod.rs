@@ -401,6 +401,8 @@ pub struct Service {
     pub coordination: Coordination,
     /// The number of followers that hold every acknowledged update, in any run.
     pub guaranteed_followers: usize,
+    /// Whether concurrent reads of a key make each other fail, as the ballots of Paxos do.
+    pub reads_compete: bool,
 }
 
 /// Which replicas answer requests, and where a client may retry one.

@@ -213,7 +213,7 @@ impl Hosted for SingleLeader {
 
     fn service(&self) -> Service {
         let guaranteed_followers = guaranteed_followers(self);
-        Service { coordination: Coordination::Leader, guaranteed_followers }
+        Service { coordination: Coordination::Leader, guaranteed_followers, reads_compete: false }
     }
 
     fn can_serve(&self, participant: &Participant, heard: ReplicaSet) -> bool {

@@ -140,15 +140,15 @@ fn rare_worlds_are_kept() {
 /// a controller under certification, a witness and an arbiter that join, and a convergent replica
 /// that goes on sending a backlog which the receiver already has. Then a star without its hub's
 /// disk, an inquiry that arrives late, the replacement of a fixed leader, and an asynchronous
-/// leader that leaves. Then a recovery in a ring, and four of the limits that
+/// leader that leaves. Then a recovery in a ring, and three of the limits that
 /// `spec-docs/internals/tests.md` lists.
 #[test]
 #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
 fn rare_policies_are_kept() {
     assert_each(
         [
-            65, 324, 367, 599, 2532, 13_812, 14_753, 21_957, 34_775, 43_075, 60_052, 60_727,
-            60_992, 62_451, 64_688,
+            65, 324, 367, 599, 2532, 13_812, 14_753, 21_957, 34_775, 43_075, 60_052, 60_992,
+            62_451, 64_688,
         ]
         .into_iter(),
         |seed| broken(seed, Policies::Any, Mode::Regression),

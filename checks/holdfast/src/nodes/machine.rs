@@ -194,7 +194,11 @@ impl<P: Sendable> Hosted for AsNode<P> {
 
     /// Clients may retry at any replica. Which followers hold an acknowledged write is unknown.
     fn service(&self) -> Service {
-        Service { coordination: Coordination::Leader, guaranteed_followers: 0 }
+        Service {
+            coordination: Coordination::Leader,
+            guaranteed_followers: 0,
+            reads_compete: false,
+        }
     }
 
     /// The protocol itself refuses unknown requests.

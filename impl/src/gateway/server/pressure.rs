@@ -112,7 +112,11 @@ mod tests {
     #[cfg_attr(not(feature = "long-tests"), ignore = "long")]
     fn the_clients_that_have_not_read_for_the_longest_time_are_closed_first() {
         let seals = Seals { clients: ClientKey::derive("test", None), replicas: [].into() };
-        let service = Service { coordination: Coordination::Leader, guaranteed_followers: 0 };
+        let service = Service {
+            coordination: Coordination::Leader,
+            guaranteed_followers: 0,
+            reads_compete: false,
+        };
         let config = Config { unread: 0, stalled: Duration::MAX, ..Config::new(seals, service) };
         let status = Status::new("test".to_owned(), ReplicaId(0), 1);
         let (submitter, _submitted) = Submitter::new(1, Vec::new(), status, || ());
