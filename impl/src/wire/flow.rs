@@ -131,14 +131,14 @@ impl Flow {
     pub(super) fn on_loss(&mut self, sent_at: Moment, now: Moment) {
         if sent_at >= self.halved_at {
             self.halved_at = now;
-            self.before_loss = Some((self.window, self.threshold));
+            self.before_loss.get_or_insert((self.window, self.threshold));
             self.increase = 1;
             self.window = (self.window / 2).max(self.first_window.min(self.window));
             self.threshold = self.window.max(self.first_window);
         }
     }
 
-    /// Undoes the last halving, if it may have been caused by a piece that was first sent at
+    /// Undoes the halvings so far, if the last may have been caused by a piece first sent at
     /// `sent_at`, and has turned out to be merely late (RFC 4015).
     pub(super) fn on_spurious_loss(&mut self, sent_at: Moment) {
         if let Some((window, threshold)) = self.before_loss.take_if(|_| sent_at < self.halved_at) {
