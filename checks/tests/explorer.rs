@@ -279,8 +279,8 @@ fn eventually<T>(attempt: impl Fn() -> Option<T>) -> T {
 fn a_cluster_serves_its_states_and_properties_to_staterights_own_search() {
     let mut scenarios = SECTIONS.iter().flat_map(|section| section.scenarios);
     let cluster = Cluster::new(scenarios.find(|it| it.name == FAILOVER).expect("a scenario"));
-    let free = TcpListener::bind(("127.0.0.1", 0)).and_then(|it| it.local_addr());
-    let address = free.expect("some port is free");
+    let port = crate::support::port::Reserved::new();
+    let address = port.address();
     thread::spawn(move || drop(cluster.checker().serve(address)));
     let ask = |request: &str| {
         let stream = eventually(|| TcpStream::connect(address).ok());

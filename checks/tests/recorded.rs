@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 use std::io::{Read as _, Write as _};
-use std::net::{Ipv4Addr, TcpListener, TcpStream, UdpSocket};
+use std::net::{Ipv4Addr, TcpStream, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -22,6 +22,7 @@ use holdfast_models::single_leader::{AckRule, Joining, SingleLeader};
 use tempfile::TempDir;
 
 use crate::support::binary::check;
+use crate::support::port::Reserved;
 use crate::support::supervised::supervised;
 
 mod table {
@@ -141,14 +142,10 @@ fn program() -> PathBuf {
     node
 }
 
+/// A port that is free for TCP and UDP. It stays reserved, because nodes restart.
 fn free_port() -> u16 {
-    loop {
-        let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).expect("there are ports");
-        let port = socket.local_addr().expect("it is bound").port();
-        if TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok() {
-            return port;
-        }
-    }
+    let mut ports = std::iter::repeat_with(|| Box::leak(Box::new(Reserved::new())).address());
+    ports.find(|it| UdpSocket::bind(it).is_ok()).expect("there are ports").port()
 }
 
 /// The lines of the responses to Redis commands.

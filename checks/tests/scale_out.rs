@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::io::Read;
-use std::net::TcpListener;
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -12,12 +11,16 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 
 use crate::support::binary::{Ran, check, command};
+use crate::support::port::Reserved;
 
 /// The time after which a process counts as hung, even on a busy machine.
 const LONGEST: Duration = Duration::from_mins(5);
 
 /// A temporary file of hosts.
-struct Hosts(PathBuf);
+struct Hosts {
+    file: PathBuf,
+    _ports: Vec<Reserved>,
+}
 
 impl Hosts {
     fn write(text: &str) -> Self {
@@ -26,27 +29,26 @@ impl Hosts {
         let name = format!("holdfast-hosts-{}-{number}", std::process::id());
         let file = std::env::temp_dir().join(name);
         fs::write(&file, text).expect("there is room for a small file");
-        Self(file)
+        Self { file, _ports: Vec::new() }
     }
 
     /// A file with `count` free addresses.
     fn free(count: usize) -> Self {
-        let listeners: Vec<_> = (0..count)
-            .map(|_| TcpListener::bind("127.0.0.1:0").expect("some port is free"))
-            .collect();
-        let address = |listener: &TcpListener| listener.local_addr().expect("it is bound");
-        let lines = listeners.iter().map(|listener| format!("{}\n", address(listener)));
-        Self::write(&lines.collect::<String>())
+        let ports: Vec<_> = (0..count).map(|_| Reserved::new()).collect();
+        let lines = ports.iter().map(|port| format!("{}\n", port.address()));
+        let mut hosts = Self::write(&lines.collect::<String>());
+        hosts._ports = ports;
+        hosts
     }
 
     fn file(&self) -> &str {
-        self.0.to_str().expect("the name is ASCII")
+        self.file.to_str().expect("the name is ASCII")
     }
 }
 
 impl Drop for Hosts {
     fn drop(&mut self) {
-        let _ = fs::remove_file(&self.0);
+        let _ = fs::remove_file(&self.file);
     }
 }
 
@@ -177,10 +179,13 @@ fn processes_with_another_scenario_refuse_each_other() {
     let hosts = Hosts::free(2);
     let scenarios = ["asynchronous-failover", "every-follower-acknowledges"];
     let running = [0, 1].map(|process| Running::start(scenarios[process], &hosts, process, &[]));
-    for (ran, _) in running.map(Running::end) {
-        assert_eq!(ran.code, 2, "{}{}", ran.out, ran.err);
-        assert!(ran.err.contains("the scenario is"), "{}", ran.err);
-        assert!(scenarios.iter().all(|scenario| ran.err.contains(scenario)), "{}", ran.err);
+    let ended = running.map(|it| it.end().0);
+    // One process may show why the other has failed.
+    let errors = ended.each_ref().map(|it| it.err.as_str()).concat();
+    for ran in &ended {
+        assert_eq!(ran.code, 2, "{errors}");
+        assert!(ran.err.contains("the scenario is"), "{errors}");
+        assert!(scenarios.iter().all(|scenario| ran.err.contains(scenario)), "{errors}");
     }
 }
 

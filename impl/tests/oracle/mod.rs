@@ -4,11 +4,12 @@ mod programs;
 mod reference;
 
 use std::io::Read;
-use std::net::{SocketAddr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use crate::support::cluster::Cluster;
+use crate::support::ports::free_port;
 use crate::support::{Wire, uninterrupted};
 use holdfast_models::single_leader::SingleLeader;
 use holdfast_node::redis::Expiry;
@@ -22,9 +23,8 @@ impl Redis {
     }
 
     fn start() -> Self {
-        let free = TcpListener::bind("127.0.0.1:0").expect("a port is free");
-        let address = free.local_addr().expect("it is bound");
-        drop(free);
+        let ip = Ipv4Addr::LOCALHOST.into();
+        let address = SocketAddr::new(ip, free_port(ip));
         let arguments = ["--save", "", "--appendonly", "no", "--bind", "127.0.0.1", "--port"];
         let child = Command::new("redis-server")
             .args(arguments)
