@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 use super::bench::{Bench, Inspect};
 use super::messages::{append, appended, appended_after, confirm, mark, opened, written};
-use holdfast_contract::vocabulary::{LogEntry, ReplicaSet};
+use holdfast_contract::vocabulary::{LogEntry, ReplicaId, ReplicaSet};
 use holdfast_single_leader::{Message, SingleLeader};
 
 const MAJORITY: SingleLeader = SingleLeader::majority(3);
@@ -106,12 +106,15 @@ proptest! {
         };
         let first = append(EPOCH, at(begin), &sent[begin..middle], commit);
         let second = append(EPOCH, at(middle), &sent[middle..], commit + later);
-        let both = coalesced(policy, first.clone(), &second).expect("they continue each other");
+        let both = coalesced(policy, first, &second).expect("they continue each other");
         let mut follower = Bench::start(policy, 1);
         let (epoch, held) = held(&sent, same, own);
         follower.receive(0, append(epoch, mark(0, 0), &held, 0));
         let before = follower.replica.clone();
-        follower.receive(0, first);
+        // A follower may drop the entries of a replica that is no member, unless their commit index
+        // is ahead of its log. So the first message counts as sent with the later commit index.
+        let commit = if policy.members.contains(ReplicaId(0)) { commit } else { commit + later };
+        follower.receive(0, append(EPOCH, at(begin), &sent[begin..middle], commit));
         follower.receive(0, second);
         let one_by_one = follower.replica().clone();
         follower.replica = before;
