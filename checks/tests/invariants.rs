@@ -259,7 +259,7 @@ fn assert_cache_changes_nothing<P: Replicated + Deployed>(design: &str) {
         let (buggy, invariants) =
             (Buggy(settings.clone(), Some(bug.clone())), Property::INVARIANTS);
         let plain = Cluster { clients, ..cluster(buggy, faults, invariants.to_vec()) }.erased();
-        let (cached, mut has_failed) = (plain.memoised(), false);
+        let (cached, mut has_failed) = (plain.memoised(holdfast_cluster::Room::default()), false);
         for state in reachable(&plain) {
             let verdicts = |of: &Cluster<_>| [0, 1, 2].map(|index| of.judge(index, &state));
             let uncached = verdicts(&plain);

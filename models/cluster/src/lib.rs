@@ -60,6 +60,7 @@ pub use model::kind::Kind;
 pub use model::losses::LostBy;
 pub use model::network::{Address, Body, Envelope, Network};
 pub use model::peers::{Peers, Scripts};
+pub use model::room::Room;
 pub use model::shared::Shared;
 pub use model::state::{Disk, Place, Process, State};
 pub use properties::answers;

@@ -49,7 +49,11 @@ struct Update<'a> {
 pub fn updated_keys(history: &History) -> BTreeSet<Key> {
     let updates = history.operations().map(|(_, it)| &it.operation).filter(|it| it.is_update());
     let keys = updates.flat_map(|it| it.keys().cloned().chain(Timed::of(it).map(|it| it.key)));
-    keys.filter(|key| !is_special(key)).collect()
+    // Most updates have the same key, so inserting is faster than collecting and sorting.
+    let mut distinct = BTreeSet::new();
+    distinct.extend(keys);
+    distinct.retain(|key| !is_special(key));
+    distinct
 }
 
 /// An acknowledged update of `key` that is missing although the key has these `versions`, each in

@@ -276,6 +276,13 @@ impl Ticket {
         (resident, resident > self.enough())
     }
 
+    /// Whether the process uses over half of its memory limit. Caches should then stay small, which
+    /// costs less than moving states to disk.
+    #[must_use]
+    pub fn is_half_of_memory_used(&self) -> bool {
+        resident() > self.memory / 2
+    }
+
     /// The resident size above which memory has to be released.
     const fn enough(&self) -> u64 {
         self.memory / 8 * 7

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use holdfast_cluster::diagnosis::{Concern, Diagnosis};
 use holdfast_cluster::{
-    Act, Choice, Cost, FaultBudget, Film, Frame, Symmetry, acts, costs, preparation,
+    Act, Choice, Cost, FaultBudget, Film, Frame, Room, Symmetry, acts, costs, preparation,
 };
 use holdfast_contract::consistency::History;
 use holdfast_search::error::Failure;
@@ -106,7 +106,8 @@ impl AnyCluster {
         options: SearchOptions<'_>,
         ticket: &Arc<Ticket>,
     ) -> Exploration {
-        let mut cluster = self.0.memoised();
+        let watching = Arc::clone(ticket);
+        let mut cluster = self.0.memoised(Room::until(move || watching.is_half_of_memory_used()));
         if reductions == Reductions::None {
             cluster.environment.symmetry = Symmetry::NONE;
         }

@@ -5,7 +5,7 @@
 //! different messages, replies or disk contents than they do with the nodes' default value.
 
 use holdfast_cluster::erased::Erased;
-use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, LostBy, State};
+use holdfast_cluster::{Action, Address, Body, Cluster, FaultBudget, Kind, LostBy, Room, State};
 use holdfast_contract::protocol::{Protocol, Purpose};
 use holdfast_contract::vocabulary::{Outcome, Refusal};
 
@@ -42,7 +42,8 @@ impl Memos {
     /// `cluster`, which has no properties, with the memo of its configuration.
     pub(super) fn share(&mut self, cluster: Cluster<Erased>) -> AnyCluster {
         let known = self.0.iter().rposition(|protocol| *protocol == cluster.protocol);
-        let protocol = known.map_or_else(|| cluster.protocol.memoised(), |at| self.0.remove(at));
+        let protocol = known
+            .map_or_else(|| cluster.protocol.memoised(Room::default()), |at| self.0.remove(at));
         if self.0.len() == Self::MOST {
             self.0.remove(0);
         }

@@ -14,6 +14,7 @@ use rustc_hash::FxBuildHasher;
 
 use super::machine::Machine;
 use super::{AnyValue, Erased, Stepped};
+use crate::Room;
 use holdfast_contract::protocol::{Input, Readings};
 use holdfast_contract::vocabulary::ReplicaId;
 
@@ -21,8 +22,10 @@ use holdfast_contract::vocabulary::ReplicaId;
 const MOST_STEPS: usize = 1 << 18;
 
 /// The steps of one configuration. The tables are only looked up, so their order has no effect.
-#[derive(Default)]
-pub(super) struct Memo(Mutex<Tables>);
+pub(super) struct Memo {
+    tables: Mutex<Tables>,
+    room: Room,
+}
 
 #[derive(Default)]
 struct Tables {
@@ -36,6 +39,10 @@ struct Tables {
 type Values = HashSet<AnyValue, FxBuildHasher>;
 
 impl Memo {
+    pub(super) fn new(room: Room) -> Self {
+        Self { tables: Mutex::default(), room }
+    }
+
     /// The step of `machine`. One that panics is not remembered.
     pub(super) fn step(
         &self,
@@ -51,7 +58,7 @@ impl Memo {
         }
         let mut stepped = machine.step(me, replica, now, &question.3);
         let mut tables = self.tables();
-        if tables.steps.len() == MOST_STEPS {
+        if self.room.is_used_up(tables.steps.len(), MOST_STEPS) {
             *tables = Tables::default();
         }
         tables.intern(&mut stepped);
@@ -66,7 +73,7 @@ impl Memo {
 
     fn tables(&self) -> MutexGuard<'_, Tables> {
         // Handlers run outside the lock.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.tables.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

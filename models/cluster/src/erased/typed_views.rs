@@ -15,13 +15,13 @@ use holdfast_contract::vocabulary::ReplicaId;
 /// A place that many states have. It keeps its typed view, once a property has needed that.
 #[derive(Debug)]
 pub struct KeptPlace<P: Protocol> {
-    place: Place<P>,
+    pub(crate) place: Shared<Place<P>>,
     typed: OnceLock<Box<dyn Any + Send + Sync>>,
 }
 
 impl<P: Protocol> From<Place<P>> for KeptPlace<P> {
     fn from(place: Place<P>) -> Self {
-        Self { place, typed: OnceLock::new() }
+        Self { place: Shared::new(place), typed: OnceLock::new() }
     }
 }
 

@@ -13,6 +13,7 @@ pub(crate) mod network;
 pub(crate) mod peers;
 pub(crate) mod prepare;
 pub(crate) mod replica_step;
+pub(crate) mod room;
 pub(crate) mod shared;
 pub(crate) mod stable_period;
 pub(crate) mod state;

@@ -9,7 +9,9 @@ use crate::erased::{Erased, KeptPlace, Places};
 use crate::inspection::notes;
 use crate::model::clocks::wall_clock_steps;
 use crate::model::handled::{Handled, Trial};
-use crate::{Client, ClientState, Cluster, Disk, Environment, FaultBudget, Place, State, Step};
+use crate::{
+    Client, ClientState, Cluster, Disk, Environment, FaultBudget, Place, Shared, State, Step,
+};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{ReplicaId, ReplicaSet, Terms, Timestamp};
@@ -294,6 +296,12 @@ impl<'a, P: Protocol> View<'a, P> {
             Scene::Own(own) => own.place(replica),
             Scene::Typed { erased, places, .. } => places.of(erased.places, erased.state, replica),
         }
+    }
+
+    /// The place of `replica` for the key of a cache, unless this is a typed view.
+    pub(crate) fn shared_place(&self, replica: ReplicaId) -> Shared<Place<P>> {
+        self.reads.look_at(replica);
+        self.own().shared_place(replica)
     }
 
     /// How often `replica` had to doubt its disk.

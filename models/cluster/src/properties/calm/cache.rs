@@ -10,8 +10,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use hashbrown::HashMap;
 use rustc_hash::FxBuildHasher;
 
-use super::pause::{Pause, Paused, Reads, Start};
-use crate::{Client, Cluster, Environment, Shared};
+use super::pause::{Pause, Paused, Pauses, Reads, Start};
+use crate::{Client, Cluster, Environment, Room, Shared};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Key, Operation, ReplicaId};
@@ -26,9 +26,12 @@ type At<P> = Shared<Paused<P>>;
 pub(crate) struct Cache<P: Protocol> {
     environment: Environment,
     clients: &'static [Client],
-    /// The state in which replicas settle, by the state in which they begin.
-    pub(super) starts: Table<Start<P>, Pause<P>>,
-    /// The same, by a later state and the number of rounds that are left.
+    pub(super) room: Room,
+    /// The states in which the replicas of one side settle, by the state in which they begin.
+    pub(super) starts: Table<Start<P>, Pauses<P>>,
+    /// The same for all sides.
+    pub(super) sides: Table<Start<P>, Pauses<P>>,
+    /// The state in which replicas settle, by a later state and the number of rounds that are left.
     pub(super) rounds: Table<(Paused<P>, usize), Pause<P>>,
     /// The state after a request at a replica.
     pub(super) requests: Table<(At<P>, Operation, ReplicaId), Pause<P>>,
@@ -40,11 +43,13 @@ pub(crate) struct Cache<P: Protocol> {
 }
 
 impl<P: Protocol> Cache<P> {
-    pub(crate) fn of(cluster: &Cluster<P>) -> Self {
+    pub(crate) fn of(cluster: &Cluster<P>, room: Room) -> Self {
         Self {
             environment: cluster.environment,
             clients: cluster.clients,
+            room,
             starts: Table::default(),
+            sides: Table::default(),
             rounds: Table::default(),
             requests: Table::default(),
             reads: Table::default(),
@@ -76,10 +81,10 @@ impl<Q: Eq + Hash, A: Clone> Table<Q, A> {
         self.entries().get(question).cloned()
     }
 
-    pub(super) fn insert(&self, question: Question<Q>, answer: A) {
+    pub(super) fn insert(&self, question: Question<Q>, answer: A, room: &Room) {
         let mut entries = self.entries();
-        if entries.len() == MOST_ENTRIES {
-            entries.clear();
+        if room.is_used_up(entries.len(), MOST_ENTRIES) {
+            *entries = HashMap::default();
         }
         entries.insert(question, answer);
     }

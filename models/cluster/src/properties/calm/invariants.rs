@@ -10,10 +10,10 @@ use holdfast_contract::settings::limits;
 use holdfast_contract::vocabulary::{Key, Outcome};
 use holdfast_reference::updated_keys;
 
+use super::named;
 use super::pause::{Pause, Reads};
 pub use super::probe::Replicated;
 use super::probe::{KEYS, Probe, passes};
-use super::{named, subsets};
 use crate::properties::view::{Check, CopyOf, Rules};
 use crate::{Property, Role, View};
 
@@ -25,20 +25,19 @@ pub const DURABILITY: (&str, &str) = (
 );
 
 fn no_acknowledged_write_is_lost<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
-    for settled in probe.settle_all() {
+    for settled in probe.settle_all().iter() {
         for key in &probe.keys {
-            match probe.read(&settled, key) {
+            match probe.read(settled, key) {
                 Reads::Complete { .. } => {}
                 // A replica cannot catch up while too few others run.
                 Reads::Miss(..)
-                    if probe.is_stalled(&settled, key) && probe.hidden(&settled, key).is_none() => {
-                }
+                    if probe.is_stalled(settled, key) && probe.hidden(settled, key).is_none() => {}
                 Reads::Miss(_, update, read) => {
                     return probe.fails(&read, format!("Lost: {update}"));
                 }
                 Reads::Unanswered(read) => {
-                    if let Some(update) = probe.hidden(&settled, key) {
-                        return probe.fails(&read.unwrap_or(settled), format!(
+                    if let Some(update) = probe.hidden(settled, key) {
+                        return probe.fails(read.as_ref().unwrap_or(settled), format!(
                             "Lost: \"{update}\" was acknowledged, but no replica answers, and no \
                              surviving disk holds it"
                         ));
@@ -59,8 +58,7 @@ pub const INTERSECTION: (&str, &str) = (
 );
 
 fn quorums_intersect<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
-    let periods = &probe.periods;
-    let sides = Vec::from_iter(subsets(periods.survivors()).flat_map(|side| periods.settle(side)));
+    let sides = probe.periods.settle_each_side();
     for key in &probe.keys {
         let reads: Vec<_> = sides.iter().map(|side| probe.read(side, key)).collect();
         // An update that no set shows is lost, whatever the quorums are. For example, a skewed
@@ -115,12 +113,12 @@ pub const CONVERGENCE: (&str, &str) = (
 );
 
 fn replicas_converge<P: Protocol>(probe: &Probe<'_, P>) -> Result<(), String> {
-    probe.settle_all().try_for_each(|settled| {
+    probe.settle_all().iter().try_for_each(|settled| {
         let compare =
-            || copies_are_equal(&probe.periods.resume(&settled).view(), probe.data.copy).err();
+            || copies_are_equal(&probe.periods.resume(settled).view(), probe.data.copy).err();
         let difference =
             probe.periods.recall(|it| &it.differences, || settled.state.clone(), compare);
-        difference.map_or(Ok(()), |why| probe.fails(&settled, why))
+        difference.map_or(Ok(()), |why| probe.fails(settled, why))
     })
 }
 

@@ -1,5 +1,7 @@
 //! The states at which a calm period begins or pauses, and what reads find there.
 
+use std::sync::Arc;
+
 use crate::model::fixed_order::RunState;
 use crate::model::recording::Recording;
 use crate::{Place, Shared};
@@ -12,11 +14,8 @@ pub(super) type Pace = (u64, bool);
 /// Everything that the beginning of a calm period reads.
 #[derive(PartialEq, Eq, Hash)]
 pub(super) struct Start<P: Protocol> {
-    pub(super) places: Vec<Place<P>>,
-    /// The replicas that take no part. Their places are blank.
-    pub(super) absent: ReplicaSet,
-    /// The replica that times out first.
-    pub(super) next: ReplicaId,
+    /// Nothing is kept of a replica that is cut off, so that its state cannot matter to the others.
+    pub(super) places: Vec<Option<Shared<Place<P>>>>,
     pub(super) pace: Pace,
 }
 
@@ -38,6 +37,9 @@ pub(super) struct Pause<P: Protocol> {
     pub(super) state: Shared<Paused<P>>,
     pub(super) recording: Option<Recording<P>>,
 }
+
+/// The ends of several calm periods.
+pub(super) type Pauses<P> = Arc<[Pause<P>]>;
 
 /// What the replicas of one side answer to a read.
 #[derive(Clone)]

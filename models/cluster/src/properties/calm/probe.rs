@@ -8,7 +8,7 @@ use holdfast_contract::vocabulary::{Key, Operation, Outcome, Refusal, ReplicaId}
 use holdfast_reference::{missing_unseen, missing_update, shows_only_acknowledged};
 
 use super::Recovering;
-use super::pause::{Pause, Reads};
+use super::pause::{Pause, Pauses, Reads};
 use super::settling::Periods;
 use super::{named, reach_with};
 use crate::inspection::notes;
@@ -92,7 +92,7 @@ impl<'a, P: Protocol> Probe<'a, P> {
     }
 
     /// The results of letting all replicas settle that run, or can restart.
-    pub(super) fn settle_all(&self) -> impl Iterator<Item = Pause<P>> {
+    pub(super) fn settle_all(&self) -> Pauses<P> {
         self.periods.settle(self.periods.survivors())
     }
 
@@ -185,13 +185,13 @@ impl<'a, P: Protocol> Probe<'a, P> {
     }
 
     pub(super) fn require_writable(&self, count: usize) -> Result<(), String> {
-        self.settle_all().try_for_each(|settled| {
+        self.settle_all().iter().try_for_each(|settled| {
             let mut refused =
-                self.keys.iter().filter_map(|key| Some((key, self.write(&settled, key).err()?)));
+                self.keys.iter().filter_map(|key| Some((key, self.write(settled, key).err()?)));
             let Some((key, write)) = refused.nth(self.keys.len() - count) else { return Ok(()) };
             let left = named(settled.state.side);
             let why = format!("Unavailable: with only {left}, no write of the key {key} completes");
-            self.fails(&write.unwrap_or(settled), why)
+            self.fails(write.as_ref().unwrap_or(settled), why)
         })
     }
 

@@ -4,13 +4,13 @@
 use std::hash::Hash;
 
 use super::cache::{Cache, Table};
-use super::pause::{Pace, Pause, Paused, Start};
-use super::{ATTEMPTS, Calm};
+use super::pause::{Pace, Pause, Paused, Pauses, Start};
+use super::{ATTEMPTS, Calm, subsets};
 use crate::inspection::notes;
 use crate::model::fixed_order::FixedOrderRun;
 use crate::model::recording::Event;
 use crate::properties::view::Rules;
-use crate::{Place, Shared, View, Watch};
+use crate::{Place, Room, Shared, View, Watch};
 use holdfast_contract::consistency::History;
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Context, Operation, ReplicaId, ReplicaSet};
@@ -50,7 +50,7 @@ impl<'a, P: Protocol> Periods<'a, P> {
     ) -> A {
         let has_read_before = self.watch.seen.take().history;
         let answer = match self.cache {
-            Some(cache) => self.look_up(table(cache), question(), compute),
+            Some(cache) => self.look_up(table(cache), &cache.room, question(), compute),
             None => compute(),
         };
         if self.watch.seen.get().history {
@@ -63,6 +63,7 @@ impl<'a, P: Protocol> Periods<'a, P> {
     fn look_up<Q: Eq + Hash, A: Clone>(
         &self,
         table: &Table<Q, A>,
+        room: &Room,
         question: Q,
         compute: impl FnOnce() -> A,
     ) -> A {
@@ -77,7 +78,7 @@ impl<'a, P: Protocol> Periods<'a, P> {
         }
         let answer = compute();
         question.1.take_if(|_| !self.watch.seen.get().history);
-        table.insert(question, answer.clone());
+        table.insert(question, answer.clone(), room);
         answer
     }
 
@@ -95,26 +96,35 @@ impl<'a, P: Protocol> Periods<'a, P> {
 
     /// Lets the replicas of `side` run without the others. If that takes a timeout, there is one
     /// result for each replica that may time out first.
-    pub(super) fn settle(&self, side: ReplicaSet) -> impl Iterator<Item = Pause<P>> {
-        let (absent, mut firsts) = (self.survivors().difference(side), side.iter());
-        let settled = move |next| {
-            let start = || Start { places: self.places(absent), absent, next, pace: self.pace() };
-            self.recall(
-                |it| &it.starts,
-                start,
-                || {
-                    let calm = self.begin(absent, next);
-                    let rounds = calm.rounds();
-                    self.settled(calm, rounds)
-                },
-            )
+    pub(super) fn settle(&self, side: ReplicaSet) -> Pauses<P> {
+        let absent = self.survivors().difference(side);
+        let settled = |first| {
+            let calm = self.begin(absent, first);
+            let rounds = calm.rounds();
+            self.settled(calm, rounds)
         };
-        std::iter::successors(Some(settled(firsts.next().unwrap_or(ReplicaId(0)))), move |last| {
-            firsts.next().filter(|_| last.state.has_timed_out).map(&settled)
-        })
+        let for_each_first = || {
+            let mut firsts = side.iter();
+            let earliest = settled(firsts.next().unwrap_or(ReplicaId(0)));
+            let next =
+                |last: &Pause<P>| firsts.next().filter(|_| last.state.has_timed_out).map(settled);
+            std::iter::successors(Some(earliest), next).collect()
+        };
+        self.recall(|it| &it.starts, || self.start(absent), for_each_first)
     }
 
-    /// Nothing of an `absent` replica is kept, so that its state cannot matter to the others.
+    /// Lets each set of survivors [settle](Self::settle). A set comes after its own subsets.
+    pub(super) fn settle_each_side(&self) -> Pauses<P> {
+        let each = || subsets(self.survivors()).flat_map(|it| self.settle(it).to_vec()).collect();
+        self.recall(|it| &it.sides, || self.start(ReplicaSet::EMPTY), each)
+    }
+
+    fn start(&self, absent: ReplicaSet) -> Start<P> {
+        let place = |id| (!absent.contains(id)).then(|| self.view.shared_place(id));
+        Start { places: self.view.ids().map(place).collect(), pace: self.pace() }
+    }
+
+    /// The places of a run, in which those of `absent` replicas are blank.
     fn places(&self, absent: ReplicaSet) -> Vec<Place<P>> {
         let place =
             |id| if absent.contains(id) { Place::blank() } else { self.view.place(id).clone() };

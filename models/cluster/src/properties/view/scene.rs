@@ -7,7 +7,7 @@ use super::View;
 use crate::erased::{Erased, KeptPlace, Places};
 use crate::model::handled::Trial;
 use crate::properties::calm::cache::Cache;
-use crate::{Cluster, Place, State};
+use crate::{Cluster, Place, Shared, State};
 use holdfast_contract::protocol::Protocol;
 use holdfast_contract::vocabulary::{Key, Outcome, ReplicaId, ReplicaSet};
 use holdfast_reference::Reference;
@@ -102,6 +102,14 @@ impl<'a, P: Protocol> Own<'a, P> {
         match self.places {
             Some(places) => places[usize::from(replica.0)],
             None => self.state.place(replica),
+        }
+    }
+
+    /// The same place, in a form that is quickly hashed and compared.
+    pub(super) fn shared_place(&self, replica: ReplicaId) -> Shared<Place<P>> {
+        match self.places {
+            Some(places) => places[usize::from(replica.0)].place.clone(),
+            None => Shared::new(self.state.place(replica).clone()),
         }
     }
 }
