@@ -79,6 +79,7 @@ fn standing(environment: &Environment) -> Vec<String> {
         forgets: _,
         unnoticed,
         keeps_disks: _,
+        follows_redirects,
         clock_skew,
         jump_ticks,
         suspecting,
@@ -101,6 +102,9 @@ fn standing(environment: &Environment) -> Vec<String> {
     }
     if *unnoticed {
         words.push("copies that look whole".to_owned());
+    }
+    if *follows_redirects {
+        words.push("clients follow redirects".to_owned());
     }
     if *clock_skew > 0 {
         words.push(format!("clocks up to {clock_skew} apart"));

@@ -102,6 +102,8 @@ pub(crate) struct Row {
     pub(crate) latency: Latency,
     /// The searches behind the cells, unless the row has claims.
     pub(crate) searched: Vec<Outcome<'static>>,
+    /// For a user's design, the numbers of workloads that were explored, and that were not tried.
+    pub(crate) workloads: (usize, usize),
 }
 
 /// The milliseconds of a write, for a client at the first site and for one at the far site.
@@ -175,7 +177,8 @@ impl Row {
         entry: &Entry,
     ) -> Self {
         let (round_trips, latency) = (round_trips(entry), latency(entry));
-        Self { group, design: design.clone(), cells, round_trips, latency, searched: Vec::new() }
+        let (design, searched, workloads) = (design.clone(), Vec::new(), (0, 0));
+        Self { group, design, cells, round_trips, latency, searched, workloads }
     }
 }
 

@@ -3,6 +3,7 @@
 
 mod changes;
 mod frozen;
+mod table;
 
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};

@@ -4,15 +4,16 @@ use std::collections::HashSet;
 
 use holdfast_check::catalog::variant::Variant;
 use holdfast_check::catalog::{families, find};
+use holdfast_check::explore::{Explorable, Reductions, SearchOptions, Sought};
 use holdfast_cluster::erased::Erased;
 use holdfast_cluster::script::{client, one_of};
-use holdfast_cluster::{Ask, Client, Cluster, Custom, Directive, State};
+use holdfast_cluster::{Ask, Client, Cluster, Custom, Directive, NetworkKind, State};
 use holdfast_contract::consistency::History;
 use holdfast_family::workloads::Depth;
 use holdfast_space::any::AnyCluster;
 
 use crate::support::binary::check;
-use crate::support::supervised::assert_agrees_with_stateright;
+use crate::support::supervised::{assert_agrees_with_stateright, supervised};
 
 /// All reachable states, found by the model alone.
 pub(crate) fn reachable(cluster: &Cluster<Erased>) -> HashSet<State<Erased>> {
@@ -50,6 +51,34 @@ fn a_choice_has_exactly_the_histories_of_its_workloads() {
 fn choices_are_explored_as_stateright_explores_them() {
     assert_agrees_with_stateright("design-merging-crash-plain@0-plain@1");
     assert_agrees_with_stateright("design-majority-calm-any,read@0");
+}
+
+/// A read at a follower of Raft, whose client may follow redirects.
+fn reads_at_a_follower(follows_redirects: bool) -> Cluster<Erased> {
+    let mut cluster = cluster("design-majority-calm-read@1-answers");
+    cluster.environment.follows_redirects = follows_redirects;
+    cluster
+}
+
+#[test]
+fn a_client_that_follows_redirects_is_answered_by_the_leader() {
+    for follows_redirects in [false, true] {
+        let states = reachable(&reads_at_a_follower(follows_redirects));
+        let records = states.iter().flat_map(|it| it.history.operations());
+        let refusals = records.filter(|(_, it)| it.outcome().is_some()).map(|it| it.1.is_refused());
+        assert_eq!(HashSet::from_iter(refusals), HashSet::from([!follows_redirects]));
+    }
+}
+
+#[test]
+fn the_search_finds_the_states_of_redirected_requests_on_each_network() {
+    for network in [NetworkKind::Datagram, NetworkKind::AtMostOnce, NetworkKind::Fifo] {
+        let mut cluster = AnyCluster(reads_at_a_follower(true));
+        cluster.0.environment.network = network;
+        let options = SearchOptions::with(Reductions::None);
+        let found = supervised(|ticket| cluster.explore(&Sought::Everything, options, ticket));
+        assert_eq!(found.states, reachable(&cluster.0).len(), "{network:?}");
+    }
 }
 
 #[test]
@@ -92,7 +121,12 @@ fn each_workload_of_each_design_has_its_answers_checked_and_is_found_by_its_name
         let variant = Variant::new(family, design, std::iter::empty()).expect("a design");
         let usual = variant.workloads(Depth::Usual);
         assert!(usual.iter().any(|it| it.selected("replicas-converge").is_some()), "{variant:?}");
-        for entry in usual.iter().chain(variant.workloads(Depth::Deeper).first()) {
+        let [thorough, deeper] = [Depth::Thorough, Depth::Deeper].map(|it| variant.workloads(it));
+        assert!(
+            thorough.iter().any(|it| it.selected("replicas-converge").is_some()),
+            "{variant:?}"
+        );
+        for entry in usual.iter().chain(&thorough).chain(deeper.first()) {
             assert!(entry.selected("answers-are-allowed").is_some(), "{}", entry.name);
             assert_eq!(find(&families, entry.name).expect("a scenario").put_as, entry.put_as);
         }

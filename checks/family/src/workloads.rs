@@ -6,15 +6,18 @@
 //! deletions or reads to replica 0, and a client that reads at replica 1.
 
 mod menu;
+mod own;
 mod scope;
 
 use std::fmt;
 
 use holdfast_cluster::answers::ANSWERS_ARE_ALLOWED;
 use holdfast_cluster::designs::FRESH;
-use holdfast_cluster::{At, Client, Conditions, Environment, Property, Session, Step};
+use holdfast_cluster::invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
+use holdfast_cluster::{Ask, At, Client, Conditions, Environment, Property, Session, Step};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
+use crate::configuration::occasion::of_columns;
 use crate::family::Protocols;
 use crate::generated::holding_cells;
 use crate::promised::{Promised, promised};
@@ -126,6 +129,7 @@ impl Workloads {
 
     /// The witnesses, and what `protocol` guarantees of the reference's answers and the three
     /// invariants. Writes, deletions and reads also get each cell of the design's row that holds.
+    /// A user's design guarantees nothing in advance, so it gets the properties of all these cells.
     pub(crate) fn properties<P: Protocols>(
         &self,
         protocol: &P,
@@ -135,13 +139,19 @@ impl Workloads {
         let under = Conditions::of(environment, clients);
         let made = P::promises().iter().filter(|it| it.is_made(protocol, &under));
         let answers = made.flat_map(|it| it.properties).find(|it| it.name == ANSWERS_ARE_ALLOWED);
-        let is_plain = self.requests().all(Menu::is_plain);
-        let cells = if is_plain { holding_cells(protocol) } else { Vec::new() };
-        let invariants = P::SHARED_INVARIANTS.iter().filter(|_| self.has_invariants).filter(|it| {
-            cells.iter().any(|cell| cell.name == it.name)
-                || promised(protocol, it.name, environment, clients) == Promised::Here
-        });
-        let fresh = cells.iter().find(|it| it.name == FRESH);
+        let mut asks = clients.iter().flat_map(Client::asks);
+        let is_plain = asks.all(|it| matches!(it, Ask::Write(..) | Ask::Delete(_) | Ask::Read(_)));
+        let cells = if P::IS_OWN { of_columns().collect() } else { holding_cells(protocol) };
+        let cell = |name| cells.iter().find(|it| it.name == name);
+        let invariants =
+            [DURABILITY, INTERSECTION, CONVERGENCE].into_iter().filter_map(|(name, _)| {
+                let shared = P::SHARED_INVARIANTS.iter().find(|it| it.name == name);
+                let is_promised =
+                    || promised(protocol, name, environment, clients) == Promised::Here;
+                cell(name).filter(|_| is_plain || P::IS_OWN).or(shared.filter(|_| is_promised()))
+            });
+        let invariants = invariants.filter(|_| self.has_invariants);
+        let fresh = cell(FRESH).filter(|_| is_plain);
         // Without a failover, a follower may refuse all requests of its client.
         let witnesses = [
             (

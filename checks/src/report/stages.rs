@@ -41,7 +41,7 @@ pub(super) fn lines(findings: &Findings<'_>) -> impl Iterator<Item = Line> {
         let text = match stage {
             Stage::Vectors => vectors(findings),
             Stage::Table => match &findings.own_designs {
-                Some(own) => format!("{name}: {} rows were searched.", own.0.len()),
+                Some(own) => own_table(name, own),
                 None => scenarios(Part::Table),
             },
             Stage::SingleReplica => single_replica::line(&findings.single_replica),
@@ -81,6 +81,15 @@ fn vectors(Findings { vectors, .. }: &Findings<'_>) -> String {
             format!("No recorded step changed in the {} test vectors.", sum(vectors, |it| it.cases))
         }
         _ => format!("Test vectors: the behaviour of {} changed.", changed.join(", ")),
+    }
+}
+
+fn own_table(name: &str, Designs(rows): &Designs) -> String {
+    let (count, explored) = (rows.len(), sum(rows, |it| it.workloads.0));
+    let said = format!("{name}: {count} rows faced the trials, and {explored} workloads.");
+    match rows.iter().any(|it| it.workloads.1 > 0) {
+        true => format!("{said} {} larger ones were not tried.", sum(rows, |it| it.workloads.1)),
+        false => said,
     }
 }
 
@@ -157,8 +166,9 @@ pub(super) fn write(
     (width, length): (usize, Length),
     out: &mut dyn Write,
 ) -> io::Result<()> {
+    let is_own_table = |stage| stage == Stage::Table && findings.own_designs.is_some();
     lines(findings)
-        .filter(|it| !it.stage.explores_scenarios())
+        .filter(|it| !it.stage.explores_scenarios() || is_own_table(it.stage))
         .filter(|it| length == Length::Whole && !findings.is_watched || it.status != Status::Fine)
         .try_for_each(|it| paragraph(Tone::of(it.status), &it.text, width, out))
 }

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::catalog::{Entry, program};
 use crate::describe::configuration;
-use crate::designs::Answer;
+use crate::designs::{Answer, Designs};
 use crate::explore::{Cause as Ending, Trace};
 use crate::outcome::differences::{Difference, Gravity};
 use crate::outcome::locate::Locate;
@@ -362,8 +362,11 @@ fn listed(
     if groups.is_empty() { Ok(()) } else { writeln!(out) }
 }
 
-/// Names the searches that ran out of time or memory.
+/// Names the cells that are not decided, and the searches that ran out of time or memory.
 fn unfinished(findings: &Findings<'_>, width: usize, out: &mut dyn Write) -> io::Result<()> {
+    for said in findings.own_designs.iter().flat_map(Designs::open_cells) {
+        paragraph(Tone::Open, &said, width, out)?;
+    }
     let mut names: Vec<_> =
         findings.outcomes().filter(|it| is_open(it)).map(|it| it.entry.name.to_owned()).collect();
     let others = names.split_off(names.len().min(MOST_LISTED)).len();

@@ -317,10 +317,14 @@ impl<'a> Findings<'a> {
         let differences = self.differences();
         let Some(&gravity) = self.gravities(&differences).first() else {
             let failed = STAGES.iter().find(|(it, _)| self.status_of(*it) >= Some(Status::Differs));
-            let open =
-                "Not decided: a search or a proof ended early. Nothing was found broken so far.";
+            let has_open_cell = self.own_designs.iter().any(|it| it.open_cells().next().is_some());
+            let why = match has_open_cell {
+                true => "a cell of the table has no answer",
+                false => "a search or a proof ended early",
+            };
+            let open = format!("Not decided: {why}. Nothing was found broken so far.");
             let failed = failed.map(|(_, name)| format!("✗ A stage has failed: {name}."));
-            return failed.or((self.status() != Status::Fine).then(|| open.to_owned()));
+            return failed.or((self.status() != Status::Fine).then_some(open));
         };
         if gravity < Gravity::Behaviour {
             let check =

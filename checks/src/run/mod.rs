@@ -18,6 +18,7 @@ pub(crate) mod plan;
 pub(crate) mod rows;
 pub(crate) mod stages;
 
+use holdfast_cluster::Tier;
 use holdfast_family::progress::labelled;
 use holdfast_family::workloads::Depth;
 
@@ -143,10 +144,12 @@ fn perform<'a>(
         Stage::SingleReplica => findings.single_replica = single_replica::run(plan),
         Stage::RandomRuns => findings.random = random::run(plan, only),
         Stage::Workloads => {
-            findings.workloads = workloads::run(plan, &plan.tabled(only), Depth::Usual)?;
+            for (tier, depth) in [(Tier::Quick, Depth::Usual), (Tier::Thorough, Depth::Thorough)] {
+                findings.workloads.extend(workloads::run(plan, &plan.tabled(tier, only), depth)?);
+            }
         }
         Stage::LongerWorkloads => {
-            let mut changed = plan.tabled(only);
+            let mut changed = plan.tabled(Tier::Quick, only);
             changed.retain(|it| findings.is_in_question(it.name, plan.is_remapped(it.name)));
             findings.longer_workloads = workloads::run(plan, &changed, Depth::Deeper)?;
         }

@@ -135,7 +135,7 @@ impl<'a> Plan<'a> {
         self.generating.retain(|it| it.generated().is_some());
         let matching = if *filter == Some(GENERATED) { Vec::new() } else { search(all, *filter)? };
         self.scenarios = matching.iter().copied().filter(|it| tiers.include(it.tier)).collect();
-        if self.scenarios.is_empty() && self.generating.is_empty() {
+        if self.scenarios.is_empty() && self.whole().is_empty() && self.generating.is_empty() {
             let count = matching.len();
             return Err(Failure::Usage(format!(
                 "{count} scenarios match, but none is in this tier: add --tier all"
@@ -174,14 +174,19 @@ impl<'a> Plan<'a> {
 
     /// The families that the run covers in every stage.
     pub(super) fn whole(&self) -> Vec<&'a Family> {
-        let has_scenarios = self.owner == Owner::User && !self.scenarios.is_empty();
-        let is_generated = |name| self.generating.iter().any(|it| it.name == name);
-        self.isolating.iter().copied().filter(|it| has_scenarios || is_generated(it.name)).collect()
+        let Options { filter, tiers, .. } = self.options;
+        let has_table =
+            |it: &Family| filter.is_none() && tiers.include(Tier::Quick) && !it.designs.is_empty();
+        let is_whole = |it: &&Family| {
+            self.owner == Owner::User && (!self.scenarios.is_empty() || has_table(it))
+                || self.generating.iter().any(|generating| generating.name == it.name)
+        };
+        self.isolating.iter().copied().filter(is_whole).collect()
     }
 
-    /// The built-in families whose rows of the table the run covers, or `only` one of them.
-    pub(super) fn tabled(&self, only: Option<&str>) -> Vec<&'a Family> {
-        let is_covered = self.owner == Owner::Holdfast && self.options.tiers.include(Tier::Quick);
+    /// The built-in families whose rows of the table the run covers in `tier`, or `only` one of them.
+    pub(super) fn tabled(&self, tier: Tier, only: Option<&str>) -> Vec<&'a Family> {
+        let is_covered = self.owner == Owner::Holdfast && self.options.tiers.include(tier);
         let mut families = self.whole();
         families.retain(|it| is_covered && only.is_none_or(|only| only == it.name));
         families

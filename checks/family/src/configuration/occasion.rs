@@ -53,8 +53,10 @@ pub(crate) fn entry<P: Protocols>(question: &Question<P>, occasion: &Occasion<'_
             (environment, clients, Vec::from_iter(of_columns().find(|it| it.name == property)))
         }
     };
-    let environment =
-        Environment { spared: environment.spared.union(question.spared), ..environment };
+    // The scripts are written for a leader at replica 0, but a user's protocol may serve elsewhere.
+    let follows_redirects = P::IS_OWN && !matches!(occasion.kind, OccasionKind::Run(..));
+    let spared = environment.spared.union(question.spared);
+    let environment = Environment { spared, follows_redirects, ..environment };
     let claim =
         |it: Property<P>| (it, if it.is_witness() { Verdict::Reached } else { Verdict::Holds });
     // The leak is bounded by the rows that a user opens.
@@ -96,7 +98,7 @@ fn of_trial<P: Protocols>(origin: &str, trial: &Trial) -> (Environment, Vec<Prop
 }
 
 /// The properties of the table's columns that need no written row.
-fn of_columns<P: Protocols>() -> impl Iterator<Item = Property<P>> {
+pub(crate) fn of_columns<P: Protocols>() -> impl Iterator<Item = Property<P>> {
     let own = P::SHARED_INVARIANTS.iter().chain(P::DESIGNS.properties).copied();
     own.chain([Property::guarantee(Guarantee::Regular)])
 }

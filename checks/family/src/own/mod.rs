@@ -123,19 +123,21 @@ impl<P: Own> Protocols for P {
 
     fn has_registers() -> bool {
         let clients = scenarios::<P>().flat_map(|scenario| scenario.clients);
-        clients.flat_map(asks).any(|ask| !matches!(ask, Ask::Custom(_)))
+        !<P as Own>::DESIGNS.rows.is_empty()
+            || clients.flat_map(asks).any(|ask| !matches!(ask, Ask::Custom(_)))
     }
 }
 
-/// Derives a setting from each field of the configuration. `None` if there is no scenario to supply
-/// the defaults.
+/// Derives a setting from each field of the configuration. `None` if there is no scenario or
+/// design to supply the defaults.
 fn table<P: Own>(name: fn(&str) -> String) -> Option<Table<P>> {
     let has_possible_size = |protocol: &P| {
         let most = ReplicaSet::CAPACITY;
         let is_possible = (1..=most).contains(&protocol.replicas());
         is_possible.then_some(()).ok_or_else(|| (REPLICAS, format!("it takes 1 to {most}")))
     };
-    let usual = &scenarios::<P>().next()?.protocol;
+    let designs = <P as Own>::DESIGNS.rows.iter().map(|it| &it.settings);
+    let usual = scenarios::<P>().map(|it| &it.protocol).chain(designs).next()?;
     Some(configuration::table(usual, name).fitting(has_possible_size))
 }
 

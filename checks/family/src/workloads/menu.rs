@@ -3,6 +3,7 @@
 use holdfast_cluster::Ask;
 use holdfast_contract::vocabulary::{Request, RequestId};
 
+use super::own;
 use crate::family::Protocols;
 use crate::repertoire::Events;
 use Kind::{
@@ -65,23 +66,15 @@ impl Menu {
         ALL.iter().find(|it| it.name == name)
     }
 
-    /// Whether it has only writes, deletions and reads.
-    pub(super) fn is_plain(&self) -> bool {
-        self.kinds.iter().all(|it| PLAIN.kinds.contains(it))
-    }
-
     /// The choices of the request with this `number` among those of all clients.
     pub(super) fn asks<P: Protocols>(&self, protocol: &P, number: usize) -> Vec<Ask> {
         let repertoire = P::repertoire();
         let is_accepted = |kind: &&Kind| {
-            let Some(repertoire) = &repertoire else { return PLAIN.kinds.contains(kind) };
-            let (token, terms) = Default::default();
-            let operation = kind.ask(number).operation();
-            repertoire.events.contains(&kind.needs())
-                && (repertoire.supports)(
-                    protocol,
-                    &Request { id: RequestId(1), token, operation, terms },
-                )
+            let request = Request::new(RequestId(1), kind.ask(number).operation());
+            match &repertoire {
+                Some(it) => it.events.contains(&kind.needs()) && (it.supports)(protocol, &request),
+                None => own::supports(protocol, &request),
+            }
         };
         let kinds = if is_accepted(&&self.kinds[0]) { self.kinds } else { &[] };
         kinds.iter().filter(is_accepted).map(|kind| kind.ask(number)).collect()

@@ -1,21 +1,31 @@
 //! Decides which workloads a design faces. The bounds are counts, so all machines explore the same.
 
+use std::iter::repeat;
+
 use super::menu::{ANY, COUNTER, Menu, PLAIN, READ, SET, TEXT, TRANSACTION, UPDATE};
-use super::{Faults, Script, Workloads};
+use super::{Faults, Script, Workloads, own};
 use crate::family::Protocols;
 use crate::repertoire::{Events, Repertoire};
 
-/// How many requests the clients send together.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// How far the workloads go.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Depth {
-    /// Three, in every run of `check`.
+    /// Three requests, in every run of `check`.
     Usual,
-    /// Four, after a change to the protocol.
+    /// The workloads of three requests in which the invariants take minutes.
+    Thorough,
+    /// Four requests, after a change to the protocol.
     Deeper,
 }
 
 /// For each client, the number of its requests and its replica.
 type Split = &'static [(usize, u8)];
+
+/// Three requests of two clients, which ask the same replica or two replicas.
+const CONCURRENT: [Split; 2] = [&[(2, 0), (1, 0)], &[(2, 0), (1, 1)]];
+
+/// Three requests, on both sides of a failover or a crash.
+const AROUND_A_FAULT: &[Split] = &[&[(2, 0), (1, 1)], &[(1, 0), (2, 1)]];
 
 /// Above this [weight](Repertoire::weight), three requests and a failover take minutes.
 const HEAVIEST: i8 = 5;
@@ -23,12 +33,22 @@ const HEAVIEST: i8 = 5;
 impl Workloads {
     /// The searches for the protocol `P`, the cheapest first.
     pub(crate) fn all<P: Protocols>(depth: Depth) -> Vec<Self> {
-        P::repertoire().map_or_else(Vec::new, |repertoire| match depth {
+        let Some(Repertoire { events, weight, .. }) = P::repertoire() else {
+            return of_own_protocol::<P>(depth);
+        };
+        let fault = if events.contains(&Events::Log) { Faults::Failover } else { Faults::Crash };
+        let (menus, is_heavy) = (menus(&events).into_iter(), weight > HEAVIEST);
+        match depth {
             Depth::Usual => {
-                [without_faults(&repertoire.events), with_a_fault(&repertoire)].concat()
+                let splits: &[Split] = if is_heavy { &[&[(1, 0), (1, 1)]] } else { AROUND_A_FAULT };
+                menus.flat_map(without_faults).chain(with_a_fault(fault, splits)).collect()
             }
-            Depth::Deeper => deeper(&repertoire.events),
-        })
+            Depth::Thorough => {
+                let splits = if is_heavy { AROUND_A_FAULT } else { &[] };
+                menus.flat_map(concurrent).chain(with_a_fault(fault, splits)).collect()
+            }
+            Depth::Deeper => deeper(&events),
+        }
     }
 
     /// Hands out `requests` to the clients of `split`.
@@ -46,7 +66,7 @@ impl Workloads {
     }
 }
 
-fn without_faults(events: &[Events]) -> Vec<Workloads> {
+fn menus(events: &[Events]) -> Vec<&'static Menu> {
     let mut menus = vec![&ANY];
     if events.contains(&Events::Transactions) {
         menus.push(&TRANSACTION);
@@ -55,24 +75,36 @@ fn without_faults(events: &[Events]) -> Vec<Workloads> {
     if events.contains(&Events::Collections) {
         menus.extend([&COUNTER, &SET, &TEXT]);
     }
-    let each = |menu| {
-        let of = |split| Workloads::of(Faults::Calm, split, std::iter::repeat(menu));
-        [
-            of(&[(3, 0)]),
-            of(&[(2, 0), (1, 0)]).with_only_answers(),
-            of(&[(2, 0), (1, 1)]).with_only_answers(),
-        ]
-    };
-    menus.into_iter().flat_map(each).collect()
+    menus
 }
 
-fn with_a_fault<P>(Repertoire { events, weight, .. }: &Repertoire<P>) -> Vec<Workloads> {
-    let fault = if events.contains(&Events::Log) { Faults::Failover } else { Faults::Crash };
-    let splits: &[Split] = match *weight {
-        ..=HEAVIEST => &[&[(2, 0), (1, 1)], &[(1, 0), (2, 1)]],
-        _ => &[&[(1, 0), (1, 1)]],
-    };
-    splits.iter().map(|split| Workloads::of(fault, split, std::iter::repeat(&PLAIN))).collect()
+fn without_faults(menu: &'static Menu) -> impl Iterator<Item = Workloads> {
+    let splits: [Split; 3] = [&[(1, 0), (1, 0)], &[(1, 0), (1, 1)], &[(3, 0)]];
+    let with_invariants = splits.map(|it| Workloads::of(Faults::Calm, it, repeat(menu)));
+    with_invariants.into_iter().chain(concurrent(menu).map(Workloads::with_only_answers))
+}
+
+fn concurrent(menu: &'static Menu) -> [Workloads; 2] {
+    CONCURRENT.map(|split| Workloads::of(Faults::Calm, split, repeat(menu)))
+}
+
+fn with_a_fault(fault: Faults, splits: &[Split]) -> impl Iterator<Item = Workloads> {
+    splits.iter().map(move |split| Workloads::of(fault, split, repeat(&PLAIN)))
+}
+
+/// A user's protocol gets a crash, and also a failover if it has a failure detector.
+fn of_own_protocol<P: Protocols>(depth: Depth) -> Vec<Workloads> {
+    match depth {
+        Depth::Usual => {
+            let fails_over = P::DESIGNS.rows.iter().any(|it| own::detects_failures(&it.settings));
+            let faults = [Faults::Crash].into_iter().chain(fails_over.then_some(Faults::Failover));
+            let alone = Workloads::of(Faults::Calm, &[(3, 0)], repeat(&ANY));
+            let calm = [alone].into_iter().chain(concurrent(&ANY));
+            calm.chain(faults.flat_map(|it| with_a_fault(it, AROUND_A_FAULT))).collect()
+        }
+        Depth::Thorough => Vec::new(),
+        Depth::Deeper => deeper(&[]),
+    }
 }
 
 fn deeper(events: &[Events]) -> Vec<Workloads> {

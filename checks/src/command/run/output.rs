@@ -41,6 +41,7 @@ impl Run {
         out: &mut dyn Write,
     ) -> Result<(), Failure> {
         let is_one = results.scenarios.len() == 1
+            && results.own_designs.is_none()
             && results.generated.is_empty()
             && results.single_replica.is_empty();
         let usual = if is_one { Format::Table } else { Format::Summary };

@@ -1,6 +1,8 @@
 //! Finds the cells of a row that has no claims: a design with changed settings, or a design of a
 //! user's protocol.
 
+mod workloads;
+
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -10,15 +12,18 @@ use holdfast_cluster::designs::{PARTLY_WRITABLE, TRIALS, WRITABLE};
 
 use super::exploring::explore;
 use crate::catalog::variant::Variant;
-use crate::catalog::{Entry, Family};
+use crate::catalog::{Entry, Family, is_own};
 use crate::designs::{Answer, COLUMNS, Cell, Column, Designs, Row, Tried};
 use crate::error::Failure;
 use crate::outcome::Outcome;
 use crate::resources::Limits;
-use crate::verdict::{Finding, Kind, Status};
+use crate::verdict::{Finding, Judged, Kind, Statement, Status};
 
 /// The time limit for one trial, unless `--time` sets another.
 const PATIENCE: Duration = Duration::from_secs(20);
+
+/// What a cell blames if only the workloads lose a write.
+const WORKLOADS: &str = "some requests";
 
 impl Designs {
     /// The rows of a user's `families`.
@@ -32,7 +37,7 @@ impl Designs {
             let (cells, searched): (_, Vec<_>) =
                 COLUMNS.iter().map(|column| search(&variant, column, limits)).unzip();
             let row = Row::new((family.name, design), cells, &variant.trial(&TRIALS[0]));
-            Ok(Row { searched: searched.concat(), ..row })
+            Ok(Row { searched: searched.concat(), workloads: workloads::counted(&variant), ..row })
         };
         designs.map(row).collect::<Result<_, _>>().map(Self)
     }
@@ -47,10 +52,33 @@ impl Designs {
         });
         panics.chain(cells).max()
     }
+
+    /// A sentence for each cell that is not decided, with the scenario that leaves it open and why.
+    pub(crate) fn open_cells(&self) -> impl Iterator<Item = String> {
+        self.cells().filter(|(_, it)| it.answer == Answer::Undecided).map(|(row, cell)| {
+            let outcome = row.searched.iter().find(|it| it.entry.name == cell.scenario);
+            let why = outcome.map(why_open).unwrap_or_default();
+            let Cell { guarantee, scenario, .. } = cell;
+            format!("The cell \"{guarantee}\" is not decided by {scenario}{why}")
+        })
+    }
 }
 
-/// Explores the trials of one cell until one fails, and takes random runs if none does. Returns the
-/// cell and the searches behind it.
+/// The end of a sentence about a scenario that decides nothing.
+fn why_open(Outcome { judgement, .. }: &Outcome<'_>) -> String {
+    let mut wrong = judgement.judged.iter().filter(|it| is_basis(it) && it.is_wrong());
+    match (judgement.truncated(), wrong.next().map(|it| it.statement)) {
+        (Some(cause), _) => format!(", whose search ended early: {cause}."),
+        (None, Some(Statement { name, sentence, kind: Kind::Witness })) => {
+            format!(", which never reaches its witness {name}: {sentence}")
+        }
+        (None, Some(Statement { name, .. })) => format!(", which violates {name}."),
+        (None, None) => ".".to_owned(),
+    }
+}
+
+/// Explores the trials of one cell until one fails, and takes random runs if none does. A cell of a
+/// user's design that still holds then faces the workloads. Returns the cell and its searches.
 pub(crate) fn search(
     variant: &Variant<'_>,
     column: &Column,
@@ -80,6 +108,13 @@ pub(crate) fn search(
     // A run may also fail by a panic, or be too long to search again.
     if let Some(run) = tried.last_mut().filter(|_| has_failing_run) {
         run.verdict.take_if(|it| *it == Verdict::Holds);
+    }
+    if is_own() && tried.iter().all(|it| it.verdict == Some(Verdict::Holds)) {
+        for outcome in workloads::against(variant, property, limits) {
+            let (entry, verdict) = (outcome.entry, verdict(&outcome, property));
+            tried.push(Tried { entry, cause: WORKLOADS, verdict, is_partly_writable: false });
+            all.push((outcome, WORKLOADS));
+        }
     }
     let mut cell = Cell::of(column, &tried, &|_| false);
     let is_given_up = variant.configuration.gives_up().iter().any(|it| it.property == property);
@@ -112,10 +147,12 @@ fn finding(outcome: &Outcome<'_>, property: &str) -> Option<Finding> {
 /// rightly dropped the messages that the protocol calls obsolete.
 fn verdict(outcome: &Outcome<'_>, property: &str) -> Option<Verdict> {
     let Finding::Decided(verdict) = finding(outcome, property)? else { return None };
-    let judged = outcome.judgement.judged.iter();
-    let mut basis =
-        judged.filter(|it| matches!(it.statement.kind, Kind::Witness | Kind::Foundation));
+    let mut basis = outcome.judgement.judged.iter().filter(|it| is_basis(it));
     (verdict != Verdict::Holds || basis.all(|it| it.is_fine())).then_some(verdict)
+}
+
+const fn is_basis(judged: &Judged) -> bool {
+    matches!(judged.statement.kind, Kind::Witness | Kind::Foundation)
 }
 
 /// The cell that `name` and `property` select, if `name` is a row such as `design-majority` or

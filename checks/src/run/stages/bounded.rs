@@ -1,4 +1,4 @@
-//! Explores scenarios that nobody has written, and gives up on those with too many states.
+//! Explores generated scenarios and workloads, and gives up on those with too many states.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,6 @@
 //! Lets each design of the table face every small workload, and longer ones after a change.
 
+use holdfast_cluster::Tier;
 use holdfast_family::workloads::{Depth, count};
 
 use super::bounded;
@@ -8,6 +9,7 @@ use crate::catalog::{Entry, Family};
 use crate::error::Failure;
 use crate::explore::Storage;
 use crate::outcome::Outcome;
+use crate::resources::Limits;
 use crate::run::deliveries::Deliveries;
 use crate::run::exploring::Exploring;
 use crate::run::plan::Plan;
@@ -16,6 +18,9 @@ use crate::verdict::Status;
 /// Longer workloads with more updates are not tried, and neither are those with more states.
 const MOST_UPDATES: usize = 2;
 const MOST_STATES: usize = 1_000_000;
+
+/// The same for any workload of a user's protocol, whose package does not optimise the model.
+const MOST_OWN_STATES: usize = 200_000;
 
 /// The number of longer scenarios that are explored together. No batch follows one that has failed.
 const BATCH: usize = 12;
@@ -54,7 +59,8 @@ pub(crate) fn run(
         if !exploring.is_over(all.iter().flat_map(|it| &it.failed)) {
             let mut scenarios = scenarios(family, depth)?;
             scenarios.retain(|it| plan.options.partition.is_none_or(|own| own.has(it.name)));
-            let result = explore(family, scenarios, depth, &exploring);
+            let most_states = (depth == Depth::Deeper).then_some(MOST_STATES);
+            let result = explore(family, scenarios, (depth, most_states), &exploring);
             _ = plan.announce(&result.failed);
             all.push(WorkloadResult { is_remapped: plan.is_remapped(family.name), ..result });
         }
@@ -71,19 +77,44 @@ fn scenarios(family: &Family, depth: Depth) -> Result<Vec<Entry>, Failure> {
         all.extend(variant.workloads(depth).into_iter().enumerate());
     }
     all.sort_by_key(|(rank, _)| *rank);
-    Ok(all.into_iter().map(|(_, entry)| entry).collect())
+    let tier = if depth == Depth::Thorough { Tier::Thorough } else { Tier::Quick };
+    Ok(all.into_iter().map(|(_, entry)| Entry { tier, ..entry }).collect())
+}
+
+/// Explores the workloads of one design of a user's protocol. The design claims nothing, so a
+/// scenario among the `failed` ones may only show a guarantee that the design lacks.
+pub(crate) fn of_own_design(
+    variant: &Variant<'_>,
+    depth: Depth,
+    limits: &Limits,
+) -> WorkloadResult {
+    let exploring = Exploring {
+        limits,
+        fail_fast: false,
+        reports_progressively: false,
+        is_guided: false,
+        ends_early: false,
+        storage: Storage::PLAIN,
+        deliveries: &Deliveries::default(),
+    };
+    explore(variant.family, variant.workloads(depth), (depth, Some(MOST_OWN_STATES)), &exploring)
+}
+
+/// Whether the search of a user's workloads has ended because it had too many states.
+pub(crate) const fn is_too_large(outcome: &Outcome<'_>) -> bool {
+    outcome.judgement.exploration.states > MOST_OWN_STATES
 }
 
 fn explore(
     family: &Family,
     scenarios: Vec<Entry>,
-    depth: Depth,
+    (depth, most_states): (Depth, Option<usize>),
     exploring: &Exploring<'_>,
 ) -> WorkloadResult {
     let mut result = WorkloadResult { family: family.name, ..WorkloadResult::default() };
-    let (most_updates, most_states, batch) = match depth {
-        Depth::Usual => (usize::MAX, None, usize::MAX),
-        Depth::Deeper => (MOST_UPDATES, Some(MOST_STATES), BATCH),
+    let (most_updates, batch) = match depth {
+        Depth::Usual | Depth::Thorough => (usize::MAX, usize::MAX),
+        Depth::Deeper => (MOST_UPDATES, BATCH),
     };
     let all: usize = scenarios.iter().map(|it| count(it.clients)).sum();
     // The leak is bounded, because the process ends after its report.

@@ -25,6 +25,9 @@ pub struct Environment {
     /// Whether a disk that is replaced by its copy is kept, and may be put back in turn. It is then
     /// a later backup, with data that the cluster has given up in the meantime.
     pub keeps_disks: bool,
+    /// Whether a client sends its request on to the replica that a refusal names as the leader.
+    /// Otherwise it takes the refusal as its answer.
+    pub follows_redirects: bool,
     /// By how many ticks two clocks may differ at one moment.
     pub clock_skew: u64,
     /// By how many ticks a clock jumps when it is set: ahead, or back if negative.
@@ -55,6 +58,7 @@ impl Environment {
         forgets: false,
         unnoticed: false,
         keeps_disks: false,
+        follows_redirects: false,
         clock_skew: 0,
         jump_ticks: -1,
         suspecting: ReplicaSet::first(ReplicaSet::CAPACITY),
@@ -183,6 +187,7 @@ impl fmt::Debug for Environment {
             forgets,
             unnoticed,
             keeps_disks,
+            follows_redirects,
             clock_skew,
             jump_ticks,
             suspecting,
@@ -212,6 +217,9 @@ impl fmt::Debug for Environment {
         }
         if *keeps_disks {
             written.field("keeps_disks", keeps_disks);
+        }
+        if *follows_redirects {
+            written.field("follows_redirects", follows_redirects);
         }
         written.finish()
     }

@@ -155,6 +155,13 @@ impl<P: Protocol> Cluster<P> {
         }
     }
 
+    /// The replica that a client asks next, if it follows the refusal that it gets `from` another.
+    fn redirect(&self, from: ReplicaId, outcome: &Outcome) -> Option<ReplicaId> {
+        let Outcome::Refused(Refusal::NotLeader { leader }) = *outcome else { return None };
+        let is_another = |it: &ReplicaId| *it != from && it.0 < self.protocol.replicas();
+        leader.filter(|it| self.environment.follows_redirects && is_another(it))
+    }
+
     pub(crate) fn hear(
         &self,
         state: &mut State<P>,
@@ -164,6 +171,13 @@ impl<P: Protocol> Cluster<P> {
     ) {
         let index = client.0 as usize;
         let Some(waiting) = state.clients[index].waiting else { return };
+        if waiting.request == reply.request
+            && let Some(leader) = self.redirect(from, &reply.outcome)
+        {
+            state.network.forget_replies(client, reply.request);
+            self.send_request(state, client, leader);
+            return;
+        }
         let says_no = matches!(reply.outcome, Outcome::Refused(refusal) if !refusal.is_final());
         if waiting.request != reply.request || (waiting.sent_again && says_no) {
             return;

@@ -150,6 +150,7 @@ fn changed_by_renaming(environment: &Environment, renaming: &Renaming) -> Option
         forgets: _,
         unnoticed: _,
         keeps_disks: _,
+        follows_redirects: _,
         clock_skew: _,
         jump_ticks: _,
         suspecting,
