@@ -80,6 +80,12 @@ pub(crate) fn promised<P: Protocols>(
     about.next().map_or(Promised::Nowhere, |promise| Promised::Elsewhere(promise.when))
 }
 
+/// The properties of the table's columns that need no written row.
+pub(crate) fn of_columns<P: Protocols>() -> impl Iterator<Item = Property<P>> {
+    let own = P::SHARED_INVARIANTS.iter().chain(P::DESIGNS.properties).copied();
+    own.chain([Property::guarantee(Guarantee::Regular)])
+}
+
 /// Whether the protocol states where it guarantees `property`.
 pub(crate) fn is_listed<P: Protocols>(property: &str) -> bool {
     P::promises().iter().flat_map(|it| it.properties).any(|it| it.name == property)

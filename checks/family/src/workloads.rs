@@ -17,10 +17,9 @@ use holdfast_cluster::invariants::{CONVERGENCE, DURABILITY, INTERSECTION};
 use holdfast_cluster::{Ask, At, Client, Conditions, Environment, Property, Session, Step};
 use holdfast_contract::vocabulary::{Operation, ReplicaId, ReplicaSet};
 
-use crate::configuration::occasion::of_columns;
 use crate::family::Protocols;
 use crate::generated::holding_cells;
-use crate::promised::{Promised, promised};
+use crate::promised::{Promised, of_columns, promised};
 use crate::repertoire::Roles;
 use menu::Menu;
 pub use scope::Depth;

@@ -184,7 +184,7 @@ impl<'a> Plan<'a> {
         self.isolating.iter().copied().filter(is_whole).collect()
     }
 
-    /// The built-in families whose rows of the table the run covers in `tier`, or `only` one of them.
+    /// The built-in families whose rows of the table the run covers in `tier`, or `only` one.
     pub(super) fn tabled(&self, tier: Tier, only: Option<&str>) -> Vec<&'a Family> {
         let is_covered = self.owner == Owner::Holdfast && self.options.tiers.include(tier);
         let mut families = self.whole();

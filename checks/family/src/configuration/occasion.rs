@@ -3,13 +3,13 @@
 use holdfast_cluster::designs::{A_LOSS_UNTIL_CALM, FRESH, Trial};
 use holdfast_cluster::invariants::CONVERGENCE;
 use holdfast_cluster::{Client, Environment, Property, Scenario, Tier, Verdict};
-use holdfast_contract::consistency::Guarantee;
 
 use crate::ask::{Question, Workload, World, of_the_table};
 use crate::entry::Entry;
 use crate::error::Failure;
 use crate::family::Protocols;
 use crate::generated::design_run;
+use crate::promised::of_columns;
 use crate::workloads::Workloads;
 
 /// The section of these scenarios. They claim that every property holds, which is only a
@@ -95,10 +95,4 @@ fn of_trial<P: Protocols>(origin: &str, trial: &Trial) -> (Environment, Vec<Prop
     let known = Vec::from_iter(claimed.chain(of_columns()));
     let named = |name: &&str| known.iter().find(|it| it.name == *name).copied();
     (environment, trial.properties.iter().filter_map(named).collect())
-}
-
-/// The properties of the table's columns that need no written row.
-pub(crate) fn of_columns<P: Protocols>() -> impl Iterator<Item = Property<P>> {
-    let own = P::SHARED_INVARIANTS.iter().chain(P::DESIGNS.properties).copied();
-    own.chain([Property::guarantee(Guarantee::Regular)])
 }

@@ -22,7 +22,7 @@ fn known() -> MutexGuard<'static, Known> {
     KNOWN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The searches that speak against `property`: they violate it, panic, or run out of time or memory.
+/// The searches that speak against `property`: they violate it, panic, or end early.
 /// Only the freshness of reads is also checked with four requests.
 pub(super) fn against(
     variant: &Variant<'_>,
