@@ -321,11 +321,9 @@ fn leaderless_nodes_warn_that_they_do_not_converge_without_anti_entropy() {
         let policy = Deployment::<Leaderless>::of().read(3, chosen).expect("nodes accept it");
         Vec::from_iter(policy.gives_up().iter().map(|it| it.property))
     };
-    assert_eq!(warned(&[]), [CONVERGENCE]);
-    assert!(
-        warned(&[("anti-entropy", "ranges")]).is_empty()
-            && warned(&[("n", "1")]).iter().all(|it| *it != CONVERGENCE)
-    );
+    assert_eq!(warned(&[("anti-entropy", "off")]), [CONVERGENCE]);
+    assert!(warned(&[]).is_empty());
+    assert!(warned(&[("anti-entropy", "off"), ("n", "1")]).iter().all(|it| *it != CONVERGENCE));
 }
 
 #[test]

@@ -18,7 +18,7 @@ use holdfast_models::cluster::{
 use holdfast_models::consistency::Guarantee;
 use holdfast_models::single_leader::properties::NO_ACKNOWLEDGED_UPDATE_IS_LOST;
 use holdfast_models::single_leader::witnesses::AN_UPDATE_IS_ACKNOWLEDGED;
-use holdfast_models::single_leader::{AckRule, Joining, SingleLeader};
+use holdfast_models::single_leader::{AckRule, Joining, Rejoin, SingleLeader};
 use tempfile::TempDir;
 
 use crate::support::binary::check;
@@ -31,9 +31,10 @@ mod table {
     // As it is printed.
     pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Recorded";
     "lost-with-its-leader"
-        "What does single-leader replication keep with --replicas 3 --ack async --joining as-learner --batch 2 --compact-after 2 --compact-keeping 1?"
+        "What does single-leader replication keep with --replicas 3 --ack async --rejoin in-doubt --joining as-learner --batch 2 --compact-after 2 --compact-keeping 1?"
         SingleLeader {
             ack: AckRule::Asynchronous,
+            rejoin: Rejoin::InDoubt,
             joining: Joining::AsLearner,
             batch: 2,
             compact_after: Some(2),

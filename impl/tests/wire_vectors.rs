@@ -34,7 +34,7 @@ const ONE: ReplicaId = ReplicaId(1);
 type Replacement = (&'static str, &'static str);
 
 /// Other settings: the protocol, its policies, and how they change the default text.
-const OTHER_SETTINGS: [(&str, &str, &[Replacement]); 4] = [
+const OTHER_SETTINGS: [(&str, &str, &[Replacement]); 5] = [
     ("single-leader", "batch = 8\nwitnesses = [2]", &[("none\n", "none\nwitnesses = 2\n")]),
     (
         "single-leader",
@@ -45,6 +45,7 @@ const OTHER_SETTINGS: [(&str, &str, &[Replacement]); 4] = [
             ("none\n", "none\ncontroller = 2\n"),
         ],
     ),
+    ("leaderless", "anti-entropy = \"off\"", &[("= ranges", "= off")]),
     ("leaderless", "w = 3\nr = 1", &[("w = 2\nr = 2", "w = 3\nr = 1")]),
     ("multi-leader/locking", "lock-life = 500", &[("until-released", "500")]),
 ];

@@ -39,8 +39,8 @@ impl Hosted for Certification {
         self.snapshot == SnapshotRule::Local
     }
 
-    fn is_needed(&self, me: ReplicaId, remembered: &Self::Durable) -> bool {
-        self.log.is_needed(me, remembered)
+    fn trusts_every_disk(&self) -> bool {
+        self.log.trusts_every_disk()
     }
 
     fn is_in_doubt(replica: &Replica) -> bool {

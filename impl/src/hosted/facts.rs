@@ -56,7 +56,7 @@ pub struct LogFacts {
     /// The voting members.
     pub members: Vec<ReplicaId>,
     /// Whether the replica is recovering, because its disk may have lost synced data. Meanwhile it
-    /// neither votes nor acknowledges.
+    /// neither leads, votes nor answers reads.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_doubt: bool,
 }

@@ -1,12 +1,14 @@
 //! Runs multi-leader replication with home regions on a node. Each key has a home region, which
 //! executes all updates of that key.
 
+use holdfast_models::multi_leader::convergent::Fork;
 use holdfast_models::multi_leader::home_region::{
-    Change, Entry, HomeRegion, Message, RELAY, ReadRule, Record, Replica, Stamp, Timer, Told,
+    Change, Durable, Entry, HomeRegion, Message, RELAY, ReadRule, Record, Replica, Stamp, Timer,
+    Told,
 };
 use holdfast_models::protocol::Kinds;
 use holdfast_models::vocabulary::{
-    ClientId, Epoch, LogPosition, Refusal, ReplicaId, ReplicaSet, Request, RequestId,
+    ClientId, Epoch, Key, LogPosition, Refusal, ReplicaId, ReplicaSet, Request, RequestId,
 };
 
 use super::{
@@ -47,6 +49,26 @@ impl Hosted for HomeRegion {
 
     fn is_in_doubt(replica: &Self::Replica) -> bool {
         replica.durable.doubt.is_some()
+    }
+
+    fn progress(durable: &Durable, _: ReplicaId) -> u64 {
+        durable.time
+    }
+
+    /// The old copy has given its writes logical times that the lost disk had passed, so the
+    /// versions that its peers return may replace them.
+    fn endangered_writes(durable: &Durable, me: ReplicaId, fork: Fork) -> Vec<String> {
+        let line = |(key, record): (&Key, &Record)| {
+            let is_own = |(stamp, _): &(&Stamp, _)| stamp.home == me && fork.precedes(stamp.time);
+            let (stamp, value) = record.versions.iter().rfind(is_own)?;
+            let update = value.as_ref().map_or_else(
+                || "delete".to_owned(),
+                |value| format!("write \"{}\"", value.as_bytes().escape_ascii()),
+            );
+            let key = key.as_bytes().escape_ascii();
+            Some(format!("update {} of the key \"{key}\": {update}", stamp.time))
+        };
+        durable.records.iter().filter_map(line).collect()
     }
 
     fn last_request(replica: &Replica, client: ClientId) -> Option<RequestId> {

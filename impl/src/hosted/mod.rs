@@ -131,9 +131,8 @@ pub trait Hosted:
         false
     }
 
-    /// Whether replica `me` has to take part with `durable` without recovering first, because the
-    /// other replicas cannot make progress without it.
-    fn is_needed(&self, _me: ReplicaId, _durable: &Self::Durable) -> bool {
+    /// Whether a replica takes part without recovering first, even if its disk has lost data.
+    fn trusts_every_disk(&self) -> bool {
         false
     }
 
@@ -223,6 +222,18 @@ pub trait Hosted:
     /// data under the same number.
     fn used_numbers(durable: &Self::Durable, me: ReplicaId) -> Option<u64> {
         Self::applied_updates(durable, me)
+    }
+
+    /// A number that grows with the replica's updates. Each boot records it, so that a [`Fork`] can
+    /// say where an old copy has left the history of the lost disk.
+    fn progress(durable: &Self::Durable, me: ReplicaId) -> u64 {
+        Self::used_numbers(durable, me).unwrap_or(0)
+    }
+
+    /// A line for each write that replica `me` has made since `fork`, and that its recovery may
+    /// undo. A protocol that [saves its writes](Self::saved_writes) repeats them instead.
+    fn endangered_writes(_durable: &Self::Durable, _me: ReplicaId, _fork: Fork) -> Vec<String> {
+        Vec::new()
     }
 
     /// Whether a message may rest on the absence of a record. A node drops it until all peers have

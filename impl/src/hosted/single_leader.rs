@@ -74,8 +74,8 @@ impl Hosted for SingleLeader {
         self.reads_anywhere()
     }
 
-    fn is_needed(&self, me: ReplicaId, remembered: &Remembered) -> bool {
-        remembered.durable().is_some_and(|durable| !self.recovers(me, durable.members()))
+    fn trusts_every_disk(&self) -> bool {
+        !self.recovers()
     }
 
     fn is_in_doubt(participant: &Participant) -> bool {

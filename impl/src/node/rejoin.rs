@@ -29,10 +29,15 @@ pub(super) fn rejoin<P: Hosted, D: Disk>(
     let Some(durable) = store.durable().or(first.as_ref()) else { return Ok(()) };
     let doubting = protocol.doubting(durable, evidence.is_some(), nonce(random));
     // A replica that takes part at once still has to tell its leader of a loss.
-    let recovers = doubting.as_ref().is_some_and(|doubting| !protocol.is_needed(me, doubting));
+    let recovers = doubting.is_some() && !protocol.trusts_every_disk();
     let doubting = doubting.filter(|_| recovers || evidence.is_some());
     if P::NAMES_UPDATES && prepare_repetition(protocol, me, store)? {
         return Ok(());
+    }
+    if let Some((durable, fork)) = store.durable().zip(store.fork())
+        && !is_recovering(protocol, me, durable)
+    {
+        store.set_aside(&P::endangered_writes(durable, me, fork))?;
     }
     if evidence.is_some() || doubting.is_some() {
         store.count_from(starts_before())?;
@@ -131,7 +136,7 @@ pub(super) fn keep_baseline<P: Hosted, D: Disk>(
 /// because an empty disk is the oldest copy that they restore.
 pub fn blank_in_doubt<P: Hosted>(protocol: &P, me: ReplicaId) -> Option<P::Durable> {
     let doubting = protocol.doubting(&first(protocol, me)?, true, nonce(0));
-    doubting.filter(|doubting| !protocol.is_needed(me, doubting))
+    doubting.filter(|_| !protocol.trusts_every_disk())
 }
 
 fn is_recovering<P: Hosted>(protocol: &P, me: ReplicaId, durable: &P::Durable) -> bool {

@@ -173,7 +173,7 @@ impl<P: Hosted, D: Disk> Starting<P, D> {
         // A new wire inquires about the new lineage. With the same count it would use the nonces of
         // the greeting again.
         store.count_from(counted + u64::from(is_anew && greeted.is_some()))?;
-        store.begin_run(store.durable().and_then(|it| P::used_numbers(it, origin.me)).unwrap_or(0));
+        store.begin_run(store.durable().map_or(0, |it| P::progress(it, origin.me)));
         // This must wait until the recovery state is synced, because the peers' numbers may be the
         // only evidence of the loss.
         if is_anew {

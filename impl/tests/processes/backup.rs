@@ -8,7 +8,7 @@ use crate::processes::cluster::{Processes, node};
 use crate::processes::expiry::ttl;
 
 /// Copies the folder of a replica. Returns the copy, and what the command says about it.
-fn copied(processes: &Processes, replica: usize) -> (PathBuf, String) {
+pub(super) fn copied(processes: &Processes, replica: usize) -> (PathBuf, String) {
     let copy = processes.folder.join(format!("copy-{replica}"));
     let made = node().arg("backup").arg(processes.data(replica)).arg(&copy).output();
     let made = made.expect("the binary was built");

@@ -276,5 +276,5 @@ fn unawaited(name: &str) -> Processes {
 
 /// Leaderless replication with three replicas and quorums of two.
 fn registers(name: &str) -> Processes {
-    Processes::of("leaderless", name, 3, "anti-entropy = \"ranges\"")
+    Processes::of("leaderless", name, 3, "")
 }

@@ -84,8 +84,11 @@ fn check_config_names_the_promise_that_a_setting_gives_up() {
                    if a write that was reported as failed lives on, and replaces a later one: \
                    `holdfast explain failed-write-replaces-a-later-one`";
     assert!(said("partial = \"failed\"").contains(warning));
-    assert!(said("").lines().any(|it| it.contains("warning") && it.contains("replicas-converge")));
-    assert!(!said("anti-entropy = \"ranges\"").contains("warning"));
+    let unrepaired = said("anti-entropy = \"off\"");
+    assert!(
+        unrepaired.lines().any(|it| it.contains("warning") && it.contains("replicas-converge"))
+    );
+    assert!(!said("").contains("warning"));
 }
 
 #[test]

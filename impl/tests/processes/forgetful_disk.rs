@@ -2,10 +2,14 @@
 //! older copy. Without the safeguard, two such replicas could elect a leader that lacks
 //! acknowledged updates.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::path::Path;
 use std::time::{Duration, Instant};
+
+use holdfast_models::vocabulary::ReplicaId;
+use holdfast_node::config::Family;
 
 use crate::processes::cluster::Processes;
 use crate::support::used;
@@ -131,6 +135,41 @@ fn a_node_that_hears_late_what_its_disk_has_forgotten_starts_again_and_recovers(
         processes.wait("it recovers", |of| has(of, "copied") && has(of, "forgotten"));
         write(&processes, "new");
     }
+}
+
+#[test]
+fn a_home_region_lists_what_it_has_written_on_an_undetected_old_copy() {
+    let mut processes = Processes::of("multi-leader/home-region", "listed", 3, "");
+    processes.is_traced = false;
+    processes.start_all();
+    let Family::HomeRegion(policy) = processes.cluster.family else { unreachable!() };
+    let keys = (0..).map(|index| format!("key{index}"));
+    let own = keys.filter(|key| policy.first_home(&key.as_str().into()) == ReplicaId(1));
+    let [kept, written, deleted] = &own.take(3).collect::<Vec<_>>()[..] else { unreachable!() };
+    let (folder, copy) = (processes.data(1), processes.data(1).with_extension("copy"));
+    let set = |of: &Processes, key: &str, value: &str| {
+        assert_eq!(of.ask_again(1, &["SET", key, value]), "+OK");
+        of.wait("all have it", |of| {
+            (0..3).all(|at| of.ask(at, &["GET", key]).is_ok_and(|it| it == value))
+        });
+    };
+    [kept, deleted].into_iter().for_each(|key| set(&processes, key, "copied"));
+    copy_while_paused(&processes, 1, &copy);
+    set(&processes, written, "forgotten");
+    [0, 2].into_iter().for_each(|other| processes.signal(other, "STOP"));
+    processes.kill(1);
+    copy_files(&copy, &folder);
+    processes.start(1);
+    assert_eq!(processes.ask_again(1, &["SET", written, "two\nlines"]), "+OK");
+    assert_eq!(processes.ask_again(1, &["DEL", deleted]), ":1");
+    [0, 2].into_iter().for_each(|other| processes.signal(other, "CONT"));
+    let list = folder.join("unrepeated-writes");
+    processes.wait("it lists them", |_| list.exists());
+    let list = fs::read_to_string(list).expect("it is text");
+    let updates = list.lines().filter_map(|it| Some(it.split_once("of the key ")?.1.to_owned()));
+    let expected =
+        [format!(r#""{written}": write "two\nlines""#), format!(r#""{deleted}": delete"#)];
+    assert_eq!(BTreeSet::from_iter(updates), BTreeSet::from(expected), "{list}");
 }
 
 /// The convergent replica also makes more updates on the copy than it has lost, so that counting

@@ -3,6 +3,9 @@
 use std::path::Path;
 use std::time::Instant;
 
+use holdfast_node::cli::node::designs::{self, Chosen};
+
+use crate::processes::backup::copied;
 use crate::processes::cluster::Processes;
 
 const KEYS: usize = 200;
@@ -210,16 +213,85 @@ fn agree(processes: &Processes, replicas: &[usize]) -> bool {
     first.is_some() && replicas.iter().all(|id| digest(id) == first)
 }
 
+/// Replica 0 is the first leader, if there is one.
+#[test]
+fn every_row_of_the_table_replaces_a_lost_disk_under_its_old_id() {
+    for design in designs::all() {
+        let Chosen { replicas, protocol, policies, .. } = &design.settings;
+        let mut processes = Processes::of(protocol, "every-row", *replicas, policies);
+        let (all, name) = (0..usize::from(*replicas), design.name);
+        let has_all = |of: &Processes, id| {
+            let has =
+                |key| of.ask(id, &["GET", &format!("key{key}")]).ok() == Some(format!("{key}"));
+            (0..10).all(has)
+        };
+        let are_ready = |of: &Processes| {
+            all.clone().all(|id| of.state(id).is_some() && of.readiness(id).0.contains("200"))
+        };
+        processes.start_all();
+        processes.wait(&format!("{name} is ready"), are_ready);
+        (0..10).for_each(|index| write(&processes, 0, index));
+        processes.wait(&format!("{name} replicates"), |of| all.clone().all(|id| has_all(of, id)));
+        for lost in [2, 0] {
+            processes.kill(lost);
+            std::fs::remove_dir_all(processes.data(lost)).expect("it is ours");
+            processes.restore(lost, &[]);
+            processes.start(lost);
+            processes.wait(&format!("{name} recovers replica {lost}"), are_ready);
+        }
+        write(&processes, 0, 10);
+        processes.wait(&format!("{name} has all keys"), |of| all.clone().all(|id| has_all(of, id)));
+    }
+}
+
+/// The backup may be from before the cluster grew, or from before the replica's peers took over.
+#[test]
+fn a_backup_without_its_peers_serves_only_once_the_operator_trusts_it() {
+    for policies in ["members = [0]", "ack = \"async\"\nelection = \"anyone\"\nread = \"follower\""]
+    {
+        let mut processes = Processes::new("waits", 3, policies);
+        processes.is_traced = false;
+        processes.start(0);
+        write(&processes, 0, 0);
+        let (copy, _) = copied(&processes, 0);
+        processes.kill(0);
+        std::fs::remove_dir_all(processes.data(0)).expect("it is ours");
+        std::fs::rename(copy, processes.data(0)).expect("it is ours");
+        processes.start(0);
+        processes.wait("it runs", |of| of.state(0).is_some());
+        for command in [&["GET", "key0"][..], &["SET", "key0", "new"]] {
+            let answer = processes.ask(0, command).unwrap_or_else(|_| "-".to_owned());
+            assert!(answer.starts_with('-'), "{policies}: {answer}");
+        }
+        let (_, why) = processes.readiness(0);
+        assert!(why.contains("rejoin = ") && why.contains("trusted"), "{policies}: {why}");
+        processes.kill(0);
+        processes.edit("[policies]", "[policies]\nrejoin = \"trusted\"");
+        processes.start(0);
+        assert_eq!(processes.ask_again(0, &["GET", "key0"]), "0", "{policies}");
+    }
+}
+
+#[test]
+fn a_lost_follower_can_be_replaced_while_its_lag_stops_writes() {
+    let mut processes = Processes::new("lag-limit", 4, "members = [0, 1, 2]\nlag-limit = 5");
+    processes.start_all();
+    processes.elected(&[0, 1, 2]);
+    lose(&mut processes);
+    let is_refused = |of: &Processes| of.ask(0, &["SET", "x", "1"]).is_ok_and(|it| it != "+OK");
+    processes.wait("writes stop", is_refused);
+    processes.wait("it is replaced", |of| of.kv(&["replace", "2", "3"]).0 == Some(0));
+    write(&processes, 0, 0);
+}
+
 #[test]
 fn a_leaderless_replica_with_a_lost_disk_returns_empty_and_catches_up() {
-    let policies = "n = 3\nw = 2\nr = 2\nanti-entropy = \"ranges\"";
-    let mut processes = Processes::of("leaderless", "lost-home", 3, policies);
+    let mut processes = Processes::of("leaderless", "lost-home", 3, "");
     processes.start_all();
     wait_for_all(&processes);
     (0..KEYS / 2).for_each(|index| write(&processes, index % 3, index));
     lose(&mut processes);
     (KEYS / 2..KEYS).for_each(|index| write(&processes, index % 2, index));
-    processes.wait("the others hold the same", |of| agree(of, &[0, 1]));
     processes.restore(2, &[]);
     processes.start(2);
     processes.wait("all hold the same", |of| agree(of, &[0, 1, 2]));

@@ -250,7 +250,7 @@ impl<P: Subject> Plan<P> {
         let fault = match (random.below(10), usual) {
             (0, _) => Fault::Outage { replica },
             (1, _) if repairs => Fault::PutBack { replica, after: millis(random, 3_000) },
-            (2, _) if repairs && P::IS_RESTORED => Fault::DiskLoss { replica },
+            (2, _) if repairs => Fault::DiskLoss { replica },
             // A device that fails is a lost disk.
             (_, Fault::Disk { replica, operation, damage, down, .. }) => {
                 Fault::Disk { replica, operation, fault: Injected::Full, damage, down }

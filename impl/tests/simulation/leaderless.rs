@@ -41,7 +41,7 @@ pub(crate) fn promised() -> Vec<(&'static str, Leaderless, &'static [Guarantee])
             Leaderless { replicas: 4, fallback: Fallback::KeepsHints, batch: 1, ..majority },
             LINEARIZABLE,
         ),
-        ("the nodes' own", super::deployed(3, &[("anti-entropy", "ranges")]), LINEARIZABLE),
+        ("the nodes' own", super::deployed(3, &[]), LINEARIZABLE),
     ]
 }
 

@@ -34,9 +34,6 @@ pub(crate) trait Subject: Hosted + Deployed + Copy {
     /// Whether a linearizable read asks no peer, so that it is stale on an undetected old copy.
     const READS_ALONE: bool = false;
 
-    /// Whether a replica that has lost its disk returns under its id.
-    const IS_RESTORED: bool = true;
-
     /// The policies with which costs are measured. The first are the defaults.
     const POLICIES: &[Policies];
 
@@ -225,8 +222,6 @@ impl Subject for SingleLeader {
         &[("read", "lease=100/300")],
     ];
 
-    const IS_RESTORED: bool = false;
-
     fn family(self) -> Family {
         Family::SingleLeader(self)
     }
@@ -290,18 +285,15 @@ impl Subject for SingleLeader {
 }
 
 impl Subject for Leaderless {
-    const POLICIES: &[Policies] =
-        &[&[("anti-entropy", "ranges")], &[("anti-entropy", "ranges"), ("versions", "siblings")]];
-
-    const IS_RESTORED: bool = false;
+    const POLICIES: &[Policies] = &[&[], &[("versions", "siblings")]];
 
     fn family(self) -> Family {
         Family::Leaderless(self)
     }
 
-    /// Half of the clusters have anti-entropy, which the manual recommends.
+    /// Half of the clusters have switched anti-entropy off.
     fn by_default(replicas: u8, random: &mut Random) -> Self {
-        deployed(replicas, &[("anti-entropy", "ranges")][..random.below(2) as usize])
+        deployed(replicas, &[("anti-entropy", "off")][random.below(2) as usize..])
     }
 
     fn converges(&self) -> bool {

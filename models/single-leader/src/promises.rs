@@ -328,7 +328,7 @@ impl SingleLeader {
         };
         let is_written =
             !self.sends_first() || self.can_send_first() || under.faults().unclean_crashes == 0;
-        let recovers = self.can_doubt() && self.commits_by_majority();
+        let recovers = self.recovers_as_raft() && self.commits_by_majority();
         careful.orders_updates(under) && is_written && (recovers || under.disks_remember())
     }
 

@@ -126,14 +126,14 @@ fn a_leader_without_a_successor_does_not_remove_itself() {
 }
 
 #[test]
-fn a_disk_is_doubted_unless_its_replica_is_one_of_the_first_two_members() {
+fn a_disk_is_doubted_however_few_members_it_names() {
     let doubts = |policy: SingleLeader, me, changes: &[Operation]| {
         let doubting = policy.doubting(&disk(&policy, changes), true, 7);
         Bench::boot(policy, me, doubting, 0).0.replica().doubt.is_some()
     };
     assert!(doubts(GROWING, 0, &[add(1), add(2)]));
     assert!(doubts(GROWING, 2, &[add(1)]), "the copy is from before it joined");
-    assert!(!doubts(GROWING, 0, &[]) && !doubts(GROWING, 1, &[add(1)]));
+    assert!(doubts(GROWING, 0, &[]) && doubts(GROWING, 1, &[add(1)]), "the cluster may have grown");
     assert!(doubts(CHECKED, 0, &[remove(2)]), "the copy may be from the middle of a replacement");
 }
 

@@ -37,6 +37,24 @@ fn continued(effects: &Effects) -> Vec<u64> {
     appends.collect()
 }
 
+#[test]
+fn a_candidate_that_learns_of_its_loss_does_not_promote_itself() {
+    for is_reminded in [false, true] {
+        let policy = SingleLeader { election: Election::BestReachable, ..IN_DOUBT };
+        let mut bench = Bench::start(policy, 1);
+        bench.fire(Timer::Suspect);
+        if is_reminded {
+            let (epoch, position) = (Epoch(1), at(1));
+            bench.receive(
+                0,
+                Message::AppendedInDoubt { epoch, position, incarnation: 0, nonce: REMINDER },
+            );
+        }
+        bench.fire(Timer::Decide);
+        assert_eq!(matches!(bench.replica().role, Role::Leader(_)), !is_reminded);
+    }
+}
+
 /// The leader then believes no acknowledgement from before the disk forgot.
 #[test]
 fn a_replica_in_doubt_answers_in_a_later_incarnation() {
@@ -178,8 +196,8 @@ fn a_reminder_of_what_is_missing_begins_a_doubt_with_a_new_nonce() {
 }
 
 #[test]
-fn a_reminded_member_of_two_only_raises_its_incarnation() {
-    let policy = SingleLeader { members: ReplicaSet::first(2), ..IN_DOUBT };
+fn a_reminded_replica_of_two_only_raises_its_incarnation() {
+    let policy = SingleLeader { replicas: 2, members: ReplicaSet::first(2), ..IN_DOUBT };
     let disk = Remembered::Replica(remembered(&policy, &[1, 1]));
     let mut bench = Bench::boot(policy, 1, Some(disk), 0).0;
     assert_eq!(bench.receive(0, reminder(3, 0)).persist, bench.synced());
@@ -224,8 +242,8 @@ fn a_vote_that_reaches_a_later_start_of_its_candidate_would_count_twice() {
 /// The others could never end its doubt. Its disk says so, too, or a later start among more members
 /// would doubt again.
 #[test]
-fn one_of_two_first_members_takes_part_although_its_disk_has_forgotten() {
-    let bench = forgetful(SingleLeader { members: ReplicaSet::first(2), ..IN_DOUBT });
+fn one_of_two_replicas_takes_part_although_its_disk_has_forgotten() {
+    let bench = forgetful(SingleLeader { replicas: 2, members: ReplicaSet::first(2), ..IN_DOUBT });
     assert_eq!(
         (bench.replica().doubt, bench.disk.as_ref().and_then(Remembered::doubt)),
         (None, None)
@@ -233,10 +251,10 @@ fn one_of_two_first_members_takes_part_although_its_disk_has_forgotten() {
 }
 
 #[test]
-fn replicas_are_in_doubt_only_where_the_others_can_go_on_and_end_it() {
+fn replicas_are_in_doubt_only_where_the_others_can_choose_a_leader() {
     let unable = [
-        SingleLeader { ack: AckRule::All, ..IN_DOUBT },
         SingleLeader { election: Election::Never, ..IN_DOUBT },
+        SingleLeader { election: Election::Fenced, ack: AckRule::All, ..IN_DOUBT },
         SingleLeader { rejoin: Rejoin::InDoubt, ..SingleLeader::majority(2) },
         SingleLeader { rejoin: Rejoin::AlwaysInDoubt, ..SingleLeader::majority(2) },
         SingleLeader { witnesses: ReplicaSet::of(&[2]), ..IN_DOUBT },
@@ -247,6 +265,32 @@ fn replicas_are_in_doubt_only_where_the_others_can_go_on_and_end_it() {
         let replica = bench.replica();
         assert_eq!((replica.doubt, replica.durable.incarnation), (None, NONCE), "{policy:?}");
     }
+}
+
+/// Elsewhere, every restart would stop the cluster until the replica has recovered.
+#[test]
+fn only_raft_doubts_an_intact_disk() {
+    let always = SingleLeader { rejoin: Rejoin::AlwaysInDoubt, ..IN_DOUBT };
+    let doubts = |policy: SingleLeader| {
+        policy.doubting(&Remembered::Replica(remembered(&policy, &[])), false, NONCE).is_some()
+    };
+    assert!(doubts(always));
+    assert!(!doubts(SingleLeader { ack: AckRule::All, ..always }));
+    assert!(!doubts(SingleLeader { witnesses: ReplicaSet::of(&[2]), ..always }));
+}
+
+/// The others cannot commit its recovery entry without it.
+#[test]
+fn a_synchronous_follower_counts_towards_its_own_recovery() {
+    let mut network = Network::start(SingleLeader { ack: AckRule::All, ..IN_DOUBT });
+    let first = network.replicas[1].disk.clone().expect("a replica persists its first state");
+    network.forget(1, &first, NONCE);
+    assert_eq!(network.replicas[1].replica().doubt, Some(NONCE));
+    for _ in 0..3 {
+        network.fire(0, Timer::Heartbeat);
+        network.deliver();
+    }
+    assert_eq!(network.replicas[1].replica().doubt, None);
 }
 
 #[test]

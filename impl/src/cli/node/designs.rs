@@ -26,11 +26,9 @@ pub struct Chosen {
 }
 
 impl Chosen {
-    /// The defaults of `protocol`, except that leaderless replicas converge.
+    /// The defaults of `protocol`.
     pub(super) fn usual(protocol: &str, replicas: u8) -> Self {
-        let policies =
-            if protocol == Leaderless::PROTOCOL { "anti-entropy = \"ranges\"\n" } else { "" };
-        let (protocol, policies) = (protocol.to_owned(), policies.to_owned());
+        let (protocol, policies) = (protocol.to_owned(), String::new());
         Self { replicas, protocol, policies, is_design: false, loss: None }
     }
 

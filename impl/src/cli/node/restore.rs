@@ -7,7 +7,6 @@
 
 use std::path::Path;
 
-use holdfast_models::leaderless::{self, Agreement, AntiEntropy, Leaderless, Versions};
 use holdfast_models::multi_leader::certification::Certification;
 use holdfast_models::multi_leader::convergent;
 use holdfast_models::single_leader::{Durable, Remembered};
@@ -37,14 +36,7 @@ pub(super) fn restore(
     }
     let protocol = cluster.family.name();
     match (&cluster.family, from) {
-        (Family::Leaderless(policy), None) => {
-            check_others_suffice(policy)?;
-            make((lost, protocol), None::<&leaderless::Durable>, 0, to)
-        }
-        (Family::Leaderless(_), Some(_)) => {
-            let problem = "leave out --from: a leaderless replica gets its data by anti-entropy";
-            Err(Failure(problem.to_owned()))
-        }
+        (Family::Leaderless(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
         (Family::Convergent(policy), Some(from)) => {
             let (durable, started) = successor(policy, lost, from)?;
             make((lost, protocol), Some(&durable), started, to)
@@ -75,15 +67,17 @@ pub(super) fn restore(
             let beginning = Remembered::Replica(beginning);
             make((lost, protocol), Some(&beginning), latest_start(replica, last), to)
         }
-        (Family::SingleLeader(_), None) => Err(Failure(FORGOTTEN.to_owned())),
         // The controller might let the empty replica lead.
-        (Family::Certification(policy), None) if policy.log.controller().is_some() => {
+        (Family::SingleLeader(log) | Family::Certification(Certification { log, .. }), None)
+            if log.controller().is_some() =>
+        {
             Err(Failure(CANNOT_RECOVER.to_owned()))
         }
+        (Family::SingleLeader(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
         (Family::Certification(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
         (Family::HomeRegion(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
         (Family::Locking(policy), None) => create_recovering_folder(policy, (lost, protocol), to),
-        (Family::HomeRegion(_) | Family::Locking(_), Some(_)) => Err(Failure(
+        (Family::Leaderless(_) | Family::HomeRegion(_) | Family::Locking(_), Some(_)) => Err(Failure(
             "leave out --from: the other replicas send their data to this replica when it starts".to_owned(),
         )),
     }
@@ -103,14 +97,12 @@ fn create_recovering_folder<P: Hosted>(
 }
 
 const CANNOT_RECOVER: &str = "this replica cannot return with an empty disk, because it has to recover from other replicas. \
-     Certification needs at least three replicas for that, majority quorums, and a `rejoin` other than \"trusted\". \
+     A log needs a `rejoin` other than \"trusted\" for that, members that all store data, and elections \
+     that can choose a leader without this replica. \
      See spec-docs/nodes/runbook.md#a-disk-is-lost";
 
 const UNTIMED: &str = "this copy does not record when it was taken, so its TTLs may end early. \
      See spec-docs/nodes/runbook.md#ttls-in-a-backup";
-
-const FORGOTTEN: &str = "a replica that has lost its disk has lost its vote, and could vote twice in one epoch. Replace it by \
-     a new replica with a new id, using `kv replace`: see spec-docs/nodes/runbook.md#a-disk-is-lost";
 
 /// The log of a replica of another cluster, with which each of `replicas` replicas of a new cluster
 /// begins. The clusters must not exchange messages: in the old one, the replica may have voted
@@ -129,10 +121,10 @@ fn beginning(
         ));
     };
     if other.cluster == new.cluster {
-        return Err(wrong(&format!(
+        return Err(wrong(
             "this folder belongs to the cluster that the cluster file describes. To start a new cluster from the folder, \
-             change its `name` in the cluster file. To repair the existing cluster, do not use `node restore`: {FORGOTTEN}"
-        )));
+             change its `name` in the cluster file. To replace a lost disk of the existing cluster, leave out --from: see spec-docs/nodes/runbook.md#a-disk-is-lost",
+        ));
     }
     label(&directory, protocol).map_err(failed)?;
     let store: Store<_, Remembered> =
@@ -164,31 +156,6 @@ fn is_blank(durable: &Durable) -> bool {
     log.last_position() > LogPosition::ZERO
         && log.iter().next().is_none()
         && snapshot.registers().next().is_none()
-}
-
-/// Checks that every read quorum has another replica with the acknowledged updates, once
-/// anti-entropy has run.
-fn check_others_suffice(policy: &Leaderless) -> Result<(), Failure> {
-    let Leaderless { replicas, copies, write_quorum: w, read_quorum: r, .. } = *policy;
-    let wanted = [
-        (copies == replicas, "every replica has to hold every key"),
-        (
-            w + r > copies && w.min(r) > 1,
-            "the quorums have to satisfy w + r > n, with both at least 2",
-        ),
-        (policy.anti_entropy == AntiEntropy::Ranges, "the cluster needs anti-entropy = \"ranges\""),
-        (
-            policy.agreement == Agreement::Nothing,
-            "it has lost its Paxos state (promised ballots and accepted values)",
-        ),
-        (policy.versions != Versions::Siblings, "with siblings, it would reuse version numbers"),
-    ];
-    match wanted.into_iter().find(|(is_met, _)| !is_met) {
-        Some((_, problem)) => {
-            Err(Failure(format!("this replica cannot return with an empty disk: {problem}")))
-        }
-        None => Ok(()),
-    }
 }
 
 /// [`restoring::successor`] of the replica whose folder is `from`.
@@ -249,6 +216,8 @@ fn make<J: Journal>(
 
 #[cfg(test)]
 mod tests {
+    use holdfast_models::leaderless;
+
     use super::*;
     use crate::folder::Folder;
 

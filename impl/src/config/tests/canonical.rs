@@ -23,6 +23,7 @@ fn digests_of_configurations_never_change() {
     let files = [
         usual("single-leader"),
         USUAL.to_owned(),
+        file("leaderless", "anti-entropy = \"off\"", 3),
         usual("leaderless"),
         QUORUMS.to_owned(),
         usual("multi-leader/convergent"),
@@ -36,6 +37,7 @@ fn digests_of_configurations_never_change() {
         0x3d7f_cc7b_97d8_255e,
         0xa01d_3f60_2026_46db,
         0xd210_b2a1_de51_da42,
+        0x2bf8_5eda_c4f1_5eed,
         0x054d_c520_db3a_2410,
         0x1ff7_37c6_6939_e27f,
         0x33e8_b481_c4e3_2c25,

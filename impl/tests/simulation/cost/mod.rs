@@ -73,7 +73,6 @@ fn exceeded_by<P: Subject>(seed: u64) -> Option<String> {
     }
     let policy = match drill {
         Drill::Outage if !outlives_one => return None,
-        Drill::WrongClock if !P::IS_RESTORED => return None,
         Drill::Expiry if !P::EXPIRES => return None,
         Drill::TwoCopies if !P::NAMES_UPDATES => return None,
         Drill::Replace if P::PROTOCOL != SingleLeader::PROTOCOL => return None,

@@ -23,7 +23,7 @@ impl Deployed for Leaderless {
     const HAZARDS: &'static [Limit<Self>] = limits::HAZARDS;
 
     fn of_nodes(nodes: u8) -> Self {
-        Self::majority(nodes)
+        Self { anti_entropy: AntiEntropy::Ranges, ..Self::majority(nodes) }
     }
 
     fn completed(self, nodes: u8, _: &[&str]) -> Result<Self, Unfit> {
@@ -57,8 +57,6 @@ impl Deployed for Leaderless {
     }
 
     fn gives_up(&self) -> Vec<GivenUp> {
-        // Anti-entropy is off by default, which deserves a warning, too.
-        let usual = Self { anti_entropy: AntiEntropy::Ranges, ..Self::of_nodes(self.replicas) };
-        newly_given_up(self, &usual, &Faults::usual())
+        newly_given_up(self, &Self::of_nodes(self.replicas), &Faults::usual())
     }
 }

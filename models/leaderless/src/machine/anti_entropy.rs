@@ -55,8 +55,8 @@ impl Turn<'_> {
     ///    part's keys and versions.
     ///
     /// # Other settings
-    /// - `anti-entropy ranges`: when a replica starts (rule 1.1), it arms the timer `Compare`. Each
-    ///   time that timer fires, the replica runs a round of anti-entropy (rule 5.1).
+    /// - `anti-entropy off`: a replica that starts (rule 1.1) does not arm the timer `Compare`, so
+    ///   it never runs a round of anti-entropy (rule 5.1).
     /// - `batch N`: one message lists the values or versions of at most N keys. This limit applies
     ///   to recovery (rule 3.4), anti-entropy (rule 5.2) and membership changes (rule 7.2). If N is
     ///   1 or 2, as in models, the number 16 in rules 5.1 and 5.2 becomes 2.

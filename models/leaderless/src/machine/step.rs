@@ -35,8 +35,8 @@ impl Protocol for Leaderless {
     /// # Core rule 1.1: On start
     /// 1. If this is a restart, set `incarnation := incarnation + 1`. Persist the durable state,
     ///    also at the very first start.
-    /// 2. With the default settings, arm no timer. Other settings arm the timers for hints,
-    ///    tombstones and anti-entropy here.
+    /// 2. Arm the timer `Compare`, which drives anti-entropy. Other settings also arm the timers
+    ///    for hints and tombstones here.
     ///
     /// # Rule 3.6: Begin a recovery, at a start
     /// 1. If synced data is missing from the disk and the cluster has other replicas, set `doubt`

@@ -2,7 +2,11 @@
 //! versions?
 
 use super::*;
-use crate::{Fallback, TieBreak};
+use crate::{AntiEntropy, Fallback, TieBreak};
+
+/// The default settings of three nodes.
+const OF_NODES: Leaderless =
+    Leaderless { anti_entropy: AntiEntropy::Ranges, ..Leaderless::majority(3) };
 
 /// One writer that writes twice, and a reader.
 const ONE_WRITER: &[Client] =
@@ -25,7 +29,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Several writers";
 
     "default-settings-store"
         "Does a write quorum hold an acknowledged write under the default settings of nodes?"
-        Leaderless::majority(3), ONCE, ONE_WRITE;
+        OF_NODES, ONCE, ONE_WRITE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED;
         holds REGISTERS_ARE_WELL_FORMED, ACKNOWLEDGED_UPDATES_ARE_STORED;
 
@@ -53,8 +57,7 @@ pub(super) const SECTION: Section<Leaderless> = scenarios! { "Several writers";
 
     "query-without-write-back" [C10]
         "Are reads linearizable with two writers that ask for the highest version first, without write-back?"
-        Leaderless { write_back: WriteBack::Nobody, ..Leaderless::majority(3) }, ONCE,
-        WRITE_AND_READ_TWICE;
+        Leaderless { write_back: WriteBack::Nobody, ..OF_NODES }, ONCE, WRITE_AND_READ_TWICE;
         reached EVERY_UPDATE_IS_ACKNOWLEDGED, EVERY_CLIENT_IS_DONE, A_READ_FINDS_A_VALUE;
         holds STEPS_ARE_PROVED, REGISTERS_ARE_WELL_FORMED, REGULAR;
         violated LINEARIZABLE 14;

@@ -87,7 +87,13 @@ pub fn cases(settings: Vec<(String, Leaderless)>) -> Vec<Case> {
                 .with_faults(|it| it.with_older_copies(1)),
         );
     }
-    all.extend(settings.into_iter().flat_map(|(name, policy)| roles(&format!("+{name}"), policy)));
+    let comparing = Leaderless { anti_entropy: AntiEntropy::Ranges, ..three };
+    all.extend(roles("+anti-entropy=ranges", comparing));
+    for (name, policy) in settings {
+        // Only anti-entropy makes use of small batches.
+        let policy = if policy.batch < three.batch { policy } else { without_ranges(policy) };
+        all.extend(roles(&format!("+{name}"), policy));
+    }
     all.extend(with_any_requests());
     all
 }
@@ -102,8 +108,8 @@ fn with_any_requests() -> Vec<Case> {
             .with_faults(|it| it.with_older_copies(1)),
     ];
     for (how, agreement) in [("", Agreement::Nothing), ("-by-agreement", Agreement::Everything)] {
-        let asking = |name, replicas, parts: &[_], most| {
-            let policy = Leaderless { agreement, ..nodes(replicas) };
+        let asking = |name, (replicas, anti_entropy), parts: &[_], most| {
+            let policy = Leaderless { agreement, anti_entropy, ..nodes(replicas) };
             let cast = Cast::new(home(policy), if replicas > 1 { 3 } else { 0 }, parts).at(&KEYS);
             case(format!("{name}{how}"), cast, IT_ANSWERS).asking_any(
                 on_data(|it| policy.supports(it)),
@@ -111,10 +117,11 @@ fn with_any_requests() -> Vec<Case> {
                 has_taken_up,
             )
         };
+        let everyone = [Homes, Coordinators, Recovering, Helpers];
         all.extend([
-            asking("takes-any-two-requests", 1, &[], 2).undisturbed(),
-            asking("coordinates-any-request", 3, &[Homes], 1).undisturbed(),
-            asking("serves-at-random", 3, &[Homes, Coordinators, Recovering, Helpers], 6)
+            asking("takes-any-two-requests", (1, AntiEntropy::Off), &[], 2).undisturbed(),
+            asking("coordinates-any-request", (3, AntiEntropy::Off), &[Homes], 1).undisturbed(),
+            asking("serves-at-random", (3, AntiEntropy::Ranges), &everyone, 6)
                 .with_faults(|it| it.with_older_copies(1))
                 .at_random(),
         ]);
@@ -127,7 +134,13 @@ fn has_taken_up(replica: &Replica, client: ClientId) -> bool {
 }
 
 fn nodes(replicas: u8) -> Leaderless {
-    Deployment::<Leaderless>::of().model(replicas, &[]).expect("nodes have defaults")
+    without_ranges(Deployment::of().model(replicas, &[]).expect("nodes have defaults"))
+}
+
+/// Comparing ranges takes three keys, which leave room for only two versions. So anti-entropy has
+/// cases of its own.
+fn without_ranges(policy: Leaderless) -> Leaderless {
+    Leaderless { anti_entropy: AntiEntropy::Off, ..policy }
 }
 
 /// `policy` with a home of the key.
@@ -146,7 +159,7 @@ fn roles(setting: &str, policy: Leaderless) -> Vec<Case> {
     let requests =
         [Ask::Write("x", "1"), Ask::Read("x"), Ask::Delete("x")].map(|ask| ask.operation());
     let has_ranges = is_usual || policy.anti_entropy == AntiEntropy::Ranges;
-    let (keys, writes): (&[_], _) = if has_ranges { (&["x", "y", "z"], 2) } else { (&["x"], 4) };
+    let (keys, writes): (&[_], _) = if has_ranges { (&["", "x", "y"], 2) } else { (&["x"], 4) };
     let stores = Cast::new(home(policy), writes, &[Coordinators, Recovering]).at(keys);
     let last = if policy.deletion == Deletion::Tombstone { 2 } else { 3 };
     let coordinates = |me| {

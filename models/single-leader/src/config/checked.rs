@@ -9,6 +9,8 @@ const READS_WITHOUT_LEASES: Knob = ("read", &["read-index", "leader", "follower"
 
 const FAILOVERS: Knob = ("election", &["majority", "anyone", "best-reachable"]);
 
+const REJOINS: Knob = ("rejoin", &["in-doubt", "trusted"]);
+
 pub(super) const CHECKED: Checked = Checked {
     knobs: &[
         ("members", ANY),
@@ -37,6 +39,7 @@ pub(super) const CHECKED: Checked = Checked {
                 ("ack-means", &["flushed", "applied"]),
                 ("election", &["majority", "anyone"]),
                 READS_WITHOUT_LEASES,
+                REJOINS,
             ],
         },
         CheckedDesign {
@@ -47,12 +50,13 @@ pub(super) const CHECKED: Checked = Checked {
                 ("ack-timeout", &["block", "indeterminate", "degrade"]),
                 FAILOVERS,
                 READS_WITHOUT_LEASES,
+                REJOINS,
             ],
         },
         CheckedDesign {
             name: "asynchronous",
             settings: &[("ack", "async")],
-            knobs: &[FAILOVERS, READS_WITHOUT_LEASES, ("lag-limit", ANY)],
+            knobs: &[FAILOVERS, READS_WITHOUT_LEASES, REJOINS, ("lag-limit", ANY)],
         },
         CheckedDesign {
             name: "in-sync-set",

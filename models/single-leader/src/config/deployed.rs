@@ -74,8 +74,8 @@ impl Deployed for SingleLeader {
             self.persistence = Persistence::InParallel;
         }
         // By default, a node whose disk has lost data recovers first, if the other replicas can
-        // commit without it.
-        if self.can_doubt() && !chosen.contains(&"rejoin") {
+        // choose a leader without it.
+        if self.can_recover() && !chosen.contains(&"rejoin") {
             self.rejoin = Rejoin::InDoubt;
         }
         if self.sends_first() && !self.can_send_first() {

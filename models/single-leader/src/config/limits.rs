@@ -67,14 +67,17 @@ const LOSSES: &[Limit<SingleLeader>] = &[
     Limit::new(
         "rejoin",
         "a replica whose disk was restored from a backup takes part without recovering first",
-        |it, faults| faults.restored_disks > 0 && !it.recovers_from(faults),
+        SingleLeader::trusts_backups,
         &[(DURABILITY, "disk-returns-to-an-older-copy")],
     ),
     Limit::new(
-        "",
-        "a disk is restored from a backup that was taken while the cluster had only two members",
-        |it, faults| faults.restored_disks > 0 && it.members.len() < 3 && it.replicas >= 3,
-        &[(DURABILITY, "backup-from-before-the-third-member")],
+        "ack",
+        "a restored replica has lost the epoch of a failover, and helps an earlier leader to commit",
+        |it, faults| {
+            let has_failover = faults.timeouts || faults.cut_links || faults.change_members();
+            has_failover && it.forgets_epochs(faults) && !it.trusts_backups(faults)
+        },
+        &[(DURABILITY, "recovering-replica-has-lost-an-epoch")],
     ),
     Limit::new(
         "",
@@ -379,10 +382,7 @@ impl SingleLeader {
                 self.registers_successors()
                     && faults.restored_disks < self.copies_among(self.members.len())
             }
-            // A recovery ends with a commit, which a degraded leader makes alone.
-            None => {
-                self.rejoin != Rejoin::Trusted && self.can_doubt() && self.commits_by_majority()
-            }
+            None => self.recovers(),
         }
     }
 
@@ -398,14 +398,22 @@ impl SingleLeader {
             || self.controller_forgets(faults)
     }
 
-    /// Whether a restored replica votes again without recovering, and can elect a second leader.
+    /// Whether a restored replica can vote twice in one epoch, and so elect a second leader.
     pub(super) fn votes_twice(&self, faults: &Faults) -> bool {
-        self.trusts_backups(faults) && self.elects_by_majority() && self.replicas >= 3
+        self.forgets_epochs(faults) && self.elects_by_majority() && self.replicas >= 3
     }
 
     /// Whether a restored replica may take part without a recovery.
     fn trusts_backups(&self, faults: &Faults) -> bool {
-        faults.restored_disks > 0 && (!self.recovers_from(faults) || self.members.len() < 3)
+        faults.restored_disks > 0 && !self.recovers_from(faults)
+    }
+
+    /// Whether a restored replica may take part again in an epoch that it had left. Raft's recovery
+    /// rules that out, because a majority of the others commits without that replica.
+    fn forgets_epochs(&self, faults: &Faults) -> bool {
+        let is_fenced =
+            self.controller().is_some() || self.recovers_as_raft() && self.commits_by_majority();
+        self.trusts_backups(faults) || faults.restored_disks > 0 && !is_fenced
     }
 
     /// The setting because of which the replicas that are lost or recovering can leave too few to
@@ -422,8 +430,11 @@ impl SingleLeader {
         }
         let participants = self.replicas + u8::from(self.controller().is_some());
         let shortage = (0..participants).find_map(|first| {
-            let down = (first..).take(count).map(|id| ReplicaId(id % participants)).collect();
-            self.shortage(faults.leaving(down, self.members).outage?)
+            let mut ids = (first..).take(count).map(|id| ReplicaId(id % participants));
+            let down = ids.by_ref().take(faults.lost_machines).collect();
+            let mut outage = faults.leaving(down, self.members).outage?;
+            outage.recovering = ids.collect();
+            self.shortage(outage)
         });
         shortage.map(|it| it.setting).or(faults.change_members().then_some("members"))
     }

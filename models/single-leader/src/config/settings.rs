@@ -121,8 +121,12 @@ impl SingleLeader {
                 ("ack", problem.to_string())
             }
         })?;
-        if rejoin != Rejoin::Trusted && !self.can_doubt() {
-            let problem = "recovery after a disk loses data needs majority acknowledgement, majority elections and at least three members, which all keep data";
+        if rejoin == Rejoin::AlwaysInDoubt && !self.recovers_as_raft() {
+            let problem = "recovery after every restart needs majority acknowledgement, majority elections and at least three members, which all keep data";
+            return unfit("rejoin", problem);
+        }
+        if rejoin == Rejoin::InDoubt && !self.can_recover() {
+            let problem = "recovery after a disk loses data needs members that all keep data, and either majority elections among three or more replicas, or election anyone or best-reachable among two or more";
             return unfit("rejoin", problem);
         }
         if accepting == Accepting::WhileLeased && !matches!(read, ReadRule::Lease { .. }) {

@@ -58,7 +58,9 @@ fn voters(outage: &Outage) -> ReplicaSet {
 
 impl SingleLeader {
     fn acknowledges(&self, outage: &Outage) -> bool {
-        let (members, present) = (outage.members, voters(outage));
+        let counts = self.counts_recovering() && self.controller().is_none();
+        let members = outage.members;
+        let present = if counts { members.difference(outage.down) } else { voters(outage) };
         let evicts = self.eviction == Eviction::Local
             || self.eviction == Eviction::Registered && self.controller().is_some();
         match self.ack {

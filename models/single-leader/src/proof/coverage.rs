@@ -60,9 +60,7 @@ impl SingleLeader {
             return None;
         }
         let (changes, under) = (changes(clients), Conditions::of(*environment, &[]));
-        if self.skips_recovery(&under) {
-            None
-        } else if !under.disks_remember() {
+        if !under.disks_remember() {
             (changes == 0 && self.recovers_as_proved(environment)).then_some(&RAFT_RECOVERY)
         } else if self.appoints_as_proved() {
             (changes == 0).then_some(&IN_SYNC_SET)
@@ -96,16 +94,7 @@ impl SingleLeader {
             || self.replicates_as_proved() && reads && (members || self.runs_as_raft());
         let remembers =
             under.disks_remember() || members && self.recovers_as_proved(&under.environment);
-        is_covered && remembers && !under.expires_keys() && !self.skips_recovery(under)
-    }
-
-    /// Whether a restart may begin a recovery and end it at once, which no theorem has. A replica
-    /// does that as one of fewer than three members in a cluster that began so small (rule 6.1).
-    fn skips_recovery(&self, under: &Conditions) -> bool {
-        self.rejoin == Rejoin::AlwaysInDoubt
-            && self.can_doubt()
-            && self.members.len() < 3
-            && under.restarts()
+        is_covered && remembers && !under.expires_keys()
     }
 
     /// Whether each disk that forgets is doubted, and no vote counts for a later candidacy.
@@ -113,11 +102,11 @@ impl SingleLeader {
         let is_doubted = match self.rejoin {
             Rejoin::Trusted => false,
             Rejoin::InDoubt => !environment.unnoticed,
-            Rejoin::AlwaysInDoubt => true,
+            Rejoin::AlwaysInDoubt => self.members.len() >= 3 || !environment.unnoticed,
         };
         let FaultBudget { amnesias, forgets, .. } = environment.faults;
         self.runs_as_raft()
-            && self.can_doubt()
+            && self.recovers_as_raft()
             && is_doubted
             && amnesias == 0
             && self.needs_no_binding(forgets)

@@ -15,9 +15,16 @@ const IN_ORDER: Environment = CALM.in_order();
 const READ_TWICE: &[Client] =
     &[client(&[write("x", "1", 0)]), client(&[read("x", 0), read("x", 1)])];
 
-/// Replica 1 is restored from a backup that lacks both replica 2 and an acknowledged write.
+/// Replica 0 has a backup that lacks both other members and an acknowledged write.
 const GROWN_AFTER_THE_BACKUP: &[Client] = &[client(&[
-    call(&Directive::Prepare(&[Stage::Copy(1), Stage::Succeed(Ask::AddReplica(2), 0)]), 0),
+    call(
+        &Directive::Prepare(&[
+            Stage::Copy(0),
+            Stage::Succeed(Ask::AddReplica(1), 0),
+            Stage::Succeed(Ask::AddReplica(2), 0),
+        ]),
+        0,
+    ),
     write("x", "1", 0),
 ])];
 
@@ -188,10 +195,24 @@ pub(super) const SECTION: Section<SingleLeader> = scenarios! { "Limits of settin
         violated NO_ACKNOWLEDGED_WRITE_IS_LOST 7, REPLICAS_CONVERGE_WHEN_CALM 6, REPLICAS_RECOVER 6;
 
     "backup-from-before-the-third-member"
-        "Does an acknowledged write survive if a replica is restored from a backup of the time when there were two members?"
-        SingleLeader { members: ReplicaSet::first(2), rejoin: Rejoin::InDoubt, ..MAJORITY },
-        IN_ORDER.with_older_copies(1).with_crashes(1).sparing(&[2]).cutting(&[(0, 2)]), GROWN_AFTER_THE_BACKUP;
-        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 9;
+        "Does an acknowledged write survive if a replica is restored from a backup in which it was the only member?"
+        SingleLeader { members: ReplicaSet::first(1), rejoin: Rejoin::InDoubt, ..MAJORITY },
+        IN_ORDER.sparing(&[1, 2]), GROWN_AFTER_THE_BACKUP;
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, QUORUMS_INTERSECT;
+
+    "synchronous-leader-is-restored"
+        "Does a synchronous write survive if the leader returns to a backup from before that write?"
+        SingleLeader { rejoin: Rejoin::InDoubt, ..SYNCHRONOUS.settings },
+        IN_ORDER.with_older_copies(1).sparing(&[1, 2]), &[client(&[write("x", "1", 0)])];
+        reached AN_UPDATE_IS_ACKNOWLEDGED, A_REPLICA_IS_IN_DOUBT;
+        holds NO_ACKNOWLEDGED_WRITE_IS_LOST, REPLICAS_CONVERGE_WHEN_CALM;
+
+    "recovering-replica-has-lost-an-epoch"
+        "Does a synchronous write survive if a replica promotes itself, and is restored before the others hear of that?"
+        SingleLeader { replicas: 2, members: ReplicaSet::first(2), rejoin: Rejoin::InDoubt, ..SYNCHRONOUS.settings },
+        CALM.arriving_once().with_suspicions(1).suspected_by(&[1]).with_older_copies(1), &[client(&[write("x", "1", 0)])];
+        violated NO_ACKNOWLEDGED_WRITE_IS_LOST 10;
 
     "controller-returns-to-a-backup"
         "Does an acknowledged write survive if the controller is restored from a backup that lists an evicted replica as in sync?"

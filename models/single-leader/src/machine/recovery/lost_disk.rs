@@ -22,16 +22,22 @@
 //! refuse every candidate of that epoch, so it cannot vote twice in the epoch, and no extra field
 //! is needed for that.
 //!
+//! Under other rules of commit or failover, the others may be unable to commit without the replica.
+//! The leader then counts the entries that the replica has stored. The replica still neither leads,
+//! votes nor answers reads until its recovery entry is committed.
+//!
 //! With a controller, a recovery ends once the controller has taken the replica out of the in-sync
-//! set. Under all other settings, the others may be unable to commit without the replica, so it
-//! takes part at once. It still raises its incarnation, so that the leader sends it the log again.
+//! set. A trusted replica takes part at once. It still raises its incarnation, so that the leader
+//! sends it the log again.
 
 use crate::machine::turn::Leading;
 use crate::machine::turn::Turn;
-use crate::{AckRule, Message, Progress, Rejoin, Remembered, Replica, Safeguard, SingleLeader};
+use crate::{
+    AckRule, Election, Message, Progress, Rejoin, Remembered, Replica, Safeguard, SingleLeader,
+};
 use holdfast_contract::protocol::SyncPolicy;
 use holdfast_contract::vocabulary::{
-    ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, ReplicaSet, RequestId,
+    ClientId, Command, Epoch, LogPosition, Operation, ReplicaId, RequestId,
 };
 
 /// The value of `nonce` that turns a [`Message::AppendedInDoubt`] into a reminder. The leader sends
@@ -41,12 +47,11 @@ use holdfast_contract::vocabulary::{
 pub const REMINDER: u64 = 0;
 
 impl SingleLeader {
-    /// Whether this configuration lets a replica recover from the loss of synced data. The other
-    /// replicas must be able to commit and elect without the recovering one, which needs majority
-    /// quorums and at least three replicas. All replicas count here, because any of them may become
-    /// a member.
+    /// Whether the other replicas can commit and elect without one that is recovering, which needs
+    /// majority quorums and at least three replicas. All replicas count here, because any of them
+    /// may become a member.
     #[must_use]
-    pub(crate) fn can_doubt(&self) -> bool {
+    pub(crate) fn recovers_as_raft(&self) -> bool {
         // A recovery ends when a special log entry is committed. A witness stores no entries, so it
         // could not see that happen.
         self.ack == AckRule::Majority
@@ -55,23 +60,29 @@ impl SingleLeader {
             && self.without_data().is_empty()
     }
 
-    /// Whether replica `me` skips recovery although its disk may have lost data. With fewer than
-    /// three `members`, the others could never commit the entry that ends the recovery, so it is
-    /// skipped. A cluster that began with three or more members never skips it: there the replica's
-    /// log may just end in the middle of replacing a member.
+    /// Whether the other replicas can choose a leader without one that is recovering. Without a
+    /// controller, that is all that a recovery needs.
     #[must_use]
-    pub(crate) const fn is_indispensable(&self, me: ReplicaId, members: ReplicaSet) -> bool {
-        self.members.len() < 3 && members.len() < 3 && members.contains(me)
+    pub(crate) fn can_recover(&self) -> bool {
+        let fewest = match self.election {
+            Election::Anyone | Election::BestReachable => 2,
+            Election::Majority | Election::PreVote => 3,
+            Election::Never | Election::Fenced | Election::Appointed { .. } => return false,
+        };
+        self.replicas >= fewest && self.without_data().is_empty()
     }
 
-    /// Whether replica `me`, whose log names `members`, recovers if its disk has lost data.
-    /// Otherwise it takes part at once.
+    /// Whether a recovering follower's entries count towards a commit. Outside Raft, the others may
+    /// be unable to commit its recovery entry without it, as with `ack all`.
     #[must_use]
-    pub fn recovers(&self, me: ReplicaId, members: ReplicaSet) -> bool {
-        self.controller().is_some()
-            || self.rejoin != Rejoin::Trusted
-                && self.can_doubt()
-                && !self.is_indispensable(me, members)
+    pub(crate) fn counts_recovering(&self) -> bool {
+        self.ack != AckRule::Majority || !self.elects_by_majority()
+    }
+
+    /// Whether a replica recovers if its disk has lost data. Otherwise it takes part at once.
+    #[must_use]
+    pub fn recovers(&self) -> bool {
+        self.controller().is_some() || self.rejoin != Rejoin::Trusted && self.can_recover()
     }
 
     /// The durable state with which a replica starts a recovery, or `None` if it does not need one.
@@ -82,30 +93,33 @@ impl SingleLeader {
     /// 1. If the disk lacks data that was synced, choose a nonce that is greater than all earlier
     ///    ones, and store it in `doubt`. Set `incarnation := max(incarnation + 1, nonce)`, and
     ///    persist both fields.
-    /// 2. A restart does not end a recovery. But a member clears `doubt` at once if the cluster has
-    ///    fewer than three members and also began with fewer than three, because the others could
-    ///    not commit without it.
+    /// 2. A restart does not end a recovery. Neither does a log that names too few members to end
+    ///    it, because the cluster may have grown since.
     ///
     /// # Other settings
     /// - `rejoin trusted`: a replica that starts a recovery (rule 6.1) clears `doubt` at once, and
     ///   keeps only the new `incarnation`. If epochs have owners, it also clears `vote`, so that it
-    ///   does not resume its epoch. The other values of `rejoin` need commits and elections by a
-    ///   majority, and members that all store data.
+    ///   does not resume its epoch. The other values of `rejoin` need members that all store
+    ///   data, and elections that can choose a leader without the recovering replica.
     /// - `election appointed`: whatever `rejoin` is, a replica keeps `doubt` (rule 6.1) until an
     ///   `Announce` has its incarnation. Meanwhile, its `Register` has `unclean = true`.
     /// - `rejoin always-in-doubt`: at every restart, a replica assumes that its disk has lost data,
-    ///   even if the disk looks intact. It starts a recovery (rule 6.1).
+    ///   even if the disk looks intact. It starts a recovery (rule 6.1), unless both its log and
+    ///   the initial members name fewer than three replicas.
     pub(crate) fn doubts(
         &self,
         remembered: &Remembered,
         is_short: bool,
         nonce: u64,
     ) -> Option<Remembered> {
+        let durable = remembered.durable()?;
+        // A cluster that has never had three members would stop at every restart.
+        let is_large = self.members.len().max(durable.members().len()) >= 3;
         let doubts = match self.rejoin {
             Rejoin::Trusted | Rejoin::InDoubt => is_short,
-            Rejoin::AlwaysInDoubt => is_short || self.can_doubt(),
+            Rejoin::AlwaysInDoubt => is_short || self.recovers_as_raft() && is_large,
         };
-        let mut durable = remembered.durable().filter(|_| doubts)?.clone();
+        let mut durable = doubts.then(|| durable.clone())?;
         // Acknowledgements carry the counter `incarnation`. Raise it above any value that a leader
         // has seen, so that the leader discards the acknowledgements from before the data loss.
         durable.incarnation = durable.incarnation.saturating_add(1).max(nonce);
@@ -175,10 +189,9 @@ impl Turn<'_> {
         }
     }
 
-    /// Ends a recovery at once if an operator has switched recovery off, or if the other replicas
-    /// could not finish it. Part of rule 6.1.
+    /// Ends a recovery at once if the settings trust every disk. Part of rule 6.1.
     pub(crate) fn skip_impossible_recovery(&mut self) {
-        if self.replica.doubt.is_none() || self.policy.recovers(self.me, self.replica.members) {
+        if self.replica.doubt.is_none() || self.policy.recovers() {
             return;
         }
         self.replica.doubt = None;
@@ -261,8 +274,8 @@ impl Progress {
 
 impl Leading<'_> {
     /// Handles a recovering follower's report that it has the log up to `position`. The report does
-    /// not count as an acknowledgement. The leader appends an entry whose commit will end the
-    /// follower's recovery, unless the log already has that entry.
+    /// not count as an acknowledgement in Raft. The leader appends an entry whose commit will end
+    /// the follower's recovery, unless the log already has that entry.
     ///
     /// # Rule 6.3: On message `AppendedInDoubt` with a nonce other than 0, at a leader
     /// 1. Handle the message like a follower's `Appended` (rule 3.6), but do not commit. Record its
@@ -271,6 +284,11 @@ impl Leading<'_> {
     ///    step down.
     /// 2. *Append* the sender's recovery entry for `m.nonce`, unless the log already has it
     ///    according to the client table of `tip`. Appending also runs *commit* and *replicate*.
+    ///
+    /// # Other settings
+    /// - `rejoin in-doubt`: unless both commits and elections need a majority, the leader then also
+    ///   handles an `AppendedInDoubt` (rule 6.3) as an `Appended` (rule 3.6), so that its position
+    ///   counts towards a commit. It still does not add the sender to `heard`.
     pub(crate) fn on_appended_in_doubt(
         &mut self,
         from: ReplicaId,
@@ -293,6 +311,9 @@ impl Leading<'_> {
             self.append(Command::Update { client, request, operation: NOTHING });
             self.advance_commit_index();
             self.replicate();
+        }
+        if self.policy.counts_recovering() && !self.has_stepped_down() {
+            self.on_appended(from, position, incarnation);
         }
     }
 }

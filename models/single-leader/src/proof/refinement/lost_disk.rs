@@ -29,7 +29,9 @@ pub(super) fn may_follow(step: &Handled<'_, SingleLeader>) -> bool {
         durable.snapshot.members != step.protocol.members
             || durable.log.iter().any(|(_, entry)| entry.command.changes_members())
     };
-    step.protocol.rejoin != Rejoin::Trusted && step.protocol.can_doubt() && !either(step, changes)
+    step.protocol.rejoin != Rejoin::Trusted
+        && step.protocol.recovers_as_raft()
+        && !either(step, changes)
 }
 
 /// Whether the log up to `position` has the entry that tells of a return of `replica`.

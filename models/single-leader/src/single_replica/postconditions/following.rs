@@ -20,10 +20,8 @@ impl Postconditions<'_> {
                 (was.doubt.is_some() || may_be_refilled) && own.0 == incarnation && position.0 > 0;
             let has_forgotten =
                 epoch == was.durable.epoch && (own < (incarnation, position) || is_reused);
-            let is_needed = self.policy.members.len().max(was.members.len()) < 3
-                && was.members.contains(self.step.me);
-            let recovers = self.policy.rejoin != Rejoin::Trusted && !is_needed
-                || self.policy.controller().is_some();
+            let recovers =
+                self.policy.rejoin != Rejoin::Trusted || self.policy.controller().is_some();
             let nonce = recovers.then_some(incarnation + 1);
             demand(
                 is.doubt == if has_forgotten { nonce } else { was.doubt },

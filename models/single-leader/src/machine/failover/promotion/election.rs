@@ -64,7 +64,8 @@ impl Voting for Promotion {
             // Silence would let the candidate win, or leave it far behind a restored peer's epoch.
             return turn.send(from, Message::Vote { epoch: current, granted: false });
         }
-        if has_left(turn, from, last) || !turn.may_vote() || !turn.observe_epoch(epoch) {
+        let may_answer = turn.may_vote() || abstains_in_recovery(turn);
+        if has_left(turn, from, last) || !may_answer || !turn.observe_epoch(epoch) {
             // ignored: the candidate was removed, this replica may not vote at present, or the
             // candidate's epoch is over.
             return;
@@ -134,6 +135,10 @@ fn count_votes(turn: &mut Turn<'_>) {
 }
 
 fn win(turn: &mut Turn<'_>) {
+    // A candidate that stays in its leader's epoch may have been told of a loss since it stood.
+    if turn.withholds_during_recovery(Safeguard::NoVoteInDoubt) {
+        return turn.become_follower();
+    }
     if turn.policy.election == Election::BestReachable {
         turn.vote_for_itself(next_epoch(turn));
     }
@@ -142,7 +147,7 @@ fn win(turn: &mut Turn<'_>) {
 
 /// Votes for `candidate` if the election rules allow that, and returns whether it did.
 fn grant_vote(turn: &mut Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
-    let accepts = abstains(turn) || is_up_to_date(turn, last);
+    let accepts = abstains(turn) || abstains_in_recovery(turn) || is_up_to_date(turn, last);
     if turn.policy.election == Election::BestReachable {
         // With this setting, a vote only compares logs, and commits the voter to nothing.
         return accepts;
@@ -175,6 +180,16 @@ fn has_left(turn: &Turn<'_>, candidate: ReplicaId, last: LogMark) -> bool {
 ///   longer log would leave the cluster without a leader. No acknowledgement rests on it alone.
 fn abstains(turn: &Turn<'_>) -> bool {
     turn.policy.has_impostors() && !turn.policy.leaver_has_a_veto() && turn.is_outsider()
+}
+
+/// Whether this replica is recovering, and its vote would say no more than its silence.
+///
+/// # Other settings
+/// - `election best-reachable`: a recovering replica (rule 6.7) takes every log as up to date, and
+///   answers. The candidate would otherwise wait for `Decide`, and lose whenever the replica
+///   spreads its epoch in the meantime. A candidate that has begun to recover does not win.
+fn abstains_in_recovery(turn: &Turn<'_>) -> bool {
+    turn.policy.election == Election::BestReachable && turn.replica.doubt.is_some()
 }
 
 /// Whether the log ends with an entry of the only member. That member commits alone, so it may

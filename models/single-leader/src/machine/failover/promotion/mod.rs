@@ -32,7 +32,8 @@ impl Failover for Promotion {
     ///   2.7), unless its disk is known to have lost data. It treats the end of its log as the
     ///   start of its epoch: `epoch_start := last_position`.
     fn on_restart(&self, turn: &mut Turn<'_>) {
-        if turn.policy.election == Election::Fenced || !has_led(turn) {
+        let is_recovering = turn.replica.doubt.is_some();
+        if turn.policy.election == Election::Fenced || is_recovering || !has_led(turn) {
             return turn.become_follower();
         }
         // Before the crash, this leader may have committed any entry of its log.
